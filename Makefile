@@ -40,7 +40,7 @@ endif
 ifeq ($(SAVINGS),yes)
 # Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
 # -O1 gives about the speed of -O2.
-hot	:= common/% harness/check/% harness/network/% harness/value/% workloads/%
+hot	:= common/% harness/check/% harness/maelstrom/% harness/network/% harness/value/% workloads/%
 cold	:= $(patsubst %,harness/%/%,cli cluster/compile explain/source lab options run/outside shell) tests/%
 # With sanitizers, -O1 takes twice as long as -Og, which only the hot folders win back.
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,-O1))

@@ -2,7 +2,7 @@
 #ifndef CHECK_RUN_H
 #define CHECK_RUN_H
 
-#include "harness/check/maelstrom/maelstrom_run.h"
+#include "harness/maelstrom/maelstrom_run.h"
 
 /* A history, and what the folder of its run says about it. */
 struct check_run {

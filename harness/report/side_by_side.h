@@ -2,7 +2,7 @@
 #ifndef SIDE_BY_SIDE_H
 #define SIDE_BY_SIDE_H
 
-#include "harness/check/maelstrom/comparison.h"
+#include "harness/maelstrom/comparison.h"
 
 #define SIDE_BY_SIDE_DIFFERENCES 20 /* of each kind are shown, unless all are wanted */
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "harness/check/check.h"
-#include "harness/check/maelstrom/maelstrom_run.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload/workload.h"
 #include "markup.h"

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/check/maelstrom/maelstrom_run.h"
 #include "harness/explain/source/source.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/store/store.h"

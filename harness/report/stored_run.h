@@ -25,7 +25,7 @@ struct stored_run {
  * it is given, or the results are those of one outside the tree. Returns false, with one line in `error`, if a file is
  * missing or cannot be understood. Only the cause and messages.jsonl may be missing.
  *
- * A run of the real Maelstrom gets the results of eddy's checkers (harness/check/maelstrom/maelstrom_run.h).
+ * A run of the real Maelstrom gets the results of eddy's checkers (harness/maelstrom/maelstrom_run.h).
  */
 bool stored_run_read(struct stored_run *, const char *directory, const struct workload *, struct buffer *error);
 void stored_run_free(struct stored_run *);

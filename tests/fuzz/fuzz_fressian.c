@@ -1,7 +1,7 @@
 /* Reads any bytes as Fressian. Each object can be written as JSON, within a bound on its size. */
 #include <assert.h>
 
-#include "harness/check/maelstrom/fressian.h"
+#include "harness/maelstrom/fressian.h"
 
 #define JSON_PER_BYTE 8 /* "false" as a key, or an escaped control character */
 

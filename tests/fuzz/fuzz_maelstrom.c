@@ -5,8 +5,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "harness/check/maelstrom/net_journal.h"
 #include "harness/lab/folder.h"
+#include "harness/maelstrom/net_journal.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/side_by_side.h"
 

@@ -1,8 +1,8 @@
 /* eddy agrees with the results of all golden runs, and notices a change in each kind of field that they have. */
 #include <glob.h>
 
-#include "harness/check/maelstrom/comparison.h"
 #include "harness/check/recognition.h"
+#include "harness/maelstrom/comparison.h"
 #include "value_help.h"
 
 struct changing {

@@ -1,8 +1,8 @@
 /* The reader of Maelstrom's journals: single values, its limits, and real journals with their expected events. */
 #include <zlib.h>
 
-#include "harness/check/maelstrom/fressian.h"
-#include "harness/check/maelstrom/net_journal.h"
+#include "harness/maelstrom/fressian.h"
+#include "harness/maelstrom/net_journal.h"
 #include "value_help.h"
 
 #define assert_reads(bytes, wanted) assert_reads_n(bytes, sizeof(bytes) - 1, wanted)

@@ -3,7 +3,7 @@
 
 #include <libgen.h>
 
-#include "harness/check/maelstrom/maelstrom_run.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/options/flags.h"
 #include "harness/report/store_index.h"
 #include "harness/value/listing.h"

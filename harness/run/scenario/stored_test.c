@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/check/maelstrom/maelstrom_run.h"
 #include "harness/explain/finding.h"
+#include "harness/maelstrom/maelstrom_run.h"
 #include "harness/report/last_failure.h"
 #include "harness/shell/shell_words.h"
 
