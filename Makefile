@@ -41,7 +41,7 @@ ifeq ($(SAVINGS),yes)
 # Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
 # -O1 gives about the speed of -O2.
 hot	:= common/% harness/check/% harness/maelstrom/% harness/network/% harness/value/% workloads/%
-cold	:= $(patsubst %,harness/%/%,cli cluster/compile explain/source lab options run/outside shell) tests/%
+cold	:= $(patsubst %,harness/%/%,cli cluster/compile lab options run/outside shell source) tests/%
 # With sanitizers, -O1 takes twice as long as -Og, which only the hot folders win back.
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
@@ -91,7 +91,7 @@ benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 edited	  := $(filter %.c,$(shell cksum nodes/*.c tests/broken/*.c | grep -v -x -F -f harness/make/shipped))
 
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
-symbols_c := $(wildcard harness/explain/source/symbols/*.c)
+symbols_c := $(wildcard harness/source/symbols/*.c)
 playground_c := $(wildcard harness/playground/*.c harness/playground/*/*.c)
 object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c nodes/*/*.c)))
@@ -232,7 +232,7 @@ $(BUILD)/obj/tests/labs/%.o $(BUILD)/fuzz/obj/tests/labs/%.o: \
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
 	$(call say,LD,$@)$(link)
-$(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/explain/source/symbols/*.h) $(BUILD)/config.mk
+$(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/source/symbols/*.h) $(BUILD)/config.mk
 	$(call say,LD,$@)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
 $(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o
 	$(call link_node,nodes)
@@ -266,9 +266,9 @@ $(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
 	@$(embed)
 $(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe): $(BUILD)/gen/%_py.c: \
-	harness/explain/source/languages/%.py harness/make/embed.sh
+	harness/source/languages/%.py harness/make/embed.sh
 	@$(embed)
-$(BUILD)/gen/javascript_probe_js.c: harness/explain/source/languages/javascript_probe.js harness/make/embed.sh
+$(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh
 	@$(embed)
 
 # The programs and workloads that eddy knows. The file is only rewritten when the lists change.

@@ -7,12 +7,12 @@
 
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
-#include "harness/explain/source/source.h"
 #include "harness/options/command_flags.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
 #include "harness/run/scenario/stored_test.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 
 static const char usage[] =
     "usage: eddy debug [--store DIR] [--reply] [--sender | --timer] [--port N] [RUN] [ROW]\n"

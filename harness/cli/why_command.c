@@ -11,12 +11,12 @@
 #include "harness/explain/finding_run.h"
 #include "harness/explain/screen/next_command.h"
 #include "harness/explain/screen/screen.h"
-#include "harness/explain/source/source.h"
 #include "harness/options/command_flags.h"
 #include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
 #include "harness/run/scenario/stored_test.h"
+#include "harness/source/source.h"
 #include "why_costs.h"
 
 static const char usage[] =

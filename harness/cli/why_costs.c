@@ -9,13 +9,13 @@
 #include <time.h>
 
 #include "harness/exit.h"
-#include "harness/explain/source/source.h"
 #include "harness/options/options.h"
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/report/zipkin.h"
 #include "harness/run/scenario/stored_test.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 
 /* Returns whether the program can run. A node that is linked in may need another eddy, which gets this command. */
 static bool

@@ -27,7 +27,7 @@ struct explanation_row {
 	const char *what;    /* "read {key: 1}" */
 	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
 	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
-	const char *place;   /* "node.py:31" (harness/explain/source/source.h); NULL: unknown */
+	const char *place;   /* "node.py:31" (harness/source/source.h); NULL: unknown */
 };
 
 /* It points into itself, so do not move it. */

@@ -10,7 +10,7 @@ struct report_context {
 	const struct cause *cause;   /* what experiments have shown (harness/shrink/cause/experiment.h) */
 	const struct screen *footer; /* further lines for the screen, such as commands */
 	const char *scenario;        /* the text of the scenario that was run */
-	bool shows_source;           /* the run is replayed for its source lines (harness/explain/source/source.h) */
+	bool shows_source;           /* the run is replayed for its source lines (harness/source/source.h) */
 	const struct value *source;  /* or the caller knows this much of them, for source_attach() */
 	/* report_explain() lends it the finished explanation, with what the nodes have printed. */
 	void (*explained)(void *arg, const struct explanation *, const struct remarks *);

@@ -9,11 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/explain/source/source.h"
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/store/store.h"
+#include "harness/source/source.h"
 #include "memory.h"
 
 const struct workload *

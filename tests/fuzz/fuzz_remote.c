@@ -1,7 +1,7 @@
 /* Any bytes from a debugger: packets have a limit, parsers stay within them, and any reply is one intact packet. */
 #include <stdlib.h>
 
-#include "harness/explain/source/remote_packet.h"
+#include "harness/source/remote_packet.h"
 #include "memory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);

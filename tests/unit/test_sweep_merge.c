@@ -7,11 +7,11 @@
 
 #include <fcntl.h>
 
-#include "harness/explain/source/source.h"
 #include "harness/os/file_read.h"
 #include "harness/run/child/in_child.h"
 #include "harness/search/sweep/sweep.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 #include "harness/value/random.h"
 
 #define SEEDS  12

@@ -6,11 +6,11 @@
 
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
-#include "harness/explain/source/source.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/summary.h"
 #include "harness/run/budget.h"
 #include "harness/shrink/cause/experiment.h"
+#include "harness/source/source.h"
 
 #define AMPLE_TIME_S 3600 /* a deadline this far away leaves time to repeat the whole run after the shrinker */
 

@@ -3,11 +3,11 @@
 
 #include <unistd.h>
 
-#include "harness/explain/source/source.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
+#include "harness/source/source.h"
 #include "screen.h"
 
 /* Longer texts do not widen their column. */

@@ -8,13 +8,13 @@
 #include "harness/check/silence.h"
 #include "harness/cli/cases/case_judge.h"
 #include "harness/explain/finding_run.h"
-#include "harness/explain/source/source.h"
 #include "harness/lab/folder.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/stored_run.h"
 #include "harness/run/machine_stalls.h"
 #include "harness/run/scenario/stored_test.h"
 #include "harness/run/store/output_file.h"
+#include "harness/source/source.h"
 
 #define FEW_OK 0.75 /* of the operations */
 

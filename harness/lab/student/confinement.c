@@ -11,10 +11,10 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/explain/source/source.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/names.h"
 #include "harness/os/os.h"
+#include "harness/source/source.h"
 
 #define REACHABLE        0711
 #define SKELETON_LIMIT_S 600 /* to build a skeleton, and to run it, however short --stage-limit is */

@@ -1,5 +1,5 @@
 /*
- * Lets other code look into traced programs while they run (harness/explain/source/). The scheduler never learns of the
+ * Lets other code look into traced programs while they run (harness/source/). The scheduler never learns of the
  * stops that an observer adds, so the run stays the same. Observed programs get no shim and no snapshots.
  */
 #ifndef OBSERVER_H

@@ -2,7 +2,7 @@
  * Go. The user's code is the module of main(). Go keeps frame pointers, and the runtime's `struct g` has the id and the
  * saved registers of each goroutine.
  */
-#include "harness/explain/source/source_language.h"
+#include "harness/source/source_language.h"
 #include "harness/vtime/tracer/processes/processes.h"
 
 #if TRACER

@@ -1,5 +1,5 @@
 /* Rust. The user's crates are those that neither rustup nor Cargo has fetched. */
-#include "harness/explain/source/source_language.h"
+#include "harness/source/source_language.h"
 
 #if TRACER
 

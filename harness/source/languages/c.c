@@ -1,5 +1,5 @@
 /* C and C++, and any other language that a debugger understands. eddy's own runtime counts as a library. */
-#include "harness/explain/source/source_language.h"
+#include "harness/source/source_language.h"
 
 #if TRACER
 #include <fnmatch.h>

@@ -1,4 +1,4 @@
-// Tells eddy the stack at each write to stdout (harness/explain/source/probe.h).
+// Tells eddy the stack at each write to stdout (harness/source/probe.h).
 "use strict";
 
 const fs = require("fs");

@@ -1,6 +1,6 @@
 /* Node.js takes flags from its environment, and one of them loads a module before the program. */
-#include "harness/explain/source/source_language.h"
 #include "harness/explain/words.h"
+#include "harness/source/source_language.h"
 
 #define PROBE "probe.cjs"
 

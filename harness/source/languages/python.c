@@ -1,6 +1,6 @@
 /* Python imports a module called sitecustomize before the program, unless it has the flag -S, -E or -I. */
-#include "harness/explain/source/source_language.h"
 #include "harness/explain/words.h"
+#include "harness/source/source_language.h"
 
 extern const char python_loader_py[], python_probe_py[];
 

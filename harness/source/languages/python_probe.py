@@ -1,4 +1,4 @@
-"""Tells eddy each line that the user's code runs, and what that line changes (harness/explain/source/probe.h).
+"""Tells eddy each line that the user's code runs, and what that line changes (harness/source/probe.h).
 
 It calls the C library without releasing the interpreter's lock, so threads switch exactly as they do without it.
 """
