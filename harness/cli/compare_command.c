@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/explain/screen/next_command.h"
 #include "harness/options/command_flags.h"
 #include "harness/os/status_line.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/side_by_side.h"
 #include "harness/report/summary.h"
 #include "harness/run/scenario/stored_test.h"
+#include "harness/screen/next_command.h"
 
 enum { AGREED = 0, DISAGREED = 1, NOT_COMPARED = 2 }; /* exit statuses */
 

@@ -7,12 +7,12 @@
 
 #include "harness/check/models.h"
 #include "harness/exit.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/explain/words.h"
 #include "harness/options/flags.h"
 #include "harness/os/home.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
+#include "harness/screen/screen.h"
 #include "node_facts.h"
 
 #define WIDTH  100 /* the columns of wrapped text */

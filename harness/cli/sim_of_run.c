@@ -12,10 +12,10 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/explain/present/checked_run.h"
-#include "harness/explain/screen/next_command.h"
 #include "harness/options/bare_word.h"
 #include "harness/options/flags.h"
 #include "harness/run/workload/registry.h"
+#include "harness/screen/next_command.h"
 
 struct request {
 	struct arena arena;

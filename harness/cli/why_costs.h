@@ -2,8 +2,8 @@
 #ifndef WHY_COSTS_H
 #define WHY_COSTS_H
 
-#include "harness/explain/screen/screen.h"
 #include "harness/report/stored_run.h"
+#include "harness/screen/screen.h"
 
 /*
  * Adds the costs of a run to a screen, from the transcript of its explanation. If the run lies where eddy has simulated

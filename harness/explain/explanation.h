@@ -5,7 +5,7 @@
  *	message log  -> fold, slice  -> transcript   transcript.h, trail.h, slice.h
  *	reruns       -> experiments  -> cause        cause.h
  *
- * The terminal, labs, JUnit and the page all show it as a screen (harness/explain/screen/screen.h). No part knows an
+ * The terminal, labs, JUnit and the page all show it as a screen (harness/screen/screen.h). No part knows an
  * algorithm or a typical mistake. If a screen does not help, find the fact that it lacks, and record that for every
  * program.
  */

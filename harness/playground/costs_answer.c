@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "harness/explain/screen/screen.h"
 #include "harness/os/trouble.h"
 #include "harness/report/waterfall.h"
 #include "harness/run/workload/workload.h"
+#include "harness/screen/screen.h"
 #include "script.h"
 
 static void

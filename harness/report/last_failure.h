@@ -5,7 +5,7 @@
 #ifndef LAST_FAILURE_H
 #define LAST_FAILURE_H
 
-#include "harness/explain/screen/screen.h"
+#include "harness/screen/screen.h"
 
 /* Remembers the folder of a run. NULL: the failure was not stored. Returns whether it can be found again. */
 bool last_failure_note(const char *folder);

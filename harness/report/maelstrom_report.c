@@ -3,8 +3,8 @@
 
 #include "finding_crash.h"
 #include "harness/explain/finding_run.h"
-#include "harness/explain/screen/next_command.h"
 #include "harness/run/workload/workload.h"
+#include "harness/screen/next_command.h"
 #include "page.h"
 #include "report.h"
 #include "scene.h"

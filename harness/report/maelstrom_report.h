@@ -2,8 +2,8 @@
 #ifndef MAELSTROM_REPORT_H
 #define MAELSTROM_REPORT_H
 
-#include "harness/explain/screen/screen.h"
 #include "harness/maelstrom/maelstrom_run.h"
+#include "harness/screen/screen.h"
 
 /* Finds the crash of a node, or else the failure in the evidence. Returns false if there is neither. */
 bool maelstrom_report_find(struct finding *, const struct maelstrom_run *, const struct evidence *);

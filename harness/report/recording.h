@@ -3,7 +3,7 @@
 #define RECORDING_H
 
 #include "harness/check/check.h"
-#include "harness/explain/screen/screen.h"
+#include "harness/screen/screen.h"
 
 struct claims;
 struct remarks;

@@ -2,8 +2,8 @@
 #ifndef REPORT_H
 #define REPORT_H
 
-#include "harness/explain/screen/screen.h"
 #include "harness/run/run.h"
+#include "harness/screen/screen.h"
 
 /* What an explanation needs beside the run itself. Each member may be zero. */
 struct report_context {

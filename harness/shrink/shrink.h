@@ -16,9 +16,9 @@
 #ifndef SHRINK_H
 #define SHRINK_H
 
-#include "harness/explain/screen/screen.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/scenario/scenario.h"
+#include "harness/screen/screen.h"
 
 struct run;
 

@@ -8,12 +8,12 @@
 #include <stdlib.h>
 
 #include "harness/explain/finding_run.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/network/message_log.h"
 #include "harness/network/step_line.h"
 #include "harness/report/stored_run.h"
 #include "harness/report/waterfall.h"
 #include "harness/report/zipkin.h"
+#include "harness/screen/screen.h"
 #include "harness/source/source.h"
 
 enum { WORKLOAD, MESSAGES, HISTORY, RESULTS, SOURCE, PARTS };

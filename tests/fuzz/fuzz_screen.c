@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "harness/explain/screen/screen.h"
+#include "harness/screen/screen.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 

@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "harness/explain/screen/screen.h"
 #include "harness/network/loop.h"
+#include "harness/screen/screen.h"
 
 /* Frees the screen. The caller frees the text. */
 static char *

@@ -2,8 +2,8 @@
 #ifndef WANTED_H
 #define WANTED_H
 
-#include "harness/explain/screen/screen.h"
 #include "harness/options/options.h"
+#include "harness/screen/screen.h"
 
 /*
  * Each of these prints its results, and returns an exit status. Except in a sweep, the explanation that was printed

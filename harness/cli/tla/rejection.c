@@ -6,9 +6,9 @@
 
 #include <ctype.h>
 
-#include "harness/explain/screen/screen.h"
 #include "harness/lab/folder.h"
 #include "harness/os/status_line.h"
+#include "harness/screen/screen.h"
 #include "harness/value/excerpt.h"
 #include "tlc_output.h"
 

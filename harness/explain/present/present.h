@@ -8,7 +8,7 @@
  *	print                   present.c
  *
  * A failure gets one explanation: that of the shrunk run if there is one, and otherwise that of the whole run. A
- * terminal gets only that screen (harness/explain/screen/). A pipe also gets the report (report.h), and lines for
+ * terminal gets only that screen (harness/screen/). A pipe also gets the report (report.h), and lines for
  * scripts.
  */
 #ifndef PRESENT_H

@@ -3,9 +3,9 @@
 
 #include "glomers.h"
 #include "harness/cli/cases/case_judge.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/lab/folder.h"
 #include "harness/report/stored_run.h"
+#include "harness/screen/screen.h"
 
 void
 glomers_costs(struct arena *arena, const struct challenge *challenge, const struct glomers_run *run)

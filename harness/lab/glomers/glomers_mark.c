@@ -18,12 +18,12 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/student/c_review.h"
 #include "harness/options/checked_options.h"
 #include "harness/report/junit.h"
 #include "harness/run/machine_stalls.h"
+#include "harness/screen/screen.h"
 #include "harness/vtime/vtime.h"
 #include "launcher.h"
 

@@ -8,10 +8,10 @@
 #define ATTEMPT_H
 
 #include "harness/explain/finding.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/options/options.h"
 #include "harness/report/tried.h"
 #include "harness/run/run.h"
+#include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
 #include "submission.h"
 

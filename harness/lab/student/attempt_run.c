@@ -5,12 +5,12 @@
 
 #include "attempt.h"
 #include "harness/exit.h"
-#include "harness/explain/screen/screen.h"
 #include "harness/lab/folder.h"
 #include "harness/os/trouble.h"
 #include "harness/report/report.h"
 #include "harness/run/scenario/scenario.h"
 #include "harness/run/workload/workload.h"
+#include "harness/screen/screen.h"
 
 #define REPLAY "replay.sh"
 

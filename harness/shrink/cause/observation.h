@@ -2,7 +2,7 @@
 #ifndef OBSERVATION_H
 #define OBSERVATION_H
 
-#include "harness/explain/screen/screen.h"
+#include "harness/screen/screen.h"
 #include "harness/shrink/rerun.h"
 
 /* It points into itself, so do not move it. */
