@@ -11,9 +11,9 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/explain/present/checked_run.h"
 #include "harness/options/bare_word.h"
 #include "harness/options/flags.h"
+#include "harness/present/checked_run.h"
 #include "harness/run/workload/registry.h"
 #include "harness/screen/next_command.h"
 

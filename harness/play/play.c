@@ -1,7 +1,7 @@
 /* Reads a request, and passes it to its command. */
 #include "play.h"
 
-#include "harness/explain/present/checked_run.h"
+#include "harness/present/checked_run.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"

@@ -11,7 +11,6 @@
 
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
 #include "harness/lab/class/grade.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/glomers/glomers.h"
@@ -23,6 +22,7 @@
 #include "harness/options/start_date.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/present/present.h"
 #include "harness/report/junit.h"
 #include "harness/run/workload/registry.h"
 

@@ -5,7 +5,7 @@
 
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
+#include "harness/present/present.h"
 #include "harness/search/explore/explore.h"
 #include "memory.h"
 #include "wanted.h"

@@ -7,11 +7,11 @@
 #include <inttypes.h>
 
 #include "harness/cluster/interrupt.h"
-#include "harness/explain/present/checked_run.h"
 #include "harness/options/checked_options.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
+#include "harness/present/checked_run.h"
 #include "harness/run/budget.h"
 #include "harness/shrink/rerun.h"
 

@@ -2,9 +2,9 @@
 #include <stdio.h>
 
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
 #include "harness/os/file_read.h"
 #include "harness/os/status_line.h"
+#include "harness/present/present.h"
 #include "harness/run/budget.h"
 #include "harness/run/judge/failure.h"
 #include "harness/shrink/cause/observation.h"

@@ -6,7 +6,7 @@
 
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
+#include "harness/present/present.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload/workload.h"
 #include "harness/search/swarm/swarm.h"

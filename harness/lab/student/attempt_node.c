@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "attempt.h"
-#include "harness/explain/present/checked_run.h"
 #include "harness/lab/folder.h"
+#include "harness/present/checked_run.h"
 #include "harness/run/outside/outside.h"
 
 /* Adds the flags of eddy sim that name the program, as attempt_program() does. */

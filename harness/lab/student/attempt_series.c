@@ -11,8 +11,8 @@
 #include "attempt.h"
 #include "c_review.h"
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
 #include "harness/lab/folder.h"
+#include "harness/present/present.h"
 #include "harness/search/seeds/seed_loop.h"
 #include "harness/value/random.h"
 

@@ -2,7 +2,7 @@
 #ifndef C_REVIEW_H
 #define C_REVIEW_H
 
-#include "harness/explain/present/checked_run.h"
+#include "harness/present/checked_run.h"
 #include "submission.h"
 
 /*

@@ -8,10 +8,10 @@
 
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
-#include "harness/explain/present/present.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
+#include "harness/present/present.h"
 #include "harness/run/budget.h"
 #include "harness/run/store/store.h"
 #include "memory.h"
