@@ -10,7 +10,7 @@
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/side_by_side.h"
 #include "harness/report/summary.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/screen/next_command.h"
 
 enum { AGREED = 0, DISAGREED = 1, NOT_COMPARED = 2 }; /* exit statuses */

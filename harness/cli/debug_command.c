@@ -10,7 +10,7 @@
 #include "harness/options/command_flags.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
 

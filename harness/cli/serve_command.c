@@ -21,7 +21,7 @@
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "http.h"
 
 #define PORT "8080"

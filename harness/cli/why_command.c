@@ -13,7 +13,7 @@
 #include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/screen/next_command.h"
 #include "harness/screen/screen.h"
 #include "harness/source/source.h"

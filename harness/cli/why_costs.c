@@ -13,7 +13,7 @@
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/report/zipkin.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
 

@@ -2,8 +2,8 @@
 #include "harness/explain/words.h"
 #include "harness/run/faults/single_fault.h"
 #include "harness/run/run.h"
-#include "harness/run/scenario/scenario.h"
 #include "harness/run/workload/workload.h"
+#include "harness/scenario/scenario.h"
 #include "harness/value/digest.h"
 #include "play_internal.h"
 

@@ -3,7 +3,7 @@
 #define PLAY_INTERNAL_H
 
 #include "answer.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 #define PLAY_NUMBERS_MAX 2
 

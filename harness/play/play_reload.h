@@ -6,7 +6,7 @@
 #ifndef PLAY_RELOAD_H
 #define PLAY_RELOAD_H
 
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 /*
  * The job of a worker. It builds the program and calls play_reload_serve(), or says on stderr why it cannot, and

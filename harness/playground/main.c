@@ -19,7 +19,7 @@
 #include "harness/os/trouble.h"
 #include "harness/play/answer.h"
 #include "harness/play/play.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 #include "harness/value/json_blocks.h"
 #include "script.h"
 

@@ -8,7 +8,7 @@
 #include "harness/os/trouble.h"
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/shrink/cause/observation.h"
 
 /* The user has not asked for this store, so it is no error if eddy cannot write it. */

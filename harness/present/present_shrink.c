@@ -12,8 +12,8 @@
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/run/budget.h"
-#include "harness/run/scenario/stored_test.h"
 #include "harness/run/workload/workload.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/shell/shell_words.h"
 #include "harness/shrink/cause/experiment.h"
 

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "harness/os/trouble.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 bool
 shown_run_is_drawn(const struct shown_run *shown)

@@ -17,7 +17,7 @@
 #define SHRINK_H
 
 #include "harness/run/judge/failure.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 #include "harness/screen/screen.h"
 
 struct run;

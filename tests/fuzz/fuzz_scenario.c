@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "harness/run/outside/outside.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 #define INPUT_MAX 8192
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "harness/run/child/in_child.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 #include "harness/search/explore/explore.h"
 #include "harness/search/explore/visited.h"
 #include "node.h"

@@ -18,8 +18,8 @@
 
 #include "harness/cli/sim/wanted.h"
 #include "harness/run/run.h"
-#include "harness/run/scenario/scenario.h"
 #include "harness/run/workload/workload.h"
+#include "harness/scenario/scenario.h"
 #include "harness/search/sweep/sweep.h"
 
 static char directory[64];

@@ -1,7 +1,7 @@
 /* Lists of operations: recorded from a run, drawn in advance, or shortened. A recorded list repeats its run. */
 #include "runs.h"
 
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 #define EVERY_FAULT                                                                                            \
 	"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n --time-limit 8 --rate 50 --nemesis "          \

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 #include "harness/search/explore/explore.h"
 #include "harness/shell/shell_words.h"
 

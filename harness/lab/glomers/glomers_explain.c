@@ -12,8 +12,8 @@
 #include "harness/report/last_failure.h"
 #include "harness/report/stored_run.h"
 #include "harness/run/machine_stalls.h"
-#include "harness/run/scenario/stored_test.h"
 #include "harness/run/store/output_file.h"
+#include "harness/scenario/stored_test.h"
 #include "harness/source/source.h"
 
 #define FEW_OK 0.75 /* of the operations */

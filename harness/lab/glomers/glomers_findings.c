@@ -7,7 +7,7 @@
 #include "harness/cli/cases/case_run.h"
 #include "harness/explain/finding_run.h"
 #include "harness/lab/folder.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 
 static bool
 has_kind(struct arena *arena, const struct glomers_run *run, const char *kind)

@@ -14,7 +14,7 @@
 #include "harness/lab/folder.h"
 #include "harness/os/os.h"
 #include "harness/run/faults/single_fault.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 #include "kit.h"
 
 #define HEAD_LINES 3   /* that eddy puts before the student's */

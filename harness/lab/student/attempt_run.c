@@ -8,8 +8,8 @@
 #include "harness/lab/folder.h"
 #include "harness/os/trouble.h"
 #include "harness/report/report.h"
-#include "harness/run/scenario/scenario.h"
 #include "harness/run/workload/workload.h"
+#include "harness/scenario/scenario.h"
 #include "harness/screen/screen.h"
 
 #define REPLAY "replay.sh"

@@ -21,7 +21,7 @@
 #include "harness/report/last_failure.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/outside/outside.h"
-#include "harness/run/scenario/stored_test.h"
+#include "harness/scenario/stored_test.h"
 #include "kit.h"
 #include "memory.h"
 

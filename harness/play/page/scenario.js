@@ -1,7 +1,7 @@
 // @ts-check
 
 /**
- * A scenario as the page edits it (harness/run/scenario/scenario.h). The page knows only the first word and the time of each
+ * A scenario as the page edits it (harness/scenario/scenario.h). The page knows only the first word and the time of each
  * line. Times are nanoseconds.
  *
  * @typedef {{ time: number, line: string, isTyped?: boolean }} ScenarioEvent

@@ -7,7 +7,7 @@
 #define EXPERIMENT_H
 
 #include "harness/explain/cause.h"
-#include "harness/run/scenario/scenario.h"
+#include "harness/scenario/scenario.h"
 
 /*
  * Returns the cause, in the arena. Single faults and operations are tried for the work (budget_work()) that two
