@@ -9,8 +9,8 @@
 #include "harness/options/flags.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload/workload.h"
-#include "harness/search/swarm/swarm.h"
 #include "harness/shell/shell_words.h"
+#include "harness/swarm/swarm.h"
 #include "harness/value/history_reader.h"
 
 #define HEAD_MAX 65536 /* bytes at the beginning of a file in which the command must be */

@@ -16,7 +16,7 @@
 #include "harness/report/stored_run.h"
 #include "harness/run/workload/promise.h"
 #include "harness/scenario/stored_test.h"
-#include "harness/search/swarm/swarm.h"
+#include "harness/swarm/swarm.h"
 #include "harness/value/decimal.h"
 #include "play.h"
 #include "play_reload.h"

@@ -17,8 +17,8 @@
 #include "checked_run.h"
 #include "harness/report/report.h"
 #include "harness/report/tried.h"
-#include "harness/search/swarm/swarm.h"
 #include "harness/shrink/shrink.h"
+#include "harness/swarm/swarm.h"
 
 enum shown_origin {
 	SHOWN_SINGLE, /* one seed of `eddy sim` or `eddy test` */

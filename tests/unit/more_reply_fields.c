@@ -4,7 +4,7 @@
  */
 #include "harness/cluster/client.h"
 #include "harness/run/judge/failure.h"
-#include "harness/search/swarm/swarm.h"
+#include "harness/swarm/swarm.h"
 #include "runs.h"
 
 static void request_falsely(

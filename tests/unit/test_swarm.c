@@ -3,7 +3,7 @@
 
 #include "harness/run/faults/fault.h"
 #include "harness/run/workload/registry.h"
-#include "harness/search/swarm/swarm.h"
+#include "harness/swarm/swarm.h"
 
 static void
 draw(struct swarm *swarm, const char *text, uint64_t seed)

@@ -1,8 +1,8 @@
 /* The tempo of a program: how it is measured, and how a swarm stretches its times by it. */
 #include "runs.h"
 
-#include "harness/search/swarm/swarm.h"
-#include "harness/search/swarm/time_scale.h"
+#include "harness/swarm/swarm.h"
+#include "harness/swarm/time_scale.h"
 
 #define CUT(ms)      "{:type :info, :process :nemesis, :f :start-partition, :time " #ms "000000}"
 #define INVOKE(ms)   "{:type :invoke, :process 0, :f :read, :time " #ms "000000}"

@@ -10,7 +10,7 @@
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/run.h"
-#include "harness/search/swarm/swarm.h"
+#include "harness/swarm/swarm.h"
 #include "harness/value/excerpt.h"
 #include "harness/vtime/vtime.h"
 

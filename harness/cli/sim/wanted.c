@@ -9,8 +9,8 @@
 #include "harness/present/present.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload/workload.h"
-#include "harness/search/swarm/swarm.h"
 #include "harness/search/sweep/sweep.h"
+#include "harness/swarm/swarm.h"
 #include "harness/vtime/vtime.h"
 
 bool

@@ -17,7 +17,7 @@
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
-#include "harness/search/swarm/swarm.h"
+#include "harness/swarm/swarm.h"
 #include "kit.h"
 
 #define TRIAL_S        5 /* simulated */
