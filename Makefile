@@ -41,7 +41,7 @@ ifeq ($(SAVINGS),yes)
 # Simulations and checks spend their time in the hot folders, and next to none in the cold ones. In all other folders,
 # -O1 gives about the speed of -O2.
 hot	:= common/% harness/check/% harness/maelstrom/% harness/network/% harness/value/% workloads/%
-cold	:= $(patsubst %,harness/%/%,cli cluster/compile lab options run/outside shell source) tests/%
+cold	:= $(patsubst %,harness/%/%,cli cluster/compile lab options run/outside shell source tla) tests/%
 # With sanitizers, -O1 takes twice as long as -Og, which only the hot folders win back.
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.

@@ -22,7 +22,6 @@
 #include "harness/cli/serve_command.h"
 #include "harness/cli/sim/wanted.h"
 #include "harness/cli/sim_of_run.h"
-#include "harness/cli/tla/tla_command.h"
 #include "harness/cli/unknown_command.h"
 #include "harness/cli/why_command.h"
 #include "harness/cluster/compile/bin_source.h"
@@ -45,6 +44,7 @@
 #include "harness/screen/screen.h"
 #include "harness/search/sweep/sweep.h"
 #include "harness/search/sweep/sweep_journal.h"
+#include "harness/tla/tla_command.h"
 #include "harness/value/json_blocks.h"
 
 /* ---- commands --------------------------------------------------------------------------- */

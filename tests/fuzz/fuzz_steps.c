@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "harness/cli/tla/rejection.h"
-#include "harness/cli/tla/tlc_output.h"
 #include "harness/lab/folder.h"
 #include "harness/run/store/state_log.h"
+#include "harness/tla/rejection.h"
+#include "harness/tla/tlc_output.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 
