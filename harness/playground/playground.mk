@@ -12,7 +12,7 @@ $(wasm)/config.mk: harness/playground/config.sh $(BUILD)/config.mk
 # ---- objects -------------------------------------------------------------------
 
 # These need processes. absent.c stands in for the little that other folders use of them.
-wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cli/cases cli/lab lab os/linux run/outside tla vtime)
+wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cli/cases lab os/linux run/outside tla vtime)
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
 include harness/playground/editor.mk
