@@ -74,8 +74,14 @@ text_rules() {
 	}' $sources $scripts Makefile .ci/run
 }
 
-# The folders of eddy, the lowest first. Each may use those before it, and common/.
-layers=$(sed -n 's,^| `\(harness/[a-z/]*\)/` |.*,\1,p' harness/README.md | xargs)
+# rows_below HEADING: prints the folders in the table of this section of harness/README.md.
+rows_below() { sed -n "/^#* $1\$/,/^#/"'s,^| `\(harness/[a-z/]*\)/` |.*,\1,p' harness/README.md; }
+
+# The folders of eddy, the lowest first. Each may use those before it, and common/. The layers inside a top folder take
+# its place, so they cannot change the order of the top folders.
+layers=$(for top in $(rows_below 'The folders' | grep -x 'harness/[a-z]*'); do
+	rows_below 'Layers inside a folder' | grep -E "^$top(/|\$)" || echo "$top"
+done | xargs)
 # For awk: a file is in the layer of the nearest folder that has one. If none has, its layer is 0.
 layer_of='
 	BEGIN { count = split(layers, names, " "); for (i = 1; i <= count; i++) ranks[names[i]] = i }
