@@ -32,7 +32,7 @@ static const struct {
 		     "Example: eddy sim broadcast ./my-node --swarm --seeds 100\n",
 	"  # One run of your program while the network is partitioned.\n"
 	"  eddy sim broadcast ./my-node --nemesis partition\n"
-	"  # Search for bugs: each seed draws its own faults, and the first failure is minimised.\n"
+	"  # Search for bugs: each seed draws its own faults, and the first failure is shrunk.\n"
 	"  eddy sim broadcast ./my-node --swarm --seeds 100\n"
 	"  # Watch every event in a short run of a node that comes with eddy.\n"
 	"  eddy sim broadcast --node-count 3 --time-limit 2 --trace\n"},
@@ -55,7 +55,7 @@ static const char *const headings[GROUP_HIDDEN] = {
     [GROUP_HISTORY] = "Reading the history",
     [GROUP_CHECKS] = "Checks",
     [GROUP_SEEDS] = "Seeds and repeated runs",
-    [GROUP_SCENARIOS] = "Minimising and replaying a failure",
+    [GROUP_SCENARIOS] = "Shrinking and replaying a failure",
     [GROUP_SEARCH] = "Systematic search",
     [GROUP_LIMITS] = "Limits",
     [GROUP_OUTPUT] = "Output",

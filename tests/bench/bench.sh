@@ -590,7 +590,7 @@ part_search() {
 }
 
 part_minimise() {
-	heading "Minimising"
+	heading "Shrinking"
 	tests/bench/minimise.sh
 }
 

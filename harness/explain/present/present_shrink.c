@@ -170,19 +170,19 @@ try_shrinking(struct shown_run *shown, bool only_records)
 	limits.seconds = shown->budget_s;
 	limits.gives_up = !shown->is_asked;
 	limits.only_records = only_records;
-	status_set(STATUS_STEP, "minimising the run");
+	status_set(STATUS_STEP, "shrinking the run");
 	is_recorded =
 	    shrink(shrunk, shown->options, shown->choices, recorded.lines != NULL ? &recorded : NULL, limits, &error);
 	status_clear(STATUS_STEP);
 	budget_set_deadline(deadline);
 	if (shrunk->obstacle[0] != '\0')
-		printf("while minimising, %s\n", shrunk->obstacle);
+		printf("while shrinking, %s\n", shrunk->obstacle);
 	if (!is_recorded)
 		fprintf(stderr, "eddy: the run could not be recorded: %s\n", buffer_string(&error));
 	else if (shrunk->gave_up)
 		offer_shrinking(shown);
 	else if (shrunk->failure[0] == '\0' && shown->is_asked && shrunk->obstacle[0] == '\0' && !shown->only_screen)
-		puts("nothing to minimise: no checker but :stats complains, or there is too little to judge");
+		puts("nothing to shrink: no checker but :stats complains, or there is too little to judge");
 	buffer_free(&error);
 	return is_recorded && !shrunk->gave_up && shrunk->failure[0] != '\0';
 }

@@ -37,13 +37,13 @@ check 'an outcome may be unknown' says 1 'ok 0, fail 0, info [1-9]' with AT=repl
 
 check 'a sweep ends with its workload' says 255 ' 1 runs.*the workload failed' \
 	with AT=reply MISTAKE=exits register --seeds 1..9 --failures 9 --jobs 2 --junit sweep.xml
-check 'nothing is minimised then' lacks minimis
+check 'nothing is minimised then' lacks 'minimis|shrunk in|while shrinking|to shrink:|shrunk run:'
 check 'JUnit has an error that names it' grep -q 'the workload ./register was asked' sweep.xml
 check 'and no failure' grep -q 'failures="0" errors="1"' sweep.xml
 check 'a search ends with it' says 255 'paths.*the workload failed' with AT=reply MISTAKE=exits register --explore
 with AT=reply MISTAKE=exits register --junit one.xml >/dev/null 2>&1
 check 'JUnit of one run names it' grep -q 'the workload ./register was asked' one.xml
-check 'a failure on a smaller run is told, and does not count' says 1 'while minimising, the workload .*status 3' \
+check 'a failure on a smaller run is told, and does not count' says 1 'while shrinking, the workload .*status 3' \
 	with MODEL=null AT=judge MISTAKE=needs-writes register --minimise --minimise-budget 3600 --scenario kept
 check 'the scenario is not that run' says 1 'judge says: odd' \
 	with MODEL=null AT=judge MISTAKE=needs-writes "$eddy" sim --replay kept
