@@ -89,7 +89,7 @@ present_print(struct shown_run *shown, enum rendered rendered)
 	} else {
 		screen_print_apart(&shown->screen);
 		if (diagram != NULL && shown->heading.status != EXIT_CRASH)
-			printf("diagram of the shrunk run: %s\n", diagram);
+			printf("diagram of the minimised run: %s\n", diagram);
 	}
 }
 

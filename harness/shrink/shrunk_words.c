@@ -41,7 +41,7 @@ shrunk_print_sizes(const struct shrunk *shrunk)
 {
 	const struct shrunk_size *before = &shrunk->before, *after = &shrunk->after;
 
-	printf("shrunk in %zu runs: %zu of %zu nodes, %zu of %zu operations, %zu of %zu faults", shrunk->runs,
+	printf("minimised in %zu runs: %zu of %zu nodes, %zu of %zu operations, %zu of %zu faults", shrunk->runs,
 	    after->nodes, before->nodes, after->operations, before->operations, after->faults, before->faults);
 	if (before->choices > 0)
 		printf(", %zu of %zu choices", after->choices, before->choices);

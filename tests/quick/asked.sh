@@ -20,18 +20,18 @@ writes() {
 	says 1 "$writes_regex" "$eddy" sim "$@" --scenario written && expect 1 "$eddy" sim --replay written -q
 }
 
-leaves_whole() { expect 1 "$eddy" sim "$@" --minimise=false >said && ! grep -e '^shrunk in' -e '^  cause' said; }
+leaves_whole() { expect 1 "$eddy" sim "$@" --minimise=false >said && ! grep -e '^minimised' -e '^  cause' said; }
 
 for mode in '' '--seeds 1..3' '--seeds 1..3 --swarm'; do
-	check "--scenario with -q $mode" writes '^shrunk in ' $wrong $mode -q
+	check "--scenario with -q $mode" writes '^minimised in ' $wrong $mode -q
 	check "--minimise=false $mode" leaves_whole $wrong $mode
 	check "both $mode" writes '^scenario written' $wrong $mode --minimise=false
 done
-check '--scenario with --trace' writes '^shrunk in ' $wrong --trace
+check '--scenario with --trace' writes '^minimised in ' $wrong --trace
 check '--minimise=false in a search' leaves_whole $wrong --explore
 check '--store in a search' says 1 'minimised/latest/report.html' "$eddy" sim $wrong --explore --store kept
 check 'a whole run is written' expect 1 "$eddy" sim $wrong --scenario whole --minimise=false
-check '--minimise with --replay' writes '^shrunk in .* 1 of [0-9]+ operations' --replay whole --minimise
+check '--minimise with --replay' writes '^minimised in .* 1 of [0-9]+ operations' --replay whole --minimise
 check '--scenario without a failure' says 0 'none was not written, since no run has failed' \
 	"$eddy" sim $right --scenario none
 

@@ -26,7 +26,7 @@ shows() {
 	name=$1 line=$2
 	shift 2
 	rm -f "$scratch/scenario"
-	check "$name" says 1 '^shrunk in .* still workload' serve --seeds "1..$seeds" "$@"
+	check "$name" says 1 '^minimised .* still workload' serve --seeds "1..$seeds" "$@"
 	check 'the scenario fits on a screen' awk '{ print } END { exit NR > 24 }' "$scratch/scenario"
 	check 'and shows the anomaly' says 1 "$line" serve --replay "$scratch/scenario" --minimise-budget 0
 }

@@ -20,9 +20,9 @@ faults='--nemesis partition,kill,pause --nemesis-interval 3 --time-limit 15 --la
 fits_on_a_screen() { [ "$(wc -l <"$scratch/scenario")" -le 24 ] && expect 1 serve -q --replay "$scratch/scenario"; }
 
 check 'etcd passes a swarm' says 0 ': all valid$' serve $etcd $swarm --seeds "1..${SERVER_SEEDS:-200}"
-check 'its serializable reads are stale' says 1 '^shrunk in .* still workload' serve $etcd $short --concurrency 2n --time-limit 10 -- --serializable
+check 'its serializable reads are stale' says 1 '^minimised .* still workload' serve $etcd $short --concurrency 2n --time-limit 10 -- --serializable
 check 'in a small scenario' fits_on_a_screen
-check 'Redis loses a write' says 1 '^shrunk in .* still workload:lost' serve $sentinel $short --time-limit 15
+check 'Redis loses a write' says 1 '^minimised .* still workload:lost' serve $sentinel $short --time-limit 15
 check 'in a small scenario' fits_on_a_screen
 check 'PySyncObj does, too' says 1 '^  workload  *invalid' serve $syncobj $swarm --seeds 1..50
 for server in "$etcd" "$sentinel" "$syncobj"; do

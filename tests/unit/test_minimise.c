@@ -413,7 +413,7 @@ test_sweep_leaves_a_scenario(void **state)
 			assert_int_equal(unlink(path), 0);
 		options_free(&line.options);
 	}
-	assert_shows(output, "shrunk in ");
+	assert_shows(output, "minimised in ");
 	snprintf(text, sizeof(text), " sim %s --transcript\n", path);
 	assert_shows(output, text);
 	saved = keep(stdout);

@@ -337,8 +337,8 @@ test_what_fails_is_minimised(void **state)
 	assert_int_equal(run_wanted(&line.options, NULL), 1);
 	kept(stdout, saved, output, sizeof(output));
 	options_free(&line.options);
-	assert_shows(output, "\nshrunk in ");
-	assert_null(strstr(strstr(output, "\nshrunk in ") + 1, "\nshrunk in "));
+	assert_shows(output, "\nminimised in ");
+	assert_null(strstr(strstr(output, "\nminimised in ") + 1, "\nminimised in "));
 	assert_int_equal(access(path, R_OK), 0);
 }
 

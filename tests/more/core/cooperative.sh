@@ -49,7 +49,7 @@ if has python3; then
 	check 'a search' says 0 ' states, ' sim $node --node-count 2 --explore --ops 2 --states 10
 
 	changed hasty.py 's/print("store".*/turns.send(me, message["src"], reply); return &/'
-	check 'a reply before its record is found' says 1 'shrunk in .* still workload:lost' \
+	check 'a reply before its record is found' says 1 'minimised .* still workload:lost' \
 		sim --cooperative --bin "$scratch/hasty.py" --node-count 1 --nemesis disk --seeds 1..50
 	check 'its scenario fails' says 1 'fault .*disk' "$eddy" sim --replay "$scratch/scenario" --trace
 	check 'the right node loses nothing' sim -q $node --node-count 1 --nemesis disk --seeds 1..5

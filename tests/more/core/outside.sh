@@ -37,7 +37,7 @@ check 'an outcome may be unknown' says 1 'ok 0, fail 0, info [1-9]' with AT=repl
 
 check 'a sweep ends with its workload' says 255 ' 1 runs.*the workload failed' \
 	with AT=reply MISTAKE=exits register --seeds 1..9 --failures 9 --jobs 2 --junit sweep.xml
-check 'nothing is minimised then' lacks 'minimis|shrunk in|while shrinking|to shrink:|shrunk run:'
+check 'nothing is minimised then' lacks 'minimis|while shrinking|to shrink:'
 check 'JUnit has an error that names it' grep -q 'the workload ./register was asked' sweep.xml
 check 'and no failure' grep -q 'failures="0" errors="1"' sweep.xml
 check 'a search ends with it' says 255 'paths.*the workload failed' with AT=reply MISTAKE=exits register --explore

@@ -34,7 +34,7 @@ named='node\.c:6: json_pack\(\) met the error'
 
 write_node 'if (*requests == 2) json_decref(json_pack("i", m->msg_id));'
 check 'a single run' says 255 "$named" simulate --store store
-check 'is shrunk' has_line '^shrunk in .* 2 of [0-9]+ operations.* error-in-c:the-arguments-do-not-fit-their-format'
+check 'is shrunk' has_line '^minimised .* 2 of [0-9]+ operations.* error-in-c:the-arguments-do-not-fit-their-format'
 check 'eddy why' says 0 "$named" "$eddy" why
 debugs() { echo backtrace | "$eddy" debug; }
 [ -z "$traces" ] || ! has gdb || check 'eddy debug' says 0 '#0 +handle .*node\.c' debugs

@@ -12,5 +12,5 @@ has python3 || skip_rest "${about}Python is missing"
 
 check 'a poll skips a message' says 1 'still workload:.*poll-skip' "$eddy" sim -w kafka --node-count 2 --concurrency 2n \
 	--time-limit 8 --rate 1000 --seed 1 --store "$scratch/store" --bin tests/labs/glomers/log.py -- skips dawdles
-check 'thousands of operations become fewer than ten' grep -E '^shrunk in .* [0-9] of [0-9]{4} operations' "$said"
+check 'thousands of operations become fewer than ten' grep -E '^minimised .* [0-9] of [0-9]{4} operations' "$said"
 finish

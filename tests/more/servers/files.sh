@@ -47,7 +47,7 @@ if has python3; then
 		check "$way: the first run with an absolute path" says 0 '^Valid' keep $outside
 		check "$way: it is not warned of" lacks 'left from before'
 		check "$way: the leak is named" says 255 "leaks between runs: n0 .*/$way," keep --rate 2 --seeds 2..9 $outside
-		check "$way: and not minimised" lacks '^shrunk in'
+		check "$way: and not minimised" lacks '^minimised'
 	done
 fi
 

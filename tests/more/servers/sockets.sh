@@ -46,7 +46,7 @@ if has python3; then
 	check 'nodes may have any names' sim -q --bin tests/vtime/tcp_set.py --time-limit 3 --nodes alpha,beta
 	check '--trace shows the bytes' says 0 'deliver n0 -> n1 .*"connection":"n0:[0-9]* to n1:7000".*"text":"\[0' sim $tcp --trace
 	check 'a read may get half a line' says 255 'half a line' sim $tcp --minimise=false -- --hasty
-	check 'a kill loses what was not passed on' says 1 'shrunk in .* 1 of [0-9]* faults' \
+	check 'a kill loses what was not passed on' says 1 'minimised .* 1 of [0-9]* faults' \
 		sim $tcp --nemesis kill --rate 20 --seeds 1..10
 	check 'nothing is concluded from the bytes' expect 1 grep 'never reached\|no message of' "$said"
 	check 'the finding needs only the history' has_line '^Value .* was acknowledged, but is missing at'

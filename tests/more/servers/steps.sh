@@ -79,7 +79,7 @@ last=100000
 check 'an endless experiment is cut short' says 1 'needs the operation in row 2' unwrapped skew restless
 check 'so is an endless attempt' says 1 ' 2 of 4 operations' skew restless --minimise --scenario "$scratch/small"
 # shellcheck disable=SC2086 # flags
-check 'a server shrinks to its witnesses in a few runs' says 1 'shrunk in .* [23] of [0-9]{3} operations' \
+check 'a server shrinks to its witnesses in a few runs' says 1 'minimised in .* [23] of [0-9]{3} operations' \
 	"$eddy" sim $node --node-count 1 --concurrency 8 --rate 200 --time-limit 3 --seed 1 --turn-limit 600 \
 	--minimise-work 1 -- server
 finish

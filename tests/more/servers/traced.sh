@@ -75,7 +75,7 @@ if has python3; then
 	check 'runs that differ' says 0 'second run: .*init_ok' ids --quiet=false --seeds 1..1 'os.readlink("/proc/self")'
 
 	broadcast='-w broadcast --bin tests/vtime/broadcast.py --rate 20'
-	check 'a bug is found and minimised' says 1 'shrunk in .* still workload:lost' \
+	check 'a bug is found and minimised' says 1 'minimised .* still workload:lost' \
 		sim $broadcast --node-count 2 --time-limit 3 --latency 50 --seeds 1..50 -- --hasty
 	check 'it is explained' grep -q -e 'It needs ' -e 'It fails without any fault' "$said"
 	check 'its scenario fails' says 1 'deliver .*gossip_ok' "$eddy" sim --replay "$scratch/scenario" --trace

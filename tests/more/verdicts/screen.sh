@@ -190,7 +190,7 @@ compare_views() {
 	check 'and ends with its totals' ends_with '^seeds 1\.\.[0-9]+: .*: not valid$'
 	check 'a replay that minimises gets one explanation' pipes 1 sim --replay views/scenario-broadcast-1 --minimise
 	check 'and the whole report' in_full
-	check 'and its size' has_line '^shrunk in [0-9]+ runs: ' shown
+	check 'and its size' has_line '^minimised in [0-9]+ runs: ' shown
 	check 'and ends with the scenario' ends_with '^scenario .*; again with: '
 
 	check 'a run that there was no time to shrink' replays 1 sim $once --minimise-work 0.001
