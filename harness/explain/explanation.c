@@ -97,6 +97,9 @@ explanation_is_wrong(const struct explanation *e, const struct explanation_row *
 
 	if (row->shown == NULL)
 		return explanation_is_witness(row);
+	for (size_t i = 0; i < finding->alike_count; i++)
+		if (finding_row(finding, &e->transcript, finding->alike[i]) == row->shown->number)
+			return true;
 	for (size_t i = 0; i < finding->op_count; i++)
 		if (finding_row(finding, &e->transcript, finding->ops[i]) == row->shown->number)
 			return finding_objects_to(finding, finding->ops[i]);

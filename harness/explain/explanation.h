@@ -61,7 +61,10 @@ void explanation_finish(struct explanation *);
 void explanation_free(struct explanation *);
 /* Returns whether a row is a witness or a moment of the finding. */
 bool explanation_is_witness(const struct explanation_row *);
-/* Returns whether it is such a row, and not one that only proves another answer wrong (finding_objects_to()). */
+/*
+ * Returns whether it is such a row, and not one that only proves another answer wrong (finding_objects_to()), or
+ * whether its answer is wrong in the same way.
+ */
 bool explanation_is_wrong(const struct explanation *, const struct explanation_row *);
 /* Appends a finished explanation as JSON (docs/reference/history.md). */
 void explanation_write(struct buffer *, const struct explanation *);

@@ -69,6 +69,15 @@ finding_cite_wrong(struct finding *finding, const struct op *op)
 	return finding_cite(finding, op);
 }
 
+void
+finding_alike(struct finding *finding, const struct history *h, const struct op *op)
+{
+	if (finding->alike == NULL)
+		finding->alike = arena_alloc(finding->arena, h->count * sizeof(*finding->alike));
+	if (op != NULL && finding->alike_count < h->count)
+		finding->alike[finding->alike_count++] = op;
+}
+
 bool
 finding_objects_to(const struct finding *finding, const struct op *witness)
 {

@@ -36,6 +36,9 @@ struct finding {
 	const struct op *ops[FINDING_OPS];
 	size_t op_count;
 	const struct op *wrong; /* the witness whose answer is wrong; NULL: they are only wrong together */
+	/* The answers that are wrong in the same way, whether or not they are witnesses. It may be empty. */
+	const struct op **alike;
+	size_t alike_count;
 	/* The elements, keys or ids in question. No row elides them, and a slice prefers messages that have them. */
 	const struct value *subjects[FINDING_SUBJECTS];
 	size_t subject_count;
@@ -90,6 +93,8 @@ size_t finding_row(const struct finding *, const struct transcript *, const stru
 const char *finding_cite(struct finding *, const struct op *);
 /* The same for the one operation whose answer is wrong. */
 const char *finding_cite_wrong(struct finding *, const struct op *);
+/* Adds a completion of this history to `alike`. It ignores NULL. */
+void finding_alike(struct finding *, const struct history *, const struct op *);
 /* Returns whether a witness is the wrong answer, or one of several that do not fit together. */
 bool finding_objects_to(const struct finding *, const struct op *witness);
 /* Sets the title to the first sentence of an error's meaning, or to its name if it has none. */

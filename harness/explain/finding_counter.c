@@ -78,6 +78,8 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	}
 	finding->seen = words_join(arena, finding->seen, " ", other_reads(arena, h, read));
 	finding_subject(finding, read->value);
+	for (size_t i = 0; i < evidence_length(errors); i++)
+		finding_alike(finding, h, evidence_op(evidence, evidence_item(errors, i)));
 	if (finding_is_late(finding, evidence))
 		finding_printf(finding, title, "The counter is late%s", strchr(finding->title, ':'));
 

@@ -42,6 +42,15 @@ find_read(const struct history *h, const struct value *element, size_t times)
 	return NULL;
 }
 
+/* Notes that all reads are wrong which return an element at least so many times. */
+static void
+object_to_reads(struct finding *finding, const struct history *h, const struct value *element, size_t times)
+{
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (evidence_is_ok(op, "read") && evidence_occurrences(op->value, element) >= times)
+			finding_alike(finding, h, op);
+}
+
 /* The completion of each node's last read. The array ends with NULL. */
 static const struct op **
 last_reads(struct arena *arena, const struct history *h)
@@ -166,6 +175,10 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 	}
 	tell_missing(finding, evidence->history, element);
 	tell_extent(finding, evidence->history, reads);
+	for (const struct op **read = reads; *read != NULL; read++)
+		if ((*read)->final && (*read)->type == OP_OK && op_partner(evidence->history, *read) > element->known &&
+		    evidence_occurrences((*read)->value, element->value) == 0)
+			finding_alike(finding, evidence->history, *read);
 	add = find_add(evidence->history, element->value);
 	if (add != NULL && add->type == OP_OK && finding_is_late(finding, evidence))
 		finding_printf(finding, title, "Value %s was acknowledged, but is late at %s",
@@ -186,6 +199,7 @@ find_repeated(struct finding *finding, const struct history *h, const struct set
 	name = words_value(finding->arena, element->value);
 	finding_op(finding, find_add(h, element->value));
 	finding_subject(finding, element->value);
+	object_to_reads(finding, h, element->value, 2);
 	finding_printf(finding, title, "A read returned %s more than once", name);
 	finding->seen_says_all = true;
 	finding->promised = "A read returns each value once.";
@@ -206,6 +220,7 @@ find_invented(struct finding *finding, const struct history *h, const struct set
 		return false;
 	name = words_value(finding->arena, element->value);
 	finding_subject(finding, element->value);
+	object_to_reads(finding, h, element->value, 1);
 	finding->seen_says_all = true;
 	finding->promised = "A read returns only values that clients have added.";
 	if ((add = find_add(h, element->value)) != NULL) {

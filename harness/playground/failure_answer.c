@@ -39,8 +39,10 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 	put_text(arena, map, "what", row->what);
 	put_text(arena, map, "outcome", row->outcome);
 	put_text(arena, map, "notes", row->notes);
-	if (explanation_is_witness(row))
-		put_text(arena, map, "role", explanation_is_wrong(e, row) ? "wrong" : "witness");
+	if (explanation_is_wrong(e, row))
+		put_text(arena, map, "role", "wrong");
+	else if (explanation_is_witness(row))
+		put_text(arena, map, "role", "witness");
 	put_line(arena, map, "line", m);
 	put_line(arena, map, "replyLine", m != NULL ? transcript_entry(&e->transcript, m)->reply : NULL);
 	return map;

@@ -3,31 +3,44 @@
 #include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
 
+/* Returns the next completion from this operation on that lacks its request's text, or NULL. */
+static const struct op *
+next_wrong(const struct history *h, const struct op *op)
+{
+	for (; op < h->ops + h->count; op++) {
+		const struct value *echo = value_get(op->value, "echo");
+		const struct op *asked = op_partner(h, op);
+
+		if (op->type != OP_INVOKE && op->type != OP_INFO && asked != NULL &&
+		    (echo == NULL || !value_equal(asked->value, echo)))
+			return op;
+	}
+	return NULL;
+}
+
 bool
 echo_finding(struct finding *finding, const struct evidence *evidence)
 {
 	const struct history *h = evidence->history;
+	const struct op *op = next_wrong(h, h->ops);
+	const struct value *sent, *echo;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
-		const struct value *echo = value_get(op->value, "echo");
-		const struct op *asked = op_partner(h, op);
-
-		if (op->type == OP_INVOKE || op->type == OP_INFO || asked == NULL ||
-		    (echo != NULL && value_equal(asked->value, echo)))
-			continue;
-		finding->title = op->type == OP_OK ? "An echo came back changed" : "An echo was refused";
-		finding->promised = "A node answers an echo with the same text.";
-		finding->seen_says_all = op->type == OP_OK;
-		finding->expected = asked->value;
-		finding->actual = echo;
-		finding_printf(finding, seen, "A client sent %s to %s, but got %s back%s.",
-		    words_value(finding->arena, asked->value), evidence_node(op),
-		    echo != NULL ? words_value(finding->arena, echo) : "no echo", finding_cite(finding, op));
-		finding_subject(finding, echo);
-		finding_subject(finding, asked->value);
-		return true;
-	}
-	return false;
+	if (op == NULL)
+		return false;
+	sent = op_partner(h, op)->value;
+	echo = value_get(op->value, "echo");
+	finding->title = op->type == OP_OK ? "An echo came back changed" : "An echo was refused";
+	finding->promised = "A node answers an echo with the same text.";
+	finding->seen_says_all = op->type == OP_OK;
+	finding->expected = sent;
+	finding->actual = echo;
+	finding_printf(finding, seen, "A client sent %s to %s, but got %s back%s.", words_value(finding->arena, sent),
+	    evidence_node(op), echo != NULL ? words_value(finding->arena, echo) : "no echo", finding_cite(finding, op));
+	finding_subject(finding, echo);
+	finding_subject(finding, sent);
+	for (; op != NULL; op = next_wrong(h, op + 1))
+		finding_alike(finding, h, op);
+	return true;
 }
 
 void

@@ -66,6 +66,8 @@ unique_ids_finding(struct finding *finding, const struct evidence *evidence)
 	    evidence_node(first), words_value(finding->arena, id), finding_cite(finding, first), evidence_node(again),
 	    finding_cite(finding, again));
 	finding_subject(finding, id);
+	for (const struct op *op = first; op != NULL; op = next_with(h, op + 1, id))
+		finding_alike(finding, h, op);
 	return true;
 }
 
