@@ -88,6 +88,8 @@ describe_cluster(struct play_request *r)
 	answer_value(a, "nodes", nodes);
 	answer_number(a, "workers", test->concurrency);
 	answer_number(a, "latency", test->latency.mean_ms * MS_NS);
+	answer_number(a, "recovery",
+	    workload_has_final(test->workload) ? (int64_t)(test->schedule.recovery_s * (double)S_NS) : 0);
 	answer_value(a, "mayLie",
 	    value_bool(promise_includes(promise, "lie") || (test->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0));
 	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));

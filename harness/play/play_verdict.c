@@ -19,6 +19,17 @@ has_violation(const struct run *run)
 }
 
 /* The page knows an operation by its worker and its time. */
+static const struct value *
+answer_of(const struct play_request *r, const struct op *op)
+{
+	struct arena *arena = &r->answer->arena;
+	struct value *map = value_collection(arena, VALUE_MAP);
+
+	value_put_int(arena, map, "time", op->time);
+	value_put_int(arena, map, "worker", op->process % r->test->concurrency);
+	return map;
+}
+
 static void
 add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *log)
 {
@@ -27,17 +38,11 @@ add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *
 	struct value *answers = value_collection(arena, VALUE_VECTOR);
 
 	(void)log;
-	for (size_t i = 0; i < e->finding.op_count; i++) {
-		const struct op *op = e->finding.ops[i];
-		struct value *map;
-
-		if (!finding_objects_to(&e->finding, op))
-			continue;
-		map = value_collection(arena, VALUE_MAP);
-		value_put_int(arena, map, "time", op->time);
-		value_put_int(arena, map, "worker", op->process % r->test->concurrency);
-		value_push(arena, answers, map);
-	}
+	for (size_t i = 0; i < e->finding.op_count; i++)
+		if (finding_objects_to(&e->finding, e->finding.ops[i]))
+			value_push(arena, answers, answer_of(r, e->finding.ops[i]));
+	for (size_t i = 0; i < e->finding.alike_count; i++)
+		value_push(arena, answers, answer_of(r, e->finding.alike[i]));
 	answer_value(r->answer, "wrong", answers);
 }
 
@@ -79,6 +84,7 @@ tell_verdict(struct play_request *r, const struct run *run, bool explains)
 	answer_begin(a, "verdict");
 	answer_text(a, "hash", arena_printf(&a->arena, "%016" PRIx64, run->hash));
 	answer_number(a, "status", run_exit_status(run));
+	answer_number(a, "duration", run->duration_ns);
 	if (has_violation(run))
 		failure_of_run(failure, run);
 	else

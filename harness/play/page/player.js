@@ -41,6 +41,16 @@ class Player {
     /** @type {Promise<unknown>} */
     this.queue = Promise.resolve();
     this.sought = 0;
+    /** @type {WeakMap<Scenario, number>} When each run ends, once it has been judged as a whole. */
+    this.endings = new WeakMap();
+  }
+
+  /** When the run ends. Until that is known, it is when the last requests are due. */
+  get ending() {
+    const { scenario, cluster, film } = this;
+    if (film.isLast) return film.to;
+    const due = scenario.end + (scenario.concludes ? cluster.recovery : 0);
+    return this.endings.get(scenario) ?? Math.max(due, scenario.events[scenario.events.length - 1]?.time ?? 0);
   }
 
   get afterglow() {

@@ -1,8 +1,8 @@
 // @ts-check
 
 /**
- * A scenario as the page edits it (harness/scenario/scenario.h). The page knows only the first word and the time of each
- * line. Times are nanoseconds.
+ * A scenario as the page edits it (harness/scenario/scenario.h). The page knows only the first word and the time of
+ * each line. Times are nanoseconds.
  *
  * @typedef {{ time: number, line: string, isTyped?: boolean }} ScenarioEvent
  */
@@ -31,6 +31,7 @@ class Scenario {
     this.isExact = isExact;
     /** When clients and faults stop. The recovery and the final reads follow. */
     this.end = end ?? events.filter(({ line }) => line.startsWith("op")).pop()?.time ?? 0;
+    this.concludes = concludes;
     this.body = [
       ...(end === undefined ? [] : [`end ${timeInFile(end)}${isExact ? " exactly" : ""}`]),
       ...(concludes ? ["conclude"] : []),

@@ -34,7 +34,7 @@ class Session {
 
   updateControls() {
     const { scenario, film, now, isPlaying, pending, earlier, takesClicks, allowed } = this.player;
-    const last = Math.max(scenario.end, now, film.isLast ? film.to : 0);
+    const last = Math.max(scenario.end, now, this.player.ending);
     const faults = () => scenario.events.filter(({ line }) => line.startsWith("fault")).slice(0, SHOWN.marks);
     if (pending === 0) setSlider(inputById("time"), { min: film.beginning, max: last, value: now });
     byId("time").setAttribute("aria-valuetext", timeInWords(now));

@@ -6,7 +6,7 @@
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
  *   mayLie: boolean, lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
- *   title?: string, job?: string, promise?: string, phrases: Phrase[],
+ *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[],
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
@@ -14,7 +14,7 @@
  * has given up.
  * @typedef {{
  *   failure: string, hash?: string, doubt?: string, obstacle?: string, warning?: string, lacksSuccess?: boolean,
- *   title?: string, seen?: string, printed?: string, caveat?: string, wrong?: WrongAnswer[],
+ *   title?: string, seen?: string, printed?: string, caveat?: string, wrong?: WrongAnswer[], duration?: number,
  * }} Verdict
  * @typedef {{ time: number, worker: number }} WrongAnswer
  *

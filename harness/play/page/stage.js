@@ -28,6 +28,8 @@ class Stage {
     /** @type {Map<string, string>} The usual role gets the plainest colour. */
     this.roles = new Map([[this.graph.usualRole, "tint0"]]);
     this.serviceCount = 0;
+    /** @type {Film | undefined} The last one whose services are drawn. */
+    this.film = undefined;
     const { x, y } = this.places.corner;
     byId("stage").setAttribute("viewBox", `${-x} ${-y} ${2 * x} ${2 * y}`);
     byId("stage").replaceChildren();
@@ -166,8 +168,11 @@ class Stage {
     return () => clients.update(this.player);
   }
 
-  /** A service appears with its first message. */
+  /** A service appears as soon as a film has a message for it, which is usually before that is sent. */
   drawNewServices() {
+    const { film } = this.player;
+    if (film !== this.film) for (const { message } of film.flights) this.places.of(message.dest);
+    this.film = film;
     for (const [name, place] of [...this.places.services].slice(this.serviceCount)) {
       const group = draw(byId("nodes"), "g", { class: "service", transform: movedTo(place) });
       draw(group, "rect", { x: -36, y: -18, width: 72, height: 36, rx: 4, class: "body" });

@@ -71,6 +71,7 @@ class Referee {
       await nextFrame();
       const verdict = await this.simulator.judge(run, "explain");
       if (!isWanted()) return;
+      if (isWhole && verdict.duration) this.player.endings.set(run, verdict.duration + this.player.film.beginning);
       if (verdict.wrong || this.player.wrong.length > 0) this.player.wrong = verdict.wrong ?? [];
       if (verdict.failure) this.showFailure(verdict, run, isWhole);
       else this.showSuccess(verdict, isWhole);

@@ -11,6 +11,10 @@
 /** @param {RegExp[]} patterns */
 const anyPattern = (patterns) => new RegExp(patterns.map(({ source }) => source).join("|"), "gm");
 
+const MARKDOWN_TAB = 4; // columns, as in tutorial.css
+/** What stands before the content of a line: a mark, space, and in a row of a run its number and time. */
+const MARKDOWN_LEAD = /^[>+-]?[\t ]*(\d+ +[\d.]+ s +)?/;
+
 const MARKDOWN_SPANS = anyPattern([
   /`(?<code>[^`]+)`/,
   /\*\*(?<strong>[^*]+)\*\*/,
@@ -71,8 +75,21 @@ function drawMarkdownTable(text, targets) {
   return html("table", "", drawRow(head, "th"), ...rows.map((row) => drawRow(row, "td")));
 }
 
-/** @param {string} line */
-const drawLineOfDiff = (line) => html({ "+": "ins", "-": "del" }[line[0]] ?? "span", "", line);
+/**
+ * Each line is an element, so that it can wrap by itself. Its --indent is the width of what MARKDOWN_LEAD finds.
+ * @param {string} text
+ * @param {boolean} isDiff
+ */
+function drawMarkdownCode(text, isDiff = false) {
+  const lines = text.split(/^/m).map((line) => {
+    const element = html((isDiff && { "+": "ins", "-": "del" }[line[0]]) || "span", "", line);
+    const lead = [...(MARKDOWN_LEAD.exec(line)?.[0] ?? "")];
+    const columns = lead.reduce((at, letter) => at + (letter === "\t" ? MARKDOWN_TAB - (at % MARKDOWN_TAB) : 1), 0);
+    element.style.setProperty("--indent", `${columns}ch`);
+    return element;
+  });
+  return html("pre", "", ...lines);
+}
 
 /**
  * The page has a title of its own, so each heading is one level lower. Its data-anchor is that of anchorOf().
@@ -83,9 +100,8 @@ const drawLineOfDiff = (line) => html({ "+": "ins", "-": "del" }[line[0]] ?? "sp
 function drawMarkdown(text, targets) {
   return [...`${text}\n`.matchAll(MARKDOWN_BLOCKS)].flatMap(({ groups = {} }) => {
     const { language, fenced, summary, folded, level, heading, indented, table, paragraph } = groups;
-    if (language === "diff") return html("pre", "", ...fenced.split(/^/m).map(drawLineOfDiff));
-    if (fenced) return html("pre", "", fenced);
-    if (indented) return html("pre", "", indented.replace(/^ {4}/gm, ""));
+    if (fenced) return drawMarkdownCode(fenced, language === "diff");
+    if (indented) return drawMarkdownCode(indented.replace(/^ {4}/gm, ""));
     if (summary) return html("details", "", html("summary", "", summary), ...drawMarkdown(folded, targets));
     if (table) return drawMarkdownTable(table, targets);
     if (paragraph) return html("p", "", ...drawMarkdownSpans(paragraph, targets));

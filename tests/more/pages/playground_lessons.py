@@ -12,7 +12,7 @@ from urllib.parse import unquote
 
 from play_page import PLAYGROUND, Page, run_in_chromium
 from playground import choose, fits_the_width, is_solved
-from playing import EDDY, ROOT, contains, equal, found, hash_in
+from playing import EDDY, ROOT, contains, equal, found, hash_in, written
 
 
 def test_the_first_screen_says_what_is_checked(page: Page) -> None:
@@ -163,6 +163,52 @@ def test_the_tutorial_fits_a_phone(page: Page) -> None:
     shows_section(page, "A stale read")
     contains(page.text("#cards"), "seq-kv")
     fits_the_width(page)
+    page.load(f"{PLAYGROUND}#tutorial=7-1")
+    page.verdict()
+    equal(len(page.browser.sees("#headline, #finding")), 2)
+    for height in page.each("#headline, #finding", "scrollHeight - e.clientHeight"):
+        equal(height, 0)
+    bottom = max(page.each("#nodes > g", "getBoundingClientRect().bottom"))
+    assert bottom < page.each("footer", "getBoundingClientRect().top")[0], "the cluster is out of sight"
+    page.browser.run("scrollTo(0, 1000)")
+    assert page.browser.sees("#headline"), "the verdict has scrolled away"
+
+
+def test_a_lost_update_is_shown_whole(page: Page) -> None:
+    page.browser.resize(1366, 768)
+    page.load(f"{PLAYGROUND}#tutorial=7-1")
+    page.verdict()
+    page.wait("document.querySelectorAll('#clients .wrong').length === 2")
+    equal((page.each("#clients .wrong text"), page.each(".service text")), (["✗ read 4"] * 2, ["seq-kv"]))
+    equal(set(page.each("#chapter pre", "scrollWidth - e.clientWidth")), {0})
+    end = page.now()
+    assert end > 10, end
+    for moment in (0, 0.039, 5):
+        page.seek(moment)
+        page.verdict()
+        equal(float(page.each("#time", "max")[0]) / 1e9, end)
+
+
+def test_the_slider_includes_the_recovery_from_the_start(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#puzzle=lose-a-broadcast")
+    span = float(page.each("#time", "max")[0]) / 1e9
+    equal(span, page.browser.run("page.session.player.scenario.end") / 1e9 + 10)
+
+
+def test_other_wrong_answers_are_red_too(page: Page) -> None:
+    """The finding cites only one of these answers, or two of the ids."""
+    for program, flags, operations, count in (
+        ("docs/tutorial/steps/2.1/unique-ids.c", "-w unique-ids", [f"{i} generate nil" for i in range(3)], 3),
+        ("docs/tutorial/steps/3.1/broadcast-plain.c", "-w broadcast", ["0 broadcast 7"], 2),
+    ):
+        lines = "".join(f"op 0.{i + 1} {operation}\n" for i, operation in enumerate(operations))
+        text = f"format 2\nrun {flags} --node {program} --seed 1 --node-count 3\n{lines}conclude\n"
+        page.load(PLAYGROUND)
+        page.chromium.drop(written("three.scenario", text))
+        page.await_text("#program", program)
+        page.seek(100)
+        contains(page.verdict(), "✗ The run fails")
+        equal(len(page.each("#history .wrong")), count)
 
 
 # ---- the path
