@@ -13,11 +13,14 @@
 #include "harness/shrink/cause/experiment.h"
 #include "script.h"
 
-#define TESTS_MAX  (2 * GLOMERS_TESTS_MAX) /* of a challenge; an id is its index times this, plus that of the test */
-#define MINIMISE_S 8                       /* see struct shrink_limits */
+/* An id is the index of the challenge times TESTS_MAX, plus that of the test. The short run has the last index. */
+#define TESTS_MAX   (2 * GLOMERS_TESTS_MAX + 1)
+#define SHORT_INDEX (TESTS_MAX - 1)
+#define MINIMISE_S  8 /* see struct shrink_limits */
 
-#define MARK_FLAGS "--as-maelstrom --seed 1"
-#define SLOW_FLAGS "--seed 1 --rate 2 --latency 100" /* for a run that the eye can follow */
+#define MARK_FLAGS  "--as-maelstrom --seed 1"
+#define SHORT_FLAGS "--time-limit 2 --rate 20"
+#define SLOW_FLAGS  "--seed 1 --rate 2 --latency 100" /* for a run that the eye can follow */
 
 /* The words in `more` override the flags of the test. The options are in the arena, and need not be freed. */
 static struct options *
@@ -74,6 +77,17 @@ list_test(struct answer_writer *a, const struct challenge *challenge, int id)
 	answer_end(a);
 }
 
+static void
+list_short_run(struct answer_writer *a, int id)
+{
+	answer_begin(a, "test");
+	answer_number(a, "id", id);
+	answer_text(a, "title", "A short run");
+	answer_text(a, "flags", SHORT_FLAGS);
+	answer_value(a, "isShort", value_bool(true));
+	answer_end(a);
+}
+
 void
 exercise_list(struct answer_writer *a)
 {
@@ -90,6 +104,7 @@ exercise_list(struct answer_writer *a)
 		answer_text(a, "note", challenge->note);
 		add_whole_run(a, options_of(&a->arena, challenge->marks[0].run, SLOW_FLAGS));
 		answer_end(a);
+		list_short_run(a, i * TESTS_MAX + SHORT_INDEX);
 		for (int k = 0; k < challenge->mark_count + challenge->search_count; k++)
 			list_test(a, challenge, i * TESTS_MAX + k);
 	}
@@ -117,6 +132,16 @@ add_shrunk_run(struct answer_writer *a, const struct shrunk *shrunk, const struc
 	screen_free(&size);
 }
 
+static void
+preview(const struct answer_writer *a)
+{
+	struct buffer line = {0};
+
+	json_write(&line, a->line);
+	script_preview(line.bytes, line.length);
+	buffer_free(&line);
+}
+
 /* A run stays whole if it has no failure signature, or costs too much. */
 static void
 add_failure(struct answer_writer *a, const struct run *run, const struct options *options)
@@ -126,8 +151,11 @@ add_failure(struct answer_writer *a, const struct run *run, const struct options
 	struct buffer error = {0};
 	char failure[FAILURE_MAX];
 
-	status_set(STATUS_STEP, "shrinking a run that fails");
 	failure_of_run(failure, run);
+	answer_text(a, "signature", failure);
+	answer_text(a, "found", report_title(&a->arena, run, &options->test));
+	preview(a);
+	status_set(STATUS_STEP, "shrinking a run that fails");
 	if (failure[0] != '\0' && shrink(&shrunk, options, NULL, NULL, limits, &error) && !shrunk.gave_up &&
 	    shrunk.failure[0] != '\0') {
 		add_shrunk_run(a, &shrunk, &options->test);
@@ -161,6 +189,26 @@ add_warnings(struct answer_writer *a, const struct value *results)
 			lines =
 			    words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", finding->title));
 	answer_text(a, "warnings", lines);
+}
+
+/* It has too few operations for the bounds, and perhaps for a verdict. So it only looks for a violation. */
+static void
+try_short_run(struct answer_writer *a, const struct test_case *test)
+{
+	struct options *options = options_of(&a->arena, test, MARK_FLAGS " " SHORT_FLAGS);
+	char failure[FAILURE_MAX];
+	struct run run;
+
+	options->test.is_short = true;
+	run_test(&run, &options->test);
+	failure_of_run(failure, &run);
+	if (failure[0] != '\0' && (run.crashed || run.verdict == VERDICT_INVALID) && !report_is_too_short(&run)) {
+		add_result(a, "failed", "it fails");
+		add_failure(a, &run, options);
+	} else {
+		add_result(a, "passed", "nothing found");
+	}
+	run_free(&run);
 }
 
 static bool
@@ -294,10 +342,12 @@ exercise_test(struct answer_writer *a, int id)
 {
 	const struct challenge *challenge = &glomers_load(&a->arena)->challenges[id / TESTS_MAX];
 	const int index = id % TESTS_MAX;
-	const struct challenge_test *test = test_of(challenge, index);
+	const struct challenge_test *test = test_of(challenge, index == SHORT_INDEX ? 0 : index);
 
 	answer_begin(a, "outcome");
-	if (index >= challenge->mark_count)
+	if (index == SHORT_INDEX)
+		try_short_run(a, test->run);
+	else if (index >= challenge->mark_count)
 		search(a, test);
 	else if (index > 0 || challenge->glance_s == NULL || !fails_at_a_glance(a, test->run, challenge->glance_s))
 		mark(a, test, index == 0 && challenge->shows_costs);

@@ -7,9 +7,15 @@
 
 #include "harness/play/answer.h"
 
-/* Writes a line "challenge" for each challenge, and after it a line "test" for each of its marks and searches. */
+/*
+ * Writes a line "challenge" for each challenge. A line "test" follows for each of its tests: a short run of the first
+ * mark, the marks, and the searches.
+ */
 void exercise_list(struct answer_writer *);
-/* Runs the test with this id, and writes a line "outcome". A run that fails is shrunk and explained. */
+/*
+ * Runs the test with this id, and writes a line "outcome". A run that fails is shrunk and explained. That takes time,
+ * so script_preview() first gets the line as it is then, with the result and the title of the finding.
+ */
 void exercise_test(struct answer_writer *, int id);
 
 #endif

@@ -3,6 +3,7 @@
 #define SCRIPT_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Scenarios name it as --bin, with --cooperative. So a native eddy replays them with the downloaded file. */
@@ -15,5 +16,7 @@
 void script_note_senders(bool on);
 /* Returns the line of the code that has sent the message with this id in that run, or 0. */
 int script_sender(int64_t id);
+/* Gives the page a line of JSON while the job goes on. script_imports.js defines it. */
+void script_preview(const char *line, size_t length);
 
 #endif

@@ -85,6 +85,14 @@ class ScriptHost {
     this.#status = level === STATUS_RUN ? { ...this.#status, run: text } : { step: text, run: "" };
   }
 
+  /**
+   * Passes on what the job knows so far.
+   * @param {Uint8Array} bytes
+   */
+  preview(bytes) {
+    self.postMessage({ preview: this.#decoder.decode(bytes) });
+  }
+
   /** @param {boolean} nodesRun */
   #beat(nodesRun) {
     if (!this.#code) return;

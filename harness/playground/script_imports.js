@@ -1,4 +1,4 @@
-// A library for emcc, with the functions that script.c imports.
+// A library for emcc, with the functions that script.c and script.h import.
 mergeInto(LibraryManager.library, {
   script_start: function (seed, notesSenders) {
     return scriptHost.start(seed, Boolean(notesSenders));
@@ -14,6 +14,9 @@ mergeInto(LibraryManager.library, {
   },
   script_rest: function () {
     scriptHost.rest();
+  },
+  script_preview: function (line, length) {
+    scriptHost.preview(HEAPU8.subarray(line, line + length));
   },
   script_tell: function (level, text, length) {
     scriptHost.tell(level, HEAPU8.subarray(text, text + length));

@@ -25,6 +25,8 @@ void report_print_verdict(const struct run *, const struct test_options *);
 void report_print_incidents(const struct run *);
 /* The verdict in a sentence. */
 const char *report_verdict(struct arena *, const struct run *);
+/* Returns the title of a failed run's finding, in the arena. It does without the messages, so it repeats no run. */
+const char *report_title(struct arena *, const struct run *, const struct test_options *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */
 bool report_is_too_short(const struct run *);
 /* Whether Ctrl-C has ended a simulation in which servers sent messages. report_explain() shows those. */
@@ -38,6 +40,7 @@ void report_figures(struct buffer *, const char *checker, const struct value *re
  * them. Returns whether it has stored the pages of a failure.
  */
 bool report_explain(const struct run *, const struct test_options *, const struct report_context *, struct screen *);
+const char *report_title(struct arena *, const struct run *, const struct test_options *);
 /* The same for a run that fails for a reason that its checkers do not know. The finding points into the trace. */
 void report_own_verdict(const struct run *, const struct test_options *, const struct report_context *,
     const struct trace *, const struct finding *, struct screen *);

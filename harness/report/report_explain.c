@@ -214,6 +214,20 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	finding_add_exception(finding, logged, &options->cluster);
 }
 
+const char *
+report_title(struct arena *arena, const struct run *run, const struct test_options *options)
+{
+	const struct trace none = {0};
+	struct explanation e;
+	const char *title;
+
+	explanation_begin(&e, &run->history, &none);
+	find_failure(&e, run, run, options);
+	title = e.finding.title != NULL ? arena_printf(arena, "%s", e.finding.title) : report_verdict(arena, run);
+	explanation_free(&e);
+	return title;
+}
+
 /* No node claims to tolerate a timer that fires early: the fault `clock` never makes a monotonic clock jump. */
 static bool
 has_unclaimed_fault(const struct transcript *t, enum fault_kind kind, unsigned claimed)

@@ -10,6 +10,9 @@ interface CodeDocument {
 }
 
 interface CodeView extends CodeDocument {
+  on(event: "change", listener: () => unknown): void;
+  on(event: "renderLine", listener: (view: CodeView, line: CodeLine, element: HTMLElement) => unknown): void;
+  getOption(name: "tabSize"): number;
   getDoc(): CodeDocument;
   swapDoc(document: CodeDocument): void;
   setOption(name: string, value: unknown): void;
@@ -26,5 +29,6 @@ interface CodeView extends CodeDocument {
 
 declare const CodeMirror: {
   (parent: Element, options: Record<string, unknown>): CodeView;
+  countColumn(text: string, end: null, tabSize: number): number;
   Doc(text: string, mode: string): CodeDocument;
 };

@@ -149,9 +149,8 @@ class Course {
     if (!byId("model").hidden) return this.hideSolution();
     byId("model").hidden = false;
     byId("show-solution").setAttribute("aria-expanded", "true");
-    this.#solution ??= CodeMirror(byId("model"), {
+    this.#solution ??= wrappingView(byId("model"), {
       readOnly: true,
-      lineWrapping: true,
       viewportMargin: Infinity,
       theme: "eddy",
       screenReaderLabel: "A solution",

@@ -16,6 +16,9 @@
  * @typedef {{ text: string, time?: number, about?: string }} OfferedRun A scenario that the user may watch.
  */
 
+const HANGING_COLUMNS = 4;
+const HANGING_MAX = 24; // columns, so that a phone keeps room for the code
+
 /** @param {Challenge} challenge */
 const addressOf = ({ workload, name }) => `exercise=${workload}&challenge=${name}`;
 
@@ -28,6 +31,21 @@ async function addressWithCode(challenge, code) {
     throw new Error("This code is too large for a link. Download it, and share the file.");
   });
   return `${addressOf(challenge)}&code=${packed}`;
+}
+
+/**
+ * Returns a view in which a line that is too long goes on below, further to the right than it begins.
+ * @param {Element} parent
+ * @param {Record<string, unknown>} options
+ */
+function wrappingView(parent, options) {
+  const view = CodeMirror(parent, { ...options, lineWrapping: true });
+  view.on("renderLine", (_, { text }, element) => {
+    const hanging = CodeMirror.countColumn(text, null, view.getOption("tabSize")) + HANGING_COLUMNS;
+    element.style.setProperty("--hanging", `${Math.min(hanging, HANGING_MAX)}ch`);
+  });
+  view.refresh();
+  return view;
 }
 
 class Editor {
@@ -85,9 +103,8 @@ class Editor {
   get view() {
     if (this.#view) return this.#view;
     const test = () => byId("test-code").click();
-    this.#view = CodeMirror(byId("editor-code"), {
+    this.#view = wrappingView(byId("editor-code"), {
       lineNumbers: true,
-      lineWrapping: true,
       matchBrackets: true,
       dragDrop: false, // a dropped file must not become a part of the user's own code
       theme: "eddy",
@@ -268,11 +285,23 @@ class Editor {
     this.course.hideSolution();
     byId("editor-panes").scrollIntoView({ block: "start" });
     byId("exam-head").scrollIntoView({ block: "nearest" });
-    const { scenario, isShrunk } = await exam.run(code, (mark) => isOwn && this.course.award(challenge, mark));
-    const about = `${exam.headline}. This is the end of the shrunk run: press Play to watch it from the start.`;
+    await exam.run(
+      code,
+      (mark) => isOwn && this.course.award(challenge, mark),
+      (failed) => this.offerFailure(failed, exam.headline),
+    );
+  }
+
+  /**
+   * @param {Outcome} failed
+   * @param {string} headline
+   */
+  offerFailure({ scenario, isShrunk }, headline) {
+    const end = "This is the end of the shrunk run: press Play to watch it from the start.";
+    const about = `${headline}${headline.endsWith("…") ? "" : "."} ${end}`;
     const run = scenario ? { text: scenario, ...(isShrunk && { time: AFTER_THE_END, about }) } : undefined;
+    if (run && scenario !== this.#offered?.text) byId("exam").scrollTo(0, byId("exam-head").offsetTop);
     this.offer(run, "Watch this run");
-    if (run) byId("exam").scrollTo(0, byId("exam-head").offsetTop);
   }
 
   /**

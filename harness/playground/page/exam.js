@@ -4,17 +4,20 @@
  * Runs the tests of a challenge, and shows how they go. These are the lines of exercise.h:
  *
  * @typedef {{
- *   id: number, title: string, flags: string, bounds?: string, decides: boolean, isBeyond: boolean,
+ *   id: number, title: string, flags: string, bounds?: string, decides?: boolean, isBeyond?: boolean,
+ *   isShort?: boolean,
  * }} ChallengeTest
  * @typedef {{
  *   name: string, title: string, workload: string, note?: string, scenario: string, tests: ChallengeTest[],
  * }} Challenge
  *
- * `result` is "passed", "failed" or "unknown".
+ * `result` is "passed", "failed" or "unknown". `found` is the title of the finding before shrinking.
  * @typedef {Failure & {
  *   result?: string, words?: string, bounds?: string, warnings?: string, scenario?: string, isShrunk?: boolean,
- *   costs?: string, waterfall?: string,
+ *   costs?: string, waterfall?: string, signature?: string, found?: string,
  * }} Outcome
+ *
+ * @typedef {[mood: string, words: string]} ExamVerdict
  */
 
 const trackText = () => textOfFile("workloads/lab-kit/glomers");
@@ -46,6 +49,37 @@ function showCosts({ costs, waterfall }) {
   );
 }
 
+/**
+ * @param {unknown} error of a sandbox
+ * @returns {Outcome}
+ */
+function outcomeOfError(error) {
+  const message = messageOf(error);
+  if (!(error instanceof CodeError)) return { result: "unknown", words: "it has no result", seen: message };
+  return { result: "failed", words: "the code was stopped", printed: message };
+}
+
+/**
+ * Returns the verdict of the exam, if it ends with this test that was not passed.
+ * @param {ChallengeTest} test
+ * @param {string | undefined} result
+ * @returns {ExamVerdict}
+ */
+function verdictOf({ decides }, result) {
+  if (decides) return result === "failed" ? ["failed", "FAILED"] : ["unknown", "NO VERDICT"];
+  return ["unknown", `PASSED, but a further test ${result === "failed" ? "fails" : "has no result"}`];
+}
+
+/**
+ * Says which test a failure is from, unless that decides the challenge.
+ * @param {ChallengeTest} test
+ */
+function originOf({ decides, isShort, isBeyond, title }) {
+  if (isShort) return "This is from the short run.";
+  const sequel = isBeyond ? "You need not pass it." : `Pass it to earn the ${MARKS.all}.`;
+  return decides ? "" : `This is from the further test "${title}". ${sequel}`;
+}
+
 /** One test in the list. */
 class TestRow {
   /** @param {ChallengeTest} test */
@@ -53,7 +87,7 @@ class TestRow {
     this.test = test;
     this.words = html("span", "words");
     this.details = html("p", "", test.bounds ?? "");
-    const title = test.decides ? `The challenge's test ${test.title}` : `Further: ${test.title}`;
+    const title = `${test.decides ? "The challenge's test " : test.isShort ? "" : "Further: "}${test.title}`;
     const flags = html("code", "dim");
     for (const flag of test.flags.trim().split(/ (?=--)/)) flags.append(html("span", "", flag));
     this.element = html("li", "", html("b", "", title.trim()), this.words, flags, this.details);
@@ -74,6 +108,12 @@ class Exam {
   #sandbox;
   /** @type {TestRow | undefined} */
   #running;
+  /** @type {Outcome} The failure on the screen. */
+  #shown = {};
+  /** @type {(failed: Outcome) => unknown} */
+  #offer = () => {};
+  /** @type {ExamVerdict | undefined} What is known if the user stops the running test. */
+  #verdict;
 
   /**
    * Shows the tests, none of which has run yet.
@@ -111,62 +151,104 @@ class Exam {
   }
 
   /**
+   * Shows the finding of a run that is still being shrunk.
+   * @param {TestRow} row
+   * @param {Outcome} early
+   */
+  #showEarly({ test }, { result, found }) {
+    this.#shown = { title: found };
+    this.#verdict = test.isShort ? undefined : verdictOf(test, result);
+    if (this.#verdict) this.#announce(...this.#verdict);
+    this.#offer(this.#shown);
+    setText(byId("exam-further"), originOf(test));
+    this.failure.show({ ...this.#shown, extent: "eddy is shrinking this run. Its rows and its cause will follow." });
+    byId("exam").scrollTo(0, byId("exam-head").offsetTop);
+  }
+
+  /**
+   * A run that fails just as the short one did is not shrunk. Its outcome then has no explanation.
    * @param {Sandbox} sandbox
    * @param {TestRow} row
    * @returns {Promise<Outcome>}
    */
-  async #runTest(sandbox, row) {
+  #runTest(sandbox, row) {
     row.show("running", "starting");
-    try {
+    return new Promise((resolve) => {
+      /** @type {JobWatcher} */
+      const watcher = {
+        status: (text) => row.show("running", text || "running"),
+        preview: (line) => {
+          /** @type {Outcome} */
+          const early = JSON.parse(line);
+          if (early.result === "failed" && early.signature && early.signature === this.#shown.signature) resolve(early);
+          else this.#showEarly(row, early);
+        },
+      };
       const job = { track: trackText(), test: row.test.id };
-      return JSON.parse(await sandbox.test(job, (status) => row.show("running", status || "running")));
-    } catch (error) {
-      const message = messageOf(error);
-      if (!(error instanceof CodeError)) return { result: "unknown", words: "it has no result", seen: message };
-      return { result: "failed", words: "the code was stopped", printed: message };
-    }
+      sandbox.test(job, watcher).then(JSON.parse).catch(outcomeOfError).then(resolve);
+    });
   }
 
   /**
-   * As in `eddy glomers`, the first failure ends the tests, and the further ones do not decide the result.
+   * An outcome without an explanation leaves the last one in its place.
+   * @param {ChallengeTest} test
+   * @param {Outcome} outcome
+   */
+  #explain(test, outcome) {
+    if (!outcome.scenario && !outcome.seen && !outcome.printed) return;
+    this.#shown = outcome;
+    setText(byId("exam-further"), originOf(test));
+    this.failure.show(outcome);
+  }
+
+  /**
+   * As in `eddy glomers`, the first failure ends the tests, and the further ones do not decide the result. The short
+   * run counts as a further test. If it fails, the tests that decide still run, while the user reads its explanation.
    * @param {string} code
    * @param {(mark: string) => unknown} earn gets each of MARKS as soon as the code has earned it
-   * @returns {Promise<Outcome>} that of the last test that has run. After stop() it is never fulfilled.
+   * @param {(failed: Outcome) => unknown} offer gets the failure on the screen, whenever that or the headline changes
    */
-  async run(code, earn) {
+  async run(code, earn, offer) {
     const sandbox = (this.#sandbox = new Sandbox(code));
-    /** @type {Outcome} */
-    let outcome = {};
-    let [mood, words] = ["passed", "PASSED"];
+    this.#offer = offer;
+    /** @type {ExamVerdict} */
+    let verdict = ["passed", "PASSED"];
+    let shortRunFails = false;
     const open = new Set(this.challenge.tests.filter(({ isBeyond }) => !isBeyond));
     for (const row of this.rows) {
-      const { decides, bounds, title, isBeyond } = row.test;
+      const { decides, bounds, isShort } = row.test;
+      if (shortRunFails && !decides) {
+        verdict = verdictOf(row.test, "failed");
+        break;
+      }
+      const testing = shortRunFails ? "a short run fails. The whole test is running…" : "testing…";
       this.#running = row;
-      this.#announce("", decides ? "testing…" : "PASSED. Further tests are running…");
-      outcome = await this.#runTest(sandbox, row);
+      this.#verdict = decides || isShort ? undefined : ["unknown", "PASSED, but the further tests were stopped"];
+      this.#announce("", decides || isShort ? testing : "PASSED. Further tests are running…");
+      offer(this.#shown);
+      const outcome = await this.#runTest(sandbox, row);
       const result = outcome.result === "passed" || outcome.result === "failed" ? outcome.result : "unknown";
       row.show(result, outcome.words ?? "");
       setText(row.details, [outcome.bounds ?? bounds, outcome.warnings].filter(Boolean).join("\n"));
       if (outcome.costs) showCosts(outcome);
-      if (outcome.warnings) [mood, words] = ["unknown", "PASSED, but with a warning"];
+      if (outcome.warnings) verdict = ["unknown", "PASSED, but with a warning"];
       if (result === "passed") open.delete(row.test);
       if (![...open].some((test) => test.decides)) earn(open.size === 0 ? MARKS.all : MARKS.deciding);
       if (result === "passed") continue;
-      const sequel = isBeyond ? "You need not pass it." : `Pass it to earn the ${MARKS.all}.`;
-      setText(byId("exam-further"), decides ? "" : `This is from the further test "${title}". ${sequel}`);
-      this.failure.show(outcome);
-      if (decides) [mood, words] = [result, result === "failed" ? "FAILED" : "NO VERDICT"];
-      else [mood, words] = ["unknown", `PASSED, but a further test ${result === "failed" ? "fails" : "has no result"}`];
-      if (decides || result === "failed") break;
+      this.#explain(row.test, outcome);
+      verdict = verdictOf(row.test, result);
+      if (isShort) shortRunFails = result === "failed";
+      else if (decides || result === "failed") break;
     }
-    this.#end(mood, words);
-    return outcome;
+    this.#end(...verdict);
+    offer(this.#shown);
   }
 
   stop() {
     if (!this.#running) return;
     this.#running.show("unknown", "you have stopped it");
-    this.#end("unknown", this.#running.test.decides ? "stopped" : "PASSED, but the further tests were stopped");
+    if (!this.#shown.result) this.failure.show(this.#shown); // the rows will not follow
+    this.#end(...(this.#verdict ?? ["unknown", "stopped"]));
   }
 
   /**

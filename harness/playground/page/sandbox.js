@@ -9,6 +9,8 @@
 const TURN_LIMIT_S = 30;
 const ENDLESS_LOOP = `An endless loop? Your code did not return within ${TURN_LIMIT_S} s, and was stopped.`;
 
+/** @typedef {{ status?: (text: string) => void, preview?: (line: string) => void }} JobWatcher */
+
 /** A mistake of the code that leaves no run to show. */
 class CodeError extends Error {}
 
@@ -34,16 +36,16 @@ class Sandbox {
    * @param {string} request
    */
   ask(head, request) {
-    return this.#enqueue({ head, request }, ASK_LIMIT_S, () => {});
+    return this.#enqueue({ head, request }, ASK_LIMIT_S, {});
   }
 
   /**
    * Returns the line of exercise_test() (exercise.h). Only close() limits its time.
    * @param {ExerciseJob} job
-   * @param {(status: string) => void} tell gets the progress
+   * @param {JobWatcher} watcher gets the progress, and the line of a failure before that is shrunk
    */
-  test(job, tell) {
-    return this.#enqueue(job, Infinity, tell);
+  test(job, watcher) {
+    return this.#enqueue(job, Infinity, watcher);
   }
 
   /** Stops the code for good. Jobs that have not ended never will. */
@@ -68,14 +70,14 @@ class Sandbox {
   /**
    * @param {Job} job
    * @param {number} limit in seconds
-   * @param {(status: string) => void} tell
+   * @param {JobWatcher} watcher
    * @returns {Promise<string>}
    */
-  #enqueue(job, limit, tell) {
+  #enqueue(job, limit, watcher) {
     return new Promise((resolve, reject) => {
       this.#idle = this.#idle.then(async () => {
         try {
-          resolve(await this.#run(job, limit, tell));
+          resolve(await this.#run(job, limit, watcher));
         } catch (error) {
           this.#disconnect();
           if (!this.#isClosed) reject(error);
@@ -89,10 +91,10 @@ class Sandbox {
    * spare a page that was asleep.
    * @param {Job} job
    * @param {number} limit
-   * @param {(status: string) => void} tell
+   * @param {JobWatcher} watcher
    * @returns {Promise<string>}
    */
-  async #run(job, limit, tell) {
+  async #run(job, limit, watcher) {
     const { script, module } = await (Engine.code ??= loadEngineCode());
     const program = await this.#program();
     if (this.#isClosed) throw new Error("closed");
@@ -103,11 +105,12 @@ class Sandbox {
     return new Promise((resolve, reject) => {
       this.#reject = reject;
       worker.onerror = () => reject(new Error("This browser cannot run eddy in a worker. Try another one."));
-      worker.onmessage = ({ data: { text, error, isOfCode, nodesRun, status } }) => {
+      worker.onmessage = ({ data: { text, error, isOfCode, nodesRun, status, preview } }) => {
         turnLimit = nodesRun ? ticks + TURN_LIMIT_S : Infinity;
         if (typeof text === "string") resolve(text);
         else if (typeof error === "string") reject(new (isOfCode ? CodeError : Error)(shorten(error, 1000)));
-        else if (typeof status === "string") tell(shorten(status, 200));
+        else if (typeof status === "string") watcher.status?.(shorten(status, 200));
+        else if (typeof preview === "string") watcher.preview?.(preview);
       };
       timer = setInterval(() => {
         if (++ticks > turnLimit) reject(new CodeError(ENDLESS_LOOP));

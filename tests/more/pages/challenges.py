@@ -57,6 +57,34 @@ helper.run({
 """
 
 
+# Its polls return before they have read anything. The challenge's own test takes minutes.
+POLLS_TOO_SOON = """const helper = require("./helper.js");
+const load = async (key) => (await helper.rpc("lin-kv", { type: "read", key })).value ?? [];
+helper.run({
+  async send(src, body) {
+    for (;;) {
+      const from = await load(body.key), cas = { type: "cas", key: body.key, from, to: [...from, body.msg] };
+      if ((await helper.rpc("lin-kv", { ...cas, create_if_not_exists: true })).type === "cas_ok")
+        return helper.reply(src, body, { type: "send_ok", offset: from.length });
+    }
+  },
+  poll(src, body) {
+    const msgs = {};
+    Object.keys(body.offsets).forEach(async (key) => (msgs[key] = (await load(key)).map((msg, i) => [i, msg])));
+    helper.reply(src, body, { type: "poll_ok", msgs });
+  },
+  commit_offsets(src, body) { helper.reply(src, body, { type: "commit_offsets_ok" }); },
+  list_committed_offsets(src, body) { helper.reply(src, body, { type: "list_committed_offsets_ok", offsets: {} }); },
+});
+"""
+
+# Notes each state of the exam: its headline, the title of its finding, and whether that has rows.
+RECORD_STATES = """void new MutationObserver(() => (window.states ??= []).push([
+  byId("exam-result").textContent.split("): ")[1], byId("exam-finding").querySelector("h3")?.textContent ?? "",
+  byId("exam-finding").querySelector(".rows li") !== null,
+])).observe(byId("exam"), { childList: true, characterData: true, subtree: true })"""
+
+
 def begin(page: Page, challenge: str, more: str = "") -> None:
     """Opens a challenge for a new user."""
     page.browser.resize(1366, 768)
@@ -101,6 +129,51 @@ def test_a_failure_keeps_code_rows_and_log_on_one_screen(page: Page) -> None:
     page.await_text("#history .wrong", "✗ read []")
     with page.diagram():
         equal(len(page.browser.sees("#transcript .witness")), 2)
+
+
+def test_a_short_run_is_explained_while_the_whole_test_runs(page: Page) -> None:
+    begin(page, "5b")
+    paste(page, POLLS_TOO_SOON)
+    page.browser.click_on("#test-code")
+    page.await_text("#exam-result", "a short run fails. The whole test is running")
+    contains(page.text("#exam-finding"), "no poll returned it")
+    equal(page.text("#exam-further"), "This is from the short run.")
+    equal(page.text(".rows .wrong"), "poll_ok {msgs: {}}")
+    page.browser.click_on("#watch-run")
+    await_player(page)
+    contains(page.verdict(), "✗ The run fails")
+
+
+def test_the_finding_comes_before_the_shrinking(page: Page) -> None:
+    """The short run has fewer than 100 requests, so only the whole test fails."""
+    begin(page, "2")
+    paste(page, 'const helper = require("./helper.js");\nlet count = 0;\nhelper.run({ generate(src, body) {\n'
+          'helper.reply(src, body, { type: "generate_ok", id: `${helper.me} ${count++ % 100}` }); } });')
+    page.browser.run(RECORD_STATES)
+    equal(result(page), "FAILED")
+    first, *_, last = [state for state in page.browser.run("states") if state[1]]
+    equal((first[0], first[2], last[0], last[2], page.text("#exam-further")), ("FAILED", False, "FAILED", True, ""))
+    contains(first[1], "was given out more than once")
+
+
+def test_a_short_run_does_not_decide_the_challenge(page: Page) -> None:
+    """Only the short run has 20 requests in its first two seconds."""
+    begin(page, "1")
+    paste(page, 'const helper = require("./helper.js"), start = Date.now();\nlet count = 0;\n'
+          "helper.run({ echo(src, body) { const isRight = ++count < 20 || Date.now() - start > 2000;\n"
+          'helper.reply(src, body, { type: "echo_ok", echo: isRight ? body.echo : "" }); } });')
+    equal((result(page), passed(page)), ("PASSED, but a further test fails", ["1 ☆"]))
+    contains(page.text("#exam-finding h3"), 'but got "" back')
+    equal(page.text("#exam-tests .failed b"), "A short run")
+
+
+def test_wrapped_code_keeps_its_indent(page: Page) -> None:
+    begin(page, "1")
+    page.browser.resize(390, 844)
+    paste(page, f"{{\n    return [{', '.join(['word'] * 20)}];\n}}")
+    lefts = [page.browser.run(f"{VIEW}.charCoords({{ line: 1, ch: {ch} }})") for ch in range(4, 120)]
+    below = [place["left"] for place in lefts if place["top"] > lefts[0]["top"]]
+    assert below and min(below) > lefts[0]["left"], lefts
 
 
 def test_a_stale_read_has_its_cause_and_a_hint(page: Page) -> None:
@@ -180,6 +253,7 @@ def solves(challenge: str, page: Page) -> None:
     headline = result(page, awaits_further_tests=takes_all)
     screen = page.text("#exam-result, #exam-finding, #exam-tests")
     assert headline.startswith("PASSED") and passed(page), screen
+    contains(screen, "A short run: nothing found")
     assert not takes_all or passed(page) == [f"{challenge} ★"], screen
     assert not is_first or headline == "PASSED", screen
     if takes_all:
