@@ -26,7 +26,7 @@ assign_all(const struct kafka_state *state, struct arena *arena, struct op_templ
 	struct value *keys = value_collection(arena, VALUE_VECTOR), *extra = value_collection(arena, VALUE_MAP);
 
 	for (size_t i = 0; i < state->tracked_count; i++)
-		value_push(arena, keys, value_printf(arena, "%lld", (long long)state->tracked[i].key));
+		value_push(arena, keys, state->tracked[i].key);
 	value_put_keyword(arena, extra, "seek-to-beginning?", &value_true);
 	next->value = keys;
 	next->extra = extra;
@@ -79,14 +79,15 @@ struct catching_up {
 
 /* In one poll: Jepsen does not remember what earlier ones saw. */
 static void
-reach(void *arg, int64_t key, int64_t offset)
+reach(void *arg, const struct value *key, int64_t offset)
 {
 	struct catching_up *c = arg;
-	size_t i = kafka_tracked_place(c->state, key);
-	struct kafka_tracked *tracked = &c->state->tracked[i];
+	struct kafka_tracked *tracked;
+	size_t i;
 
-	if (i == c->state->tracked_count || tracked->key != key)
+	if (!kafka_find_tracked(c->state, key, &i))
 		return;
+	tracked = &c->state->tracked[i];
 	if (offset > c->final->polled[i] && !c->final->reached[i]) {
 		c->final->polled[i] = offset;
 		c->state->progressed = c->now;

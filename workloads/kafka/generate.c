@@ -62,9 +62,10 @@ add_unseen(
 
 		if (!kafka_is_unseen(key))
 			continue;
-		value_put(arena, all, value_int(arena, key->key), show_unseen(arena, key));
-		if (key->key != but)
-			value_push(arena, keys, value_printf(arena, "%lld", (long long)key->key));
+		value_put(arena, all, key->number != INT64_MAX ? value_int(arena, key->number) : key->key,
+		    show_unseen(arena, key));
+		if (key->number != but)
+			value_push(arena, keys, key->key);
 	}
 	if (all->count == 0)
 		return;

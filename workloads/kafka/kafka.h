@@ -7,7 +7,8 @@
 
 /* What is known of a key from completed operations. */
 struct kafka_tracked {
-	int64_t key;
+	const struct value *key;
+	int64_t number;  /* that the key is, or INT64_MAX */
 	int64_t highest; /* offset that was sent or polled; -1: only polled, and nothing was there */
 	/* Highest offsets since the two were last level; -1: none. A message is unseen while `polled` is behind. */
 	int64_t sent, polled;
@@ -27,7 +28,7 @@ struct kafka_state {
 	struct key_draw next; /* the send or poll that comes next */
 	bool drawn;
 	int64_t crash_due;              /* since the start */
-	struct kafka_tracked *tracked;  /* in the order of keys */
+	struct kafka_tracked *tracked;  /* in the order of their numbers */
 	size_t tracked_count, capacity; /* of it */
 	struct kafka_final *finals;     /* by worker */
 	int64_t progressed;             /* when a final poll has last got further than its worker had been */
@@ -72,16 +73,16 @@ void kafka_final_update(struct kafka_state *, int worker, const struct op *);
 
 /* ---- offsets.c: the offsets in completed operations ------------------------------ */
 
-/* The number that a key is. */
+/* The number that a key is. Only a scenario has other keys. */
 bool kafka_read_key(const struct value *key, int64_t *number);
-/* Those that sends or polls have to do with, one at a time. A key that is no number of ours is left out. */
-typedef void kafka_offset_fn(void *arg, int64_t key, int64_t offset);
+/* Those that sends or polls have to do with, one at a time. A key that is no string is left out. */
+typedef void kafka_offset_fn(void *arg, const struct value *key, int64_t offset);
 void kafka_sent_offsets(const struct op *, kafka_offset_fn *, void *arg);
 void kafka_polled_offsets(const struct op *, kafka_offset_fn *, void *arg); /* -1: the key, but no messages */
 /* Learns from a success of the main phase. */
 void kafka_track(struct kafka_state *, struct arena *, const struct op *);
-/* Where a key is in `tracked`, or would be. */
-size_t kafka_tracked_place(const struct kafka_state *, int64_t key);
+/* Returns whether a key is in `tracked`, and sets `place` to where it is or would be. */
+bool kafka_find_tracked(const struct kafka_state *, const struct value *key, size_t *place);
 bool kafka_is_unseen(const struct kafka_tracked *);
 
 /* ---- check.c ------------------------------------------------------------------- */

@@ -7,7 +7,6 @@
 
 /* ---- in an operation --------------------------------------------------------------- */
 
-/* Maelstrom takes all keys that are no numbers for one, whose messages it then cannot ask for. */
 bool
 kafka_read_key(const struct value *key, int64_t *number)
 {
@@ -18,14 +17,13 @@ void
 kafka_sent_offsets(const struct op *op, kafka_offset_fn *found, void *arg)
 {
 	const struct value *mop, *offset;
-	int64_t key;
 
 	if (strcmp(op->f, "send") != 0)
 		return;
 	mop = op->value->items[0];
 	offset = mop->items[2]->items[0];
-	if (offset->type == VALUE_INT && kafka_read_key(mop->items[1], &key))
-		found(arg, key, offset->integer > 0 ? offset->integer : 0);
+	if (offset->type == VALUE_INT && mop->items[1]->type == VALUE_STRING)
+		found(arg, mop->items[1], offset->integer > 0 ? offset->integer : 0);
 }
 
 void
@@ -38,13 +36,13 @@ kafka_polled_offsets(const struct op *op, kafka_offset_fn *found, void *arg)
 	logs = op->value->items[0]->items[1];
 	for (size_t i = 0; i + 1 < logs->count; i += 2) {
 		const struct value *log = logs->items[i + 1];
-		int64_t key, highest = -1;
+		int64_t highest = -1;
 
 		for (size_t k = 0; log->type == VALUE_VECTOR && k < log->count; k++)
 			if (log->items[k]->items[0]->integer > highest)
 				highest = log->items[k]->items[0]->integer;
-		if (kafka_read_key(logs->items[i], &key))
-			found(arg, key, highest);
+		if (logs->items[i]->type == VALUE_STRING)
+			found(arg, logs->items[i], highest);
 	}
 }
 
@@ -69,27 +67,41 @@ make_room(struct kafka_state *state, struct arena *arena)
 	state->tracked = larger;
 }
 
-size_t
-kafka_tracked_place(const struct kafka_state *state, int64_t key)
+static int64_t
+number_of(const struct value *key)
 {
+	int64_t number;
+
+	return kafka_read_key(key, &number) ? number : INT64_MAX;
+}
+
+bool
+kafka_find_tracked(const struct kafka_state *state, const struct value *key, size_t *place)
+{
+	const int64_t number = number_of(key);
 	size_t i;
 
-	BISECT(i, 0, state->tracked_count, state->tracked[i].key >= key);
-	return i;
+	BISECT(i, 0, state->tracked_count, state->tracked[i].number >= number);
+	while (
+	    i < state->tracked_count && state->tracked[i].number == number && !value_equal(state->tracked[i].key, key))
+		i++;
+	*place = i;
+	return i < state->tracked_count && state->tracked[i].number == number;
 }
 
 static struct kafka_tracked *
-tracked(const struct tracking *t, int64_t key)
+tracked(const struct tracking *t, const struct value *key)
 {
 	struct kafka_state *state = t->state;
-	size_t i = kafka_tracked_place(state, key);
+	size_t i;
 
-	if (i < state->tracked_count && state->tracked[i].key == key)
+	if (kafka_find_tracked(state, key, &i))
 		return &state->tracked[i];
 	make_room(state, t->arena);
 	memmove(&state->tracked[i + 1], &state->tracked[i], (state->tracked_count - i) * sizeof(*state->tracked));
 	state->tracked_count++;
-	state->tracked[i] = (struct kafka_tracked){.key = key, .highest = -1, .sent = -1, .polled = -1};
+	state->tracked[i] =
+	    (struct kafka_tracked){.key = key, .number = number_of(key), .highest = -1, .sent = -1, .polled = -1};
 	return &state->tracked[i];
 }
 
@@ -115,7 +127,7 @@ settle(struct kafka_tracked *key)
 }
 
 static void
-has_sent(void *arg, int64_t key, int64_t offset)
+has_sent(void *arg, const struct value *key, int64_t offset)
 {
 	struct kafka_tracked *known = tracked(arg, key);
 
@@ -125,7 +137,7 @@ has_sent(void *arg, int64_t key, int64_t offset)
 }
 
 static void
-has_polled(void *arg, int64_t key, int64_t offset)
+has_polled(void *arg, const struct value *key, int64_t offset)
 {
 	struct kafka_tracked *known = tracked(arg, key);
 
