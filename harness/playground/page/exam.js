@@ -111,7 +111,7 @@ class Exam {
   /** @type {Outcome} The failure on the screen. */
   #shown = {};
   /** @type {(failed: Outcome) => unknown} */
-  #offer = () => {};
+  #offer = () => undefined;
   /** @type {ExamVerdict | undefined} What is known if the user stops the running test. */
   #verdict;
 
