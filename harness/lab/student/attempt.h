@@ -22,7 +22,10 @@
 /* One for each kind of task: attempt_node.c, attempt_break.c and attempt_judge.c. */
 typedef const char *attempt_fn(const struct submission *, const struct stage *);
 attempt_fn attempt_build, attempt_repair, attempt_break, attempt_judge;
-/* Minimises the submission's failed run, which is of this stage, and prints its explanation. */
+/*
+ * Shrinks the submission's failed run, which is of this stage, and prints its explanation. Returns the reason as that
+ * explanation has it, or NULL if there is none.
+ */
 attempt_fn attempt_cause;
 /* Tries this stage on the checked build of a program in C (c_review.h), and prints its warnings. */
 attempt_fn attempt_review;

@@ -31,13 +31,21 @@ attempt_build(const struct submission *s, const struct stage *stage)
 	return why;
 }
 
+/* The student has two programs, so the reason for a repair names the one that has failed. */
+static const char *
+with_program(const struct submission *s, const struct stage *stage, const char *why)
+{
+	return why != NULL && stage->task == TASK_REPAIR ? arena_printf(s->arena, "in the program repair: %s", why)
+							 : why;
+}
+
 /* The changes are counted last, so that a student can add lines that print while searching. */
 const char *
 attempt_repair(const struct submission *s, const struct stage *stage)
 {
 	const char *why = attempt_build(s, stage);
 
-	return why != NULL ? arena_printf(s->arena, "in the program repair: %s", why) : attempt_changes(s, stage);
+	return why != NULL ? with_program(s, stage, why) : attempt_changes(s, stage);
 }
 
 const char *
@@ -45,9 +53,10 @@ attempt_cause(const struct submission *s, const struct stage *stage)
 {
 	struct shell_words program = {.arena = s->arena};
 
-	if (choose_program(s, stage, &program) == NULL)
-		attempt_minimise(s, &program);
-	return NULL;
+	if (choose_program(s, stage, &program) != NULL)
+		return NULL;
+	attempt_minimise(s, &program);
+	return with_program(s, stage, submission_screen_title(s, folder_path(s->arena, s->out, ATTEMPT_RUNS)));
 }
 
 const char *

@@ -50,6 +50,7 @@ struct row {
 	const struct stage *stage;
 	enum { ROW_PASSED, ROW_FAILED, ROW_LOCKED } outcome;
 	const char *reason, *details;
+	const char *cause; /* the explanation of its shrunk run; NULL: there is none */
 	bool timed_out;
 };
 
@@ -225,20 +226,28 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 				     .details = failed ? row->details : NULL});
 }
 
-/* Minimises the first failure, which takes some seconds, and returns its explanation. Nothing of it counts for the
- * marks. */
-static const char *
-find_cause(const struct submission *s)
+/*
+ * Shrinks the first failure, which takes some seconds. Nothing of it counts for the marks. The shrunk run may have
+ * other witnesses, so the row waits for it, and takes its words. With -v the original run is explained first, and gives
+ * them.
+ */
+static void
+find_cause(const struct submission *s, struct row *row)
 {
-	struct attempt a = {.submission = s, .stage = s->failed->stage, .fn = attempt_cause, .output = CAUSE};
+	struct attempt *a = in_child_memory(sizeof(*a));
 	const char *why, *text;
 
-	fflush(stdout);
-	status_set(STATUS_TASK, "stage %d has failed", a.stage->number);
-	in_child_run(attempt_in_child, &a, false);
+	*a = (struct attempt){.submission = s, .stage = row->stage, .fn = attempt_cause, .output = CAUSE};
+	status_set(STATUS_TASK, "stage %d has failed", row->stage->number);
+	in_child_run(attempt_in_child, a, false);
 	status_clear(STATUS_TASK);
 	text = folder_text(s->arena, s->out, CAUSE, &why);
-	return text != NULL ? printable(s->arena, text, false) : "";
+	row->cause = text != NULL && *text != '\0' ? printable(s->arena, text, false) : NULL;
+	if (!s->verbose && a->reason[0] != '\0' && row->cause != NULL) {
+		row->reason = printable(s->arena, a->reason, true);
+		row->details = row->cause;
+	}
+	in_child_free(a, sizeof(*a));
 }
 
 /* A flag that a screen proposes is one of `eddy sim`. So that command stays, since a lab or a challenge may refuse it.
@@ -255,14 +264,34 @@ shorten(struct arena *arena, struct screen *screen, const char *run)
 		screen_add(screen, SCREEN_REPLAY, replay);
 }
 
+/* Loads the screen of a store's shrunk run, or else of its last one. Returns the folder of that run, or NULL. */
+static const char *
+load_screen(struct arena *arena, struct screen *screen, const char *store)
+{
+	const char *run = folder_path(arena, store, STORED_TEST_SHRUNK "/latest");
+
+	return screen_load(screen, run) || screen_load(screen, run = folder_path(arena, store, "latest")) ? run : NULL;
+}
+
+const char *
+submission_screen_title(const struct submission *s, const char *store)
+{
+	struct screen screen = {0};
+	const char *title =
+	    load_screen(s->arena, &screen, store) != NULL ? screen_text(s->arena, &screen, SCREEN_TITLE) : NULL;
+
+	screen_free(&screen);
+	return title;
+}
+
 /* It keeps its paths if another screen may follow, and for a class, which does not read it in this directory. */
 bool
 submission_print_screen(const struct submission *s, const char *store, bool is_last)
 {
-	const char *run = folder_path(s->arena, store, STORED_TEST_SHRUNK "/latest");
 	struct screen screen = {0};
+	const char *run = load_screen(s->arena, &screen, store);
 
-	if (!screen_load(&screen, run) && !screen_load(&screen, run = folder_path(s->arena, store, "latest")))
+	if (run == NULL)
 		return false;
 	if (is_last && s->confine == NULL)
 		shorten(s->arena, &screen, run);
@@ -276,11 +305,8 @@ static void
 print_stage(const struct sheet *sheet, const struct submission *s)
 {
 	const char *store = folder_path(s->arena, s->out, ATTEMPT_RUNS), *run = folder_path(s->arena, store, "latest");
-	const char *cause = "";
 
 	putchar('\n');
-	if (s->minimise_s > 0 && sheet->failures > 0 && s->failed->stage == sheet->shown.stage)
-		cause = find_cause(s);
 	if (!s->verbose && submission_print_screen(s, store, true))
 		return;
 	fputs(sheet->shown.details, stdout);
@@ -288,8 +314,8 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 		printf("Diagram  %s/report.html\n", run);
 	if (folder_has(s->arena, run, "node-logs"))
 		printf("Logs     %s/node-logs\n", run);
-	if (*cause != '\0')
-		printf("\n%s", cause);
+	if (sheet->shown.cause != NULL)
+		printf("\n%s", sheet->shown.cause);
 }
 
 /* Prints an error that the checked build of a program in C finds, and returns whether there is one. */
@@ -388,6 +414,8 @@ submission_mark(struct submission *s)
 			continue;
 		if (!sheet.locks || stage->task != TASK_BUILD)
 			row = run_stage(&sheet, s, stage);
+		if (s->minimise_s > 0 && sheet.failures == 0 && s->failed->stage == stage)
+			find_cause(s, &row);
 		record(&sheet, s, &row);
 	}
 	print_end(&sheet, s);

@@ -73,6 +73,8 @@ bool submission_mark(struct submission *);
  * and prints nothing, if neither has a screen. `is_last` says that no other screen follows.
  */
 bool submission_print_screen(const struct submission *, const char *store, bool is_last);
+/* Returns the title of that screen, or NULL. */
+const char *submission_screen_title(const struct submission *, const char *store);
 
 /* ---- attempt_node.c ---- */
 

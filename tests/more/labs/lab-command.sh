@@ -116,6 +116,23 @@ check 'a message before init, in C' remembers
 slip 1 's/s:I}/s:d}/' 'node.c:[0-9]+: json_pack'
 slip 5 's/{"time", handle/{"tim", handle/' 'dropped time from n[0-9]: unknown type'
 
+# one_value FLAGS...: the row of stage 4, the explanation below it and the files must all name the same value.
+one_value() {
+	expect 1 "$eddy" lab --in "$me" --stage 4 --junit "$scratch/junit.xml" "$@" >"$scratch/marked" &&
+		cat "$scratch/marked" "$me/eddy-results/marks.json" "$scratch/junit.xml" |
+		grep -o 'Value [0-9]* was acknowledged' | uniq -c | tee "$scratch/values" &&
+		[ "$(wc -l <"$scratch/values")" -eq 1 ] && [ "$(grep -c 'Value [0-9]* was' "$scratch/marked")" -ge 2 ]
+}
+begin broadcast python "$scratch/forgetful"
+printf '%s\n' 'import helper as h' 'values = set()' \
+	'def add(s, b): values.add(b["message"]); h.reply(s, b, {"type": "broadcast_ok"})' \
+	'h.run({"broadcast": add, "topology": lambda s, b: h.reply(s, b, {"type": "topology_ok"}),' \
+	'       "read": lambda s, b: h.reply(s, b, {"type": "read_ok", "messages": sorted(values)})})' >"$me/node.py"
+check 'a row and its explanation have one witness' one_value --minimise-budget 0
+unshrunk=$(awk '{ print $3 }' "$scratch/values")
+check 'also after shrinking' one_value --minimise-budget 3600
+check 'which has led to another one' test "$(awk '{ print $3 }' "$scratch/values")" != "$unshrunk"
+
 begin members python
 answer 4 break-4.txt 'even the right program' 'op 1 0 members nil'
 
