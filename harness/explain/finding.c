@@ -37,7 +37,8 @@ void
 finding_moment(struct finding *finding, int64_t time_ns, const char *node, const char *text)
 {
 	if (finding->moment_count < FINDING_MOMENTS)
-		finding->moments[finding->moment_count++] = (struct finding_moment){time_ns, node, text};
+		finding->moments[finding->moment_count++] =
+		    (struct finding_moment){.time_ns = time_ns, .node = node, .text = text};
 }
 
 size_t

@@ -98,6 +98,7 @@ tell_error_in_c(struct finding *finding, const struct run *run)
 	finding->seen = error.explanation;
 	finding->promised = NULL;
 	finding->printed = error.places;
+	finding->moments[0].detail = error.title;
 }
 
 /* Returns the first violation of the protocol by the node of the mishap, or NULL. */

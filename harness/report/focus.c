@@ -34,13 +34,21 @@ reach(struct focus *focus, size_t place, int64_t time_ns)
 	focus->time_ns = time_ns;
 }
 
+/* Returns whether the message is new. It leaves the focus where it is. */
+static bool
+include(struct focus *focus, const struct trace_message *m)
+{
+	if (m == NULL || focus->message_count == FOCUS_MESSAGES || focus_has(focus, m))
+		return false;
+	focus->messages[focus->message_count++] = m;
+	return true;
+}
+
 static void
 add_message(struct focus *focus, const struct trace_message *m)
 {
-	if (m == NULL || focus->message_count == FOCUS_MESSAGES || focus_has(focus, m))
-		return;
-	focus->messages[focus->message_count++] = m;
-	reach(focus, (m->ended != TRACE_NEVER ? m->ended : m->sent) + 1, m->ended_ns);
+	if (include(focus, m))
+		reach(focus, (m->ended != TRACE_NEVER ? m->ended : m->sent) + 1, m->ended_ns);
 }
 
 static void
@@ -107,21 +115,47 @@ find_decisive(const struct focus *focus, const struct trace *trace)
 	return best;
 }
 
-/* Adds the row at which a passing run parts, and the nearest one with a lost message. */
+/*
+ * Adds the row at which a passing run parts, the nearest one with a lost message, and the nearest write that has
+ * replaced another node's, with that one.
+ */
 static void
 add_turning_points(struct focus *focus, const struct explanation *e)
 {
-	const struct slice_row *lost = NULL;
+	const struct transcript *t = &e->transcript;
+	const struct slice_row *lost = NULL, *write = NULL;
 
 	for (const struct slice_row *s = e->slice.rows; s < e->slice.rows + e->slice.count; s++) {
-		const struct trace_message *m = e->transcript.rows[s->number].message;
+		const struct trace_message *m = t->rows[s->number].message;
 
-		if (m != NULL && m->dropped != NULL && trace_is_inside(e->transcript.trace, m) &&
-		    m->ended < focus->place && (lost == NULL || s->distance < lost->distance))
+		if (m == NULL || !trace_is_inside(t->trace, m) || m->ended >= focus->place)
+			continue;
+		if (m->dropped != NULL && (lost == NULL || s->distance < lost->distance))
 			lost = s;
+		if (transcript_entry(t, m)->replaced != NULL && (write == NULL || s->distance < write->distance))
+			write = s;
 	}
-	add_row(focus, &e->transcript, lost != NULL ? lost->number : 0);
-	add_row(focus, &e->transcript, e->cause != NULL ? e->cause->parting.row : 0);
+	add_row(focus, t, lost != NULL ? lost->number : 0);
+	add_row(focus, t, e->cause != NULL ? e->cause->parting.row : 0);
+	if (write != NULL) {
+		const struct trace_message *replaced = transcript_entry(t, t->rows[write->number].message)->replaced;
+
+		add_row(focus, t, transcript_entry(t, replaced)->row);
+		add_row(focus, t, write->number);
+	}
+}
+
+void
+focus_add_needed(struct focus *focus, const struct explanation *e)
+{
+	const struct cause_needs *needed = &e->cause->operations;
+
+	for (size_t i = 0; i < needed->count && i < CAUSE_ROWS_NAMED; i++) {
+		const struct trace_message *m = e->transcript.rows[needed->rows[i]].message;
+
+		if (include(focus, m))
+			include(focus, transcript_entry(&e->transcript, m)->reply);
+	}
 }
 
 struct focus

@@ -15,8 +15,8 @@ struct focus {
 	int64_t from_ns, to_ns; /* of a failure that lasts; equal: it does not */
 	const struct op *ops[FINDING_OPS];
 	size_t op_count;
-	const struct trace_message
-	    *messages[FOCUS_MESSAGES]; /* those of the witnesses, and of rows that faults have hit */
+	/* Those of the witnesses and of the turning points, such as a lost message. Pictures show them bold. */
+	const struct trace_message *messages[FOCUS_MESSAGES];
 	size_t message_count;
 	/* One of them, where the damage was done or the explanation begins. NULL: the page opens at `place`. */
 	const struct trace_message *decisive;
@@ -25,6 +25,8 @@ struct focus {
 
 /* The result points into the recording. */
 struct focus focus_find(const struct recording *);
+/* Adds the messages of the operations that the failure needs. The explanation must have a cause. */
+void focus_add_needed(struct focus *, const struct explanation *);
 /* Returns whether the message is one of `messages`. */
 bool focus_has(const struct focus *, const struct trace_message *);
 /* Returns the place of the first event that is not earlier than that time. */

@@ -206,7 +206,7 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 		finding_of_claim(finding, &run->claims);
 	else if (run->results != NULL && !finding_of_run(finding, &evidence))
 		finding_of_crash(finding, run);
-	/* The minimiser itself may set 1 ms, in place of the time in transit. */
+	/* Shrinking itself may set 1 ms, in place of the time in transit. */
 	if (finding->from_ns < finding->to_ns && finding->op_count > 0 && options->latency.mean_ms > 1)
 		finding->seen = words_join(&e->arena, finding->seen, " ",
 		    arena_printf(

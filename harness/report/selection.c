@@ -50,9 +50,15 @@ first_request(const struct recording *r)
 
 /* The set-up ends at the time 0, at which operations may begin, too. */
 static bool
+is_set_up(const struct chooser *c, size_t message)
+{
+	return c->trace->messages[message].sent_ns <= 0 && message < c->first_request;
+}
+
+static bool
 is_plain(const struct chooser *c, size_t message)
 {
-	return (c->trace->messages[message].sent_ns > 0 || message >= c->first_request) && !c->flow->repeats[message];
+	return !is_set_up(c, message) && !c->flow->repeats[message];
 }
 
 /* Adds all plain messages before `end`, or only those between servers. It adds none if they are too many. */
@@ -135,6 +141,21 @@ add_most_telling(struct chooser *c, const struct focus *focus, size_t end)
 			return;
 }
 
+/* If the screen shows a small run whole, adds the messages of its rows, also those that repeat others. */
+static void
+add_rows(struct chooser *c, const struct explanation *e, size_t end)
+{
+	if (e == NULL || e->transcript.trace != c->trace || e->slice.shown_as == NULL || e->slice.left_out > 0 ||
+	    e->slice.count > SLICE_WHOLE_ROWS)
+		return;
+	for (size_t i = 0; i < end; i++) {
+		const size_t row = e->transcript.entries[i].row;
+
+		if (row != 0 && e->slice.shown_as[row] == row && !is_set_up(c, i))
+			add(&c->chosen, i, SELECTION_MAX);
+	}
+}
+
 struct selection
 selection_make(const struct recording *r, const struct focus *focus, const struct flow *flow)
 {
@@ -148,6 +169,7 @@ selection_make(const struct recording *r, const struct focus *focus, const struc
 		add(&c.chosen, (size_t)(focus->messages[i] - r->trace->messages), SELECTION_MAX);
 	if (!add_all(&c, end, true))
 		add_most_telling(&c, focus, end);
+	add_rows(&c, r->explanation, end);
 	qsort(c.chosen.messages, c.chosen.count, sizeof(*c.chosen.messages), ascending);
 	return c.chosen;
 }

@@ -17,7 +17,7 @@ struct selection {
 /*
  * Those of the focus are always there. The set-up and repetitions are left out, and so is what follows a failure. If
  * the rest is still too much, it takes what led to the messages of the focus, and what they led to. If few other
- * messages went between servers, it takes those too.
+ * messages went between servers, it takes those too. If the screen has the whole run, the figure has its rows.
  */
 struct selection selection_make(const struct recording *, const struct focus *, const struct flow *);
 

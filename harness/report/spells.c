@@ -16,7 +16,8 @@ struct finder {
 	struct arena *arena;
 	struct spell *spells;
 	size_t count, capacity;
-	size_t first_open; /* all spells before it have ended */
+	const struct op *op; /* the operation that is being read */
+	size_t first_open;   /* all spells before it have ended */
 };
 
 /* ---- words --------------------------------------------------------------- */
@@ -157,6 +158,7 @@ end_spell(struct finder *f, struct spell *s, int64_t time, const char *words)
 	s->to = place > s->from ? place : s->from;
 	s->to_ns = time;
 	s->ends = words;
+	s->stop = f->op;
 }
 
 static void
@@ -175,6 +177,7 @@ add_spell(struct finder *f, enum fault_kind kind, const char *node, int64_t time
 	    .begins = name_fault(f->arena, kind, outcome),
 	    .ends = "",
 	    .deaf = kind == FAULT_PARTITION ? outcome : NULL,
+	    .start = f->op,
 	    .from_ns = time,
 	    .to_ns = history_end(f->recording->history),
 	    .from = place_of_beginning(f->recording->trace, time),
@@ -306,6 +309,7 @@ spells_find(const struct recording *r, struct arena *arena, size_t *count)
 	for (size_t i = 0; i < r->history->count; i++) {
 		const struct op *op = &r->history->ops[i];
 
+		f.op = op;
 		if (take_single(&f, op))
 			continue;
 		for (enum fault_kind kind = 0; kind < FAULT_KINDS && op->process == PROCESS_NEMESIS; kind++)

@@ -8,10 +8,11 @@
 /* The time that one node, or for a partition the network, spends under a fault. */
 struct spell {
 	enum fault_kind kind;
-	const char *node;          /* NULL: a partition */
-	const char *begins, *ends; /* for people: "killed" and "restarted"; "partition n0 | n1 n2" and "healed" */
-	const struct value *deaf;  /* of a partition: a map from nodes to those that they do not hear */
-	bool is_cut;               /* it is a partition of one link, which lasts beside others */
+	const char *node;              /* NULL: a partition */
+	const char *begins, *ends;     /* for people: "killed" and "restarted"; "partition n0 | n1 n2" and "healed" */
+	const struct value *deaf;      /* of a partition: a map from nodes to those that they do not hear */
+	bool is_cut;                   /* it is a partition of one link, which lasts beside others */
+	const struct op *start, *stop; /* what the nemesis did to begin and to end it; NULL: it has no end */
 	int64_t from_ns, to_ns;
 	size_t from,
 	    to; /* the places of the events that follow its beginning and its end; TRACE_NEVER: it has no end */
