@@ -119,6 +119,33 @@ RUNS = {
 }
 
 
+# The flags of failures that shrink to a few rows, and patterns for further captions that must be bold.
+CAUSES = {
+    "a restart": ["unique-ids docs/tutorial/steps/2.2/unique-ids.c --nemesis kill"],
+    "a partition": ["broadcast broken:broadcast-once --node-count 3 --latency 10 --nemesis partition"],
+    "single lost messages": ["g-counter docs/tutorial/steps/4.2/g-counter-plain.c --node-count 2 --nemesis loss"],
+    "a write that replaces another": [
+        "g-counter docs/tutorial/steps/7.1/g-counter-kv.c "
+        "--node-count 2 --latency 10 --rate 50 --time-limit 5 --fresh-reads",
+        r'write key "sum", value 1',
+        r'write key "sum", value 4',
+        r"write_ok \(replaces 1\)",
+    ],
+}
+
+# Lists the texts of a messages.svg that an arrow, another text or the edge cuts, as the browser has drawn them.
+CUT_TEXTS = """(() => {
+  const texts = [...document.querySelectorAll("text")].map((text) => [text.textContent, text.getBBox()]);
+  const spots = [...document.querySelectorAll("path.sent, path.lost, path.cross")].flatMap((path) =>
+    Array.from({ length: path.getTotalLength() / 2 }, (_, i) => path.getPointAtLength(2 * i)));
+  const meets = (a, b) => a.x < b.x + (b.width ?? 0) && b.x < a.x + a.width &&
+    a.y + 2 < b.y + (b.height ?? 0) && b.y < a.y + a.height - 2;
+  const isCut = (box) => box.x < 0 || box.x + box.width > document.documentElement.width.baseVal.value ||
+    spots.some((spot) => meets(box, spot)) || texts.some(([, other]) => other !== box && meets(box, other));
+  return texts.filter(([, box]) => isCut(box)).map(([text]) => text);
+})()"""
+
+
 class Tests:
     """Stores runs, and opens their pages."""
 
@@ -167,6 +194,37 @@ class Tests:
             self.browser.open((run / name).as_uri())
             assert self.browser.run("document.querySelectorAll('svg *, svg').length") > 5, name
             assert not self.browser.run("document.querySelector('parsererror') !== null"), name
+        self.open_figure(run / "messages.svg")
+
+    def open_figure(self, figure: Path) -> None:
+        self.browser.open(figure.as_uri())
+        assert not (cut := self.browser.run(CUT_TEXTS)), (figure, cut)
+
+    def figures_of_manual(self) -> None:
+        files = [file for folder in ("docs", "workloads") for file in sorted((ROOT / folder).rglob("*.svg"))]
+        figures = [file for file in files if "Time goes down" in file.read_text()]
+        assert len(figures) > 30, figures
+        for figure in figures:
+            self.open_figure(figure)
+
+    def figure_of_cause(self, flags: str, *bold: str) -> None:
+        """The figure of a small run has all rows after the set-up. Those that the sentences name are bold."""
+        words = [ROOT / word if "/" in word else word for word in flags.split()]
+        self.store_run("sim", *words, "--minimise-budget", "3600")
+        run = self.store / "minimised/latest"
+        explanation = json.loads((run / "explanation.json").read_text())
+        self.open_figure(run / "messages.svg")
+        rows = [row for row in explanation["rows"] if row["time"] >= 0]
+        numbers = "[...document.querySelectorAll('text.row')].map((e) => [+e.textContent, e.getAttribute('y') - 3])"
+        heights = dict(self.browser.run(numbers))
+        assert list(heights) == sorted(heights) and {row["row"] for row in rows} <= set(heights), heights
+        cause = explanation["cause"]
+        named = {*cause["operations"]["needed"], cause.get("parting", {}).get("row")}
+        tails = "[...document.querySelectorAll('path.told')].map((path) => path.getPointAtLength(0).y)"
+        for row in rows:
+            assert heights[row["row"]] in self.browser.run(tails) or not (row["witness"] or row["row"] in named), row
+        for pattern in bold:
+            assert any(re.fullmatch(pattern, text) for text in self.texts("text.told")), pattern
 
     def large(self) -> None:
         run = self.store_run(
@@ -571,6 +629,9 @@ def main() -> int:
             tests = Tests(build, Path(store), browser)
             for workload, node in RUNS.items():
                 tests.check(f"page of {workload}, {node}", lambda w=workload, n=node: tests.report(w, n))
+            tests.check("figure: all in the manual are legible", tests.figures_of_manual)
+            for name, case in CAUSES.items():
+                tests.check(f"figure: {name}", lambda case=case: tests.figure_of_cause(*case))
             tests.check("a page by keyboard", tests.keyboard)
             tests.check("the links of a trace for TLC", tests.links_of_trace)
             tests.check("Figure 8 from the first screen", tests.figure_8)
