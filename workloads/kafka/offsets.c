@@ -136,11 +136,17 @@ has_sent(void *arg, const struct value *key, int64_t offset)
 	settle(known);
 }
 
+/* Like Maelstrom, eddy never asks for a key that a node has made up, and that is no number. */
 static void
 has_polled(void *arg, const struct value *key, int64_t offset)
 {
-	struct kafka_tracked *known = tracked(arg, key);
+	const struct tracking *t = arg;
+	struct kafka_tracked *known;
+	size_t place;
 
+	if (number_of(key) == INT64_MAX && !kafka_find_tracked(t->state, key, &place))
+		return;
+	known = tracked(t, key);
 	raise(&known->highest, offset);
 	raise(&known->polled, offset);
 	settle(known);
