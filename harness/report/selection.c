@@ -52,7 +52,7 @@ first_request(const struct recording *r)
 static bool
 is_set_up(const struct chooser *c, size_t message)
 {
-	return c->trace->messages[message].sent_ns <= 0 && message < c->first_request;
+	return message < c->first_request && c->trace->messages[message].sent_ns <= 0;
 }
 
 static bool
