@@ -129,8 +129,11 @@ function sentence(text,    words, count, i, line) {
 	gsub(/\[/, "(default: ", text)
 	gsub(/\]/, ")", text)
 	gsub(/`/, "\"", text)
-	gsub(/--/, "\\-\\-", text)
 	count = split(toupper(substr(text, 1, 1)) substr(text, 2) ".", words, " ")
+	# A line may end at a plain hyphen, which would cut a flag in two.
+	for (i = 1; i <= count; i++)
+		if (words[i] ~ /--/)
+			gsub(/-/, "\\-", words[i])
 	line = "\\&" words[1]
 	for (i = 2; i <= count; i++)
 		if (length(line words[i]) > 76) {
