@@ -115,14 +115,14 @@ def test_a_failure_keeps_code_rows_and_log_on_one_screen(page: Page) -> None:
             assert page.browser.sees(part), (part, size)
         equal(page.each("html", "scrollWidth"), page.each("html", "clientWidth"))
     equal(len(page.browser.sees(".rows li")), len(page.each(".rows li")))
-    equal(page.browser.sees(".rows .wrong"), ["read_ok {messages: []}"])
+    equal(page.browser.sees(".rows .wrong"), ["read_ok {messages: []}"] * 2)  # two of three nodes lack the value
     page.shows_as_text("#log-lines", "<img id=evil>")
 
     page.browser.click_on('//ol[@class="rows"]/li[contains(., "gossip")]/time', "xpath")
     equal(marked(page), [4])
     type_over(page, "new Set();", "new Set();\n\n")
     page.browser.click_on(".rows .wrong")
-    equal((marked(page), page.text(".rows .wrong + button")), ([16], "line 16"))
+    equal((marked(page), page.each(".rows .wrong + button")), ([16], ["line 16"] * 2))
 
     page.browser.click_on("#watch-run")
     await_player(page)

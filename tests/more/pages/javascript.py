@@ -27,6 +27,7 @@ def in_worker(**job):
 @cache
 def first_tests():
     lines = [json.loads(line) for line in in_worker(track=TRACK)["text"].splitlines()]
+    lines = [line for line in lines if not line.get("isShort")]
     return {line["name"]: following["id"] for line, following in zip(lines, lines[1:]) if line["type"] == "challenge"}
 
 

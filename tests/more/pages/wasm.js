@@ -8,7 +8,8 @@ const compiled = new WebAssembly.Module(fs.readFileSync(`${folder}/eddy.wasm`));
 const scope = {
   location: { href: "" },
   onmessage: (/** @type {object} */ _event) => {},
-  postMessage: (/** @type {object} */ reply) => "nodesRun" in reply || console.log(JSON.stringify(reply)),
+  postMessage: (/** @type {object} */ reply) =>
+    "nodesRun" in reply || "preview" in reply || console.log(JSON.stringify(reply)),
 };
 
 /**
