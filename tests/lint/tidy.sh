@@ -82,6 +82,10 @@ rows_below() { sed -n "/^#* $1\$/,/^#/"'s,^| `\(harness/[a-z/]*\)/` |.*,\1,p' ha
 layers=$(for top in $(rows_below 'The folders' | grep -x 'harness/[a-z]*'); do
 	rows_below 'Layers inside a folder' | grep -E "^$top(/|\$)" || echo "$top"
 done | xargs)
+# Three folders may use less than their top folders. So the rules must also hold in an order that has them earlier.
+searches='harness/search/seeds harness/search/explore'
+lower_layers=$(echo "$layers" | sed "s, harness/cluster/compile,,; s,harness/network,harness/cluster/compile &,
+	s, $searches,,; s,harness/shrink ,$searches &,")
 # For awk: a file is in the layer of the nearest folder that has one. If none has, its layer is 0.
 layer_of='
 	BEGIN { count = split(layers, names, " "); for (i = 1; i <= count; i++) ranks[names[i]] = i }
@@ -94,11 +98,11 @@ layer_of='
 
 # Headers in the same folder and public ones (in common/ and the folders of nodes/) are included by their bare names,
 # others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The headers in
-# common/compat/ are for nodes outside this tree.
+# common/compat/ are for nodes outside this tree. The argument is an order of layers, as it is for the next rule.
 layer_rules() {
 	current=$(printf '%s\n' $sources | grep -v -e '^tests/' -e '^common/compat/')
 	grep -n '^#include "' $current |
-		awk -F '[:"]' -v layers="$layers" -v algorithms=" $(printf '%s\n' nodes/*/*.h | sed 's,.*/,,' | xargs) " "$layer_of"'
+		awk -F '[:"]' -v layers="$1" -v algorithms=" $(printf '%s\n' nodes/*/*.h | sed 's,.*/,,' | xargs) " "$layer_of"'
 	function rank(path) { return path ~ "^workloads/" ? ranks["harness/run"] : layer_of(path) }
 	function exists(path, line) { return (getline line <path) >= 0 && close(path) == 0 }
 	function complain(what) { print $1 ":" $2 ": " what }
@@ -133,7 +137,7 @@ layer_symbol_rules() {
 	objects=$(printf '%s\n' $sources | sed -n '/^tests\//!s/\.c$/.o/p')
 	# Some sources are only built on other systems.
 	objects=$(cd "$build/obj" && ls $objects 2>/dev/null)
-	(cd "$build/obj" && nm -A -P -g $objects) | sed 's/\.o: /.c /' | awk -v layers="$layers" "$layer_of"'
+	(cd "$build/obj" && nm -A -P -g $objects) | sed 's/\.o: /.c /' | awk -v layers="$1" "$layer_of"'
 	function rank(path, parts, depth) {
 		depth = split(path, parts, "/")
 		if (parts[1] == "common")
@@ -240,8 +244,10 @@ silent() {
 
 part_rules() {
 	check 'text' silent text_rules
-	check 'layers' silent layer_rules
-	check 'layers of symbols' silent layer_symbol_rules
+	check 'layers' silent layer_rules "$layers"
+	check 'layers of symbols' silent layer_symbol_rules "$layers"
+	check 'lower layers' silent layer_rules "$lower_layers"
+	check 'lower layers of symbols' silent layer_symbol_rules "$lower_layers"
 	check 'the list of old files' silent old_files_rule
 	check 'only judging.h reads --strict' silent strict_rule
 	check 'workloads' silent workload_rules
