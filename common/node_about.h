@@ -32,7 +32,7 @@ struct node_reach {
 struct node_variant {
 	const char *args;   /* the arguments; "" is none */
 	const char *unless; /* a fault that the node does not tolerate with them, or NULL */
-	const char *core;   /* the node's `core` with them; NULL: the usual one */
+	const char *core;   /* the node's `core` with them, which also replaces `survives`; NULL: the usual ones */
 	const char *model;  /* its consistency model with them; NULL: the usual one */
 };
 
@@ -71,6 +71,9 @@ struct node_about {
 	const char *play;         /* flags that make its cluster easier to watch in `eddy play` */
 	struct node_break breaks[NODE_BREAKS_MAX];
 	const char *title; /* the algorithm's name in menus: short, unique, and plain text; NULL: the node's name */
+
+	/* The lasting faults after which eddy checks the survivors, as --core takes them: "majority,survivors". */
+	const char *survives;
 };
 
 #endif

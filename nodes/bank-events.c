@@ -185,6 +185,7 @@ static const struct node_about about = {
     .workload = "bank",
     .faults = NODE_ALL_FAULTS ",service",
     .core = "one",
+    .survives = "one,survivors",
     .variants = {{.args = ""}, {.args = "--snapshot-every 3"}, {.args = "--snapshot-every 1 --poll-ms 5000"}},
 
     .title = "Event sourcing",

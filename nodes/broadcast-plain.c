@@ -206,6 +206,7 @@ static const struct node_about about = {
     .workload = "broadcast",
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
+    .survives = "one,survivors,spare-first",
     .always = true,
 
     .title = "Star broadcast, plain",

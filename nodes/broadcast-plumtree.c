@@ -193,6 +193,7 @@ static const struct node_about about = {
     .workload = "broadcast",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .rounds = 2,
 

@@ -41,6 +41,7 @@ static const struct node_about about = {
     .workload = "broadcast",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}},
 

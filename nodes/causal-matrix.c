@@ -357,6 +357,7 @@ static const struct node_about about = {
     .workload = "causal",
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
 
     .title = "Matrix clocks",

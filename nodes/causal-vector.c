@@ -247,6 +247,7 @@ static const struct node_about about = {
     .workload = "causal",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 1"}},
 

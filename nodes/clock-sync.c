@@ -251,6 +251,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "clock",
     .faults = NODE_ALL_FAULTS,
+    .survives = "majority,second-death,isolation,cut-link,deaf-node",
 
     .title = "Clock synchronisation",
     .topic = "Clocks",

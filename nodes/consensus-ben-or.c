@@ -414,6 +414,7 @@ static const struct node_about about = {
     /* A pause that lasts is a crash. The rounds are for a long run of unlucky coins. */
     .faults = NODE_ALL_BUT_KILLS,
     .core = "majority",
+    .survives = "majority,survivors",
     .reach = {.nodes = 7,
 	.latency_ms = 100,
 	.random_ms = 100,

@@ -497,6 +497,7 @@ static const struct node_about about = {
     .workload = "consensus",
     .faults = NODE_ALL_FAULTS,
     .core = "majority,clean",
+    .survives = "majority,clean,survivors",
     .reach = {.latency_ms = 250,
 	.random_ms = 150,
 	.because = "a ballot takes two round trips, and the next one begins after 1 to 2 s"},

@@ -431,6 +431,7 @@ static const struct node_about about = {
     .workload = "consumer-group",
     .faults = NODE_ALL_FAULTS ",service",
     .core = "one",
+    .survives = "one,second-death",
     .reach = {.nodes = 10,
 	.path_ms = 2000,
 	.because = "each member sends heartbeats to all others, and producers take turns at the head of a log"},

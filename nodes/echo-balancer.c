@@ -520,6 +520,7 @@ static const struct node_about about = {
     .workload = "echo",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--work-ms 1 --hedge-ms 10"}, {.args = "--choices 1 --hedge-ms 0"}},
 

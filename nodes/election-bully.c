@@ -261,6 +261,7 @@ static const struct node_about about = {
     .workload = "election",
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
+    .survives = "one,clean,survivors",
 
     .title = "Bully election",
     .topic = "Elections and locks",

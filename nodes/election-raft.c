@@ -314,6 +314,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .checks = "--consistency-models monotonic-reads",
     .core = "majority,clean",
+    .survives = "majority,clean,survivors",
 
     .title = "Raft's election",
     .topic = "Elections and locks",

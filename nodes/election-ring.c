@@ -384,6 +384,7 @@ static const struct node_about about = {
     .workload = "election",
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
+    .survives = "one,clean,survivors",
     .rounds = 4,
 
     .title = "Ring election",

@@ -172,6 +172,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_BUT_KILLS,
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
 
     .title = "G-Counter, plain",

@@ -264,6 +264,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_BUT_KILLS,
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
+    .survives = "one,survivors,spare-first",
     .always = true,
 
     .title = "Remote procedure calls",

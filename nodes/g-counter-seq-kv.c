@@ -247,6 +247,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
+    .survives = "one,survivors",
 
     .title = "Counter on seq-kv",
     .topic = "Nodes on a service",

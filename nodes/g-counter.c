@@ -39,6 +39,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 

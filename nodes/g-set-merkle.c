@@ -303,6 +303,7 @@ static const struct node_about about = {
     .workload = "g-set",
     .faults = NODE_ALL_BUT_KILLS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
 
     .title = "Merkle trees",

@@ -82,6 +82,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "gfs",
     .faults = NODE_ALL_FAULTS,
+    .survives = "majority,second-death,isolation,spare-first",
     .reach = {.latency_ms = 100,
 	.random_ms = 50,
 	.because = "its time-outs are fixed, and an append that fills a chunk takes up to ten round trips"},

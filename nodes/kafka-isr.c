@@ -188,6 +188,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "kafka",
     .faults = NODE_ALL_FAULTS ",service,lag",
+    .survives = "all-but-one,death",
     .checks = "--consistency-models monotonic-reads",
     .variants = {{.args = ""}, {.args = "--partitions 1"}, {.args = "--min-insync-replicas 1"},
 	{.args = "--replication-factor 2"}, {.args = "--replication-factor 5 --min-insync-replicas 3"}},

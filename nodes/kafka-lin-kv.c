@@ -438,6 +438,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .checks = "--consistency-models monotonic-reads",
     .core = "one",
+    .survives = "one,survivors",
     .swarm = "--max-writes-per-key 16 --message-budget 2000",
 
     .title = "Kafka-style log on lin-kv",

@@ -446,6 +446,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "kafka",
     .faults = NODE_ALL_FAULTS,
+    .survives = "majority,survivors,read-only",
     .checks = "--consistency-models monotonic-reads",
     .variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}},
 

@@ -95,6 +95,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "lin-kv",
     .faults = "partition,kill,pause,loss,clock,slow,disk,service",
+    .survives = "one,second-death",
     .reach = {.latency_ms = 50,
 	.random_ms = 25,
 	.because =

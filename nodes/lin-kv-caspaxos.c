@@ -78,6 +78,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
 
     .title = "CASPaxos",
     .topic = "Consensus",

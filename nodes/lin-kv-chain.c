@@ -100,6 +100,7 @@ static const struct option_spec options[] = {
 static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS ",service",
+    .survives = "one,second-death",
     .reach = {.nodes = 8,
 	.random_nodes = 6,
 	.path_ms = 3000,

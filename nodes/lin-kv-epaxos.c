@@ -100,6 +100,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
     .variants = {{.args = ""}, {.args = "--keep 2"}},
 
     .title = "EPaxos",

@@ -88,6 +88,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS ",lie",
     .core = "two-thirds",
+    .survives = "two-thirds,survivors",
     .reach = {.latency_ms = 90,
 	.random_ms = 75,
 	.because = "an operation can take ten latencies, and a client waits only for ten latencies or 1 s. With 100 to "

@@ -128,6 +128,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
     /* Majorities come twice as often. The other quorums are those that fit every size of cluster. */
     .variants = {{.args = ""}, {.args = ""}, {.args = "--quorums n,1", .core = "all"}, {.args = "--keep 2"},
 	{.args = "--keep 2"}, {.args = "--quorums 1,n --keep 2", .core = "all"}},

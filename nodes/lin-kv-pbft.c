@@ -77,6 +77,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS ",lie",
     .core = "two-thirds",
+    .survives = "two-thirds,survivors",
 
     .title = "PBFT",
     .topic = "Byzantine consensus",

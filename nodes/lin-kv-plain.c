@@ -860,6 +860,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = "partition,kill,pause,loss,clock,slow,disk",
     .core = "majority,clean",
+    .survives = "majority,clean,survivors",
     .reach = {.latency_ms = 250,
 	.random_ms = 150,
 	.because = "its election time-out is fixed, and a round trip must be well below it"},

@@ -86,6 +86,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
 
     .title = "Proxy for lin-kv",
     .topic = "Nodes on a service",

@@ -94,6 +94,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS ",lie",
     .core = "two-thirds",
+    .survives = "two-thirds,survivors",
     .reach = {.latency_ms = 90,
 	.random_ms = 50,
 	.because = "its time-outs begin anew at each height, and a proposal must come within 0.3 s"},

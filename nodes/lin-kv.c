@@ -201,6 +201,7 @@ static const struct node_about about = {
     .workload = "lin-kv",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
     /* The voters move in one run of three. */
     .variants = {{.args = ""}, {.args = ""}, {.args = "--reconfigure-every 300", .core = "all"},
 	{.args = "--lease", .unless = "clock"}, {.args = "--lease", .unless = "clock"},

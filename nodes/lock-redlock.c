@@ -348,6 +348,7 @@ static const struct node_about about = {
     .workload = "lock",
     .faults = "partition,loss,duplicate",
     .core = "majority",
+    .survives = "majority,survivors",
     .reach = {.nodes = 9,
 	.latency_ms = 50,
 	.random_ms = 10,

@@ -554,6 +554,7 @@ static const struct node_about about = {
     .workload = "mapreduce",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .reach = {.latency_ms = 200,
 	.random_ms = 50,
 	.because = "a worker is given up if a fetch takes half a second, and a job must end within 4 s"},

@@ -146,6 +146,7 @@ static const struct node_about about = {
     .workload = "mapreduce",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .reach = {.latency_ms = 100,
 	.random_ms = 100,
 	.because = "a job takes a round trip for each turn of map tasks and two more, and must end within 4 s"},

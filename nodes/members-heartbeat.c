@@ -154,6 +154,7 @@ static const struct node_about about = {
     .workload = "members",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,clean,survivors",
     .always = true,
 
     .title = "Gossiped heartbeats",

@@ -166,6 +166,7 @@ static const struct node_about about = {
     .workload = "members",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,clean,survivors",
     .always = true,
     .reach = {.random_ms = 100,
 	.because = "it considers a peer with regular heartbeats dead after 2.4 s of silence, and one late message "

@@ -438,6 +438,7 @@ static const struct node_about about = {
     .workload = "or-set",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}},
 

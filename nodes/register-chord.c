@@ -181,6 +181,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "eventual",
     .core = "one,clean",
+    .survives = "one,second-death,isolation",
     .reach = {.random_ms = 200,
 	.because = "among 25 nodes a lookup can take five messages in a row, and must end within 4 s"},
     .rounds = 2,

@@ -646,6 +646,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "eventual",
     .core = "majority",
+    .survives = "majority,survivors",
 
     .title = "Dynamo",
     .topic = "Quorums and chains",

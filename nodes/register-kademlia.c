@@ -129,6 +129,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "eventual",
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .reach = {.latency_ms = 200,
 	.random_ms = 100,

@@ -410,6 +410,7 @@ static const struct route routes[] = {
 static const struct node_about about = {
     .workload = "register",
     .faults = "partition,pause,loss,clock",
+    .survives = "all-but-one,death,isolation,spare-first",
     .reach = {.latency_ms = 100,
 	.random_ms = 100,
 	.path_ms = 400,

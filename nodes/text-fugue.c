@@ -183,6 +183,7 @@ static const struct node_about about = {
     .workload = "text",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--rga"}},
 

@@ -390,6 +390,7 @@ static const struct node_about about = {
     .workload = "txn-list-append",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .variants = {{.args = ""}, {.args = "--recent 0"}, {.args = "--recent 4"}},
 
     .title = "Datomic",

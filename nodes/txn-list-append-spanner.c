@@ -120,6 +120,7 @@ static const struct node_about about = {
     .unless = "clock",
     .otherwise = "serializable",
     .core = "majority",
+    .survives = "majority,survivors",
     .reach = {.latency_ms = 300,
 	.random_ms = 150,
 	.because = "a transaction that writes takes four round trips, and must end within 4 s"},

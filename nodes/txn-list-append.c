@@ -32,6 +32,7 @@ static const struct node_about about = {
     .workload = "txn-list-append",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
     .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
 
     .title = "Transactions on Raft, lists",

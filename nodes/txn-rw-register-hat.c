@@ -226,6 +226,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "causal-cerone",
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
 

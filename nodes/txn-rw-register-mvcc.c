@@ -42,6 +42,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "strong-snapshot-isolation",
     .core = "one",
+    .survives = "one,survivors",
     .reach = {.latency_ms = 300,
 	.random_ms = 150,
 	.because = "a transaction takes five round trips or more, and must end within 4 s"},

@@ -15,6 +15,7 @@ static const struct node_about about = {
     .workload = "txn-rw-register",
     .faults = NODE_ALL_FAULTS,
     .core = "majority",
+    .survives = "majority,survivors",
     .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
 
     .title = "Transactions on Raft, registers",

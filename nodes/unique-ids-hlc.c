@@ -111,6 +111,7 @@ static const struct node_about about = {
     .checks = "--ordered-ids 1",
     .unless = "clock",
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
     .variants = {{.args = ""}, {.args = "--gossip-ms 5"}},
 

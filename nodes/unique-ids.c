@@ -67,6 +67,7 @@ static const struct node_about about = {
     .workload = "unique-ids",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
 
     .title = "Unique ids",

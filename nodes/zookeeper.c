@@ -60,6 +60,7 @@ static const struct node_about about = {
     .workload = "zookeeper",
     .faults = NODE_ALL_FAULTS,
     .core = "majority,clean",
+    .survives = "majority,clean,survivors",
     .reach = {.nodes = 9,
 	.latency_ms = 250,
 	.random_ms = 150,

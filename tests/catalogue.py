@@ -49,9 +49,9 @@ def catalogue(page: str, nodes: list[Node]) -> str:
         messages = float(re.findall(r"^ *net .* (\S+)$", eddy("sim", name, *flags), re.MULTILINE)[0])
         algorithm = node.get("algorithm", "") + (f" ({node['source']})" if "source" in node else "")
         promise = node.get("promise", f"what {node['workload']} asks for, under `{node['faults']}`")
-        return [f"[{name}]({name}.c)", algorithm, promise, node["available"], f"{messages:.1f}"]
+        return [f"[{name}]({name}.c)", algorithm, promise, node["available"], node["survives"], f"{messages:.1f}"]
 
-    headings = ["node", "algorithm", "promises", "available", "messages"]
+    headings = ["node", "algorithm", "promises", "available", "survives", "messages"]
     return with_topics(page, nodes, lambda topic: table(headings, map(row, topic)))
 
 

@@ -149,7 +149,8 @@ bool result_lacks_transactions(const struct value *);
 /* Whether that result is invalid for any other reason. */
 bool result_is_failure(const struct value *);
 
-#define CHECK_QUESTION_KEY "inspection?" /* marks the operations of an inspection in a history */
+#define CHECK_QUESTION_KEY  "inspection?" /* marks the operations of an inspection in a history */
+#define CHECK_SURVIVORS_KEY "survivors?"  /* marks those that check the survivors of a lasting fault */
 
 /* Why the verdict of these results is unknown, in words; NULL if no part of them is. */
 const char *results_unknown_reason(const struct value *results);

@@ -82,6 +82,13 @@ core_cell(struct arena *arena, const struct node_about *about)
 	return about->core;
 }
 
+static const char *
+survives_cell(struct arena *arena, const struct node_about *about)
+{
+	(void)arena;
+	return about->survives;
+}
+
 static void
 print_table(struct arena *arena, cell_fn *cell, const char *heading)
 {
@@ -104,6 +111,7 @@ print_tables(struct arena *arena)
 	print_table(arena, reach_cell,
 	    "how far they reach (nodes and ms at a constant latency; the same at a random one; nodes times ms)");
 	print_table(arena, core_cell, "where they serve while faults last (--core)");
+	print_table(arena, survives_cell, "the lasting faults that they survive (--core)");
 }
 
 static void
@@ -203,6 +211,7 @@ print_node(struct arena *arena, const char *node)
 	    {"checked with", "checks"},
 	    {"available", "available"},
 	    {"tolerates", "faults"},
+	    {"survives", "survives"},
 	    {"works with up to", "reach"},
 	    {"because", "because"},
 	    {"extra recovery", "rounds"},

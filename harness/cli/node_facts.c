@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "harness/explain/words.h"
+#include "harness/run/faults/lasting.h"
 #include "harness/run/workload/promise.h"
 #include "harness/run/workload/registry.h"
 
@@ -46,6 +47,18 @@ available(struct arena *arena, const struct node_about *about)
 	if (strcmp(about->core, "majority") == 0)
 		return "in a connected majority";
 	return arena_printf(arena, "as `--core %s` demands", about->core);
+}
+
+static const char *
+survives(struct arena *arena, const struct node_about *about)
+{
+	struct core_promise promise;
+	struct buffer text = {0};
+
+	if (about->survives == NULL || lasting_parse(&promise, about->survives, arena) != NULL)
+		return "no promise";
+	lasting_describe(promise, &text);
+	return words_take(arena, &text);
 }
 
 static const char *
@@ -112,6 +125,8 @@ node_facts(const char *node)
 	put(facts, "checks", line_of(&checks));
 	put(facts, "available", available(&arena, about));
 	put(facts, "faults", about->faults);
+	put(facts, "survives", survives(&arena, about));
+	put(facts, "survives_core", about->survives);
 	put(facts, "reach", reach(&arena, about));
 	put(facts, "because", about->reach.because);
 	put(facts, "rounds", about->rounds > 0 ? arena_printf(&arena, "%d x nodes x latency", about->rounds) : NULL);

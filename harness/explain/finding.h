@@ -119,6 +119,8 @@ finding_fn finding_of_txn;      /* for Elle's checkers */
 finding_fn finding_of_pair;     /* for named errors whose :ops are two operations that contradict each other */
 finding_fn finding_of_review;   /* for the errors of the rules (harness/run/workload/rules.h) */
 finding_fn finding_of_set;      /* for check_set_full() */
+/* Makes the finding for an example of such an error of the rules. Returns false if it is none. */
+bool finding_of_example(struct finding *, const struct evidence *, const struct value *example);
 /* Sets `seen` and the witnesses from one of Elle's cycles: {:cycle [...], :steps [...]}. */
 void finding_cycle(struct finding *, const struct evidence *, const struct value *anomaly);
 

@@ -35,10 +35,9 @@ followed_of(const struct evidence *evidence, const struct value *error)
 }
 
 bool
-finding_of_review(struct finding *finding, const struct evidence *evidence)
+finding_of_example(struct finding *finding, const struct evidence *evidence, const struct value *error)
 {
-	const char *name;
-	const struct value *error = evidence_error(evidence, &name), *witnesses = value_get(error, "witnesses");
+	const struct value *witnesses = value_get(error, "witnesses");
 	const char *title = evidence_text(error, "title");
 
 	if (*title == '\0' || evidence_length(witnesses) == 0)
@@ -59,6 +58,14 @@ finding_of_review(struct finding *finding, const struct evidence *evidence)
 	finding_subject(finding, value_get(error, "value"));
 	finding_subject(finding, value_get(error, "key"));
 	return true;
+}
+
+bool
+finding_of_review(struct finding *finding, const struct evidence *evidence)
+{
+	const char *name;
+
+	return finding_of_example(finding, evidence, evidence_error(evidence, &name));
 }
 
 bool

@@ -204,6 +204,21 @@ finding_of_never(struct finding *finding, const struct evidence *evidence, bool 
 	return true;
 }
 
+/* See harness/run/judge/survivors.h. */
+static bool
+find_survivors(struct finding *finding, const struct evidence *evidence)
+{
+	const struct value *result = value_get(evidence->results, "liveness");
+	const struct value *nodes = value_get(value_get(result, "survivors"), "nodes");
+
+	if (!value_is_sequence(nodes) ||
+	    !finding_of_example(finding, evidence, evidence_item(value_get(result, "errors"), 0)))
+		return false;
+	finding_printf(finding, promised, "%s The %s %s.", finding->promised,
+	    nodes->count == 1 ? "only survivor was" : "survivors were", words_names(finding->arena, nodes));
+	return true;
+}
+
 /* A failure makes a node prove all kinds of operation anew, so only some of the unproven ones may have failed last. */
 static bool
 find_liveness(struct finding *finding, const struct evidence *evidence)
@@ -284,7 +299,7 @@ find_unjudged(struct finding *finding, const struct evidence *evidence)
 bool
 finding_of_stall(struct finding *finding, const struct evidence *evidence)
 {
-	return find_liveness(finding, evidence) ||
+	return find_survivors(finding, evidence) || find_liveness(finding, evidence) ||
 	       (!evidence->ignores_stats && finding_of_never(finding, evidence, evidence_has_failed)) ||
 	       find_availability(finding, evidence) || find_unjudged(finding, evidence);
 }

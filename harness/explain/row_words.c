@@ -254,13 +254,13 @@ word_operation(struct wording *w, struct explanation_row *words)
 	note(w, "ends at %s", words_time(w->arena, end->time));
 }
 
-/* Whether the row is a request that eddy has added after the test, to learn the final state. */
+/* Whether the row is a request that eddy has added to learn the state, and has marked with this key. */
 static bool
-is_question(const struct wording *w)
+is_question(const struct wording *w, const char *mark)
 {
 	const struct transcript_row *row = w->row;
 
-	return row->op != NULL && value_get(row->op->extra, CHECK_QUESTION_KEY) != NULL &&
+	return row->op != NULL && value_get(row->op->extra, mark) != NULL &&
 	       (row->message == NULL || trace_is_client(w->t->trace, row->message->src));
 }
 
@@ -278,7 +278,7 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 		e->is_whole ? WHOLE_BODY_BYTES : BODY_BYTES * (shown->is_witness || e->slice.left_out == 0 ? 2 : 1),
 	    .notes = ""};
 
-	if (is_question(&w))
+	if (is_question(&w, CHECK_QUESTION_KEY) || is_question(&w, CHECK_SURVIVORS_KEY))
 		note(&w, "inspection");
 	if (row->kind == TRANSCRIPT_MESSAGE)
 		word_message(&w, &words);

@@ -12,6 +12,7 @@
 #include "checked_options.h"
 #include "harness/check/elle/consistency.h"
 #include "harness/run/faults/fault.h"
+#include "harness/run/faults/lasting.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
@@ -685,24 +686,18 @@ const struct flag_type flag_variable = {.parse = parse_variable, .write = write_
 static bool
 parse_core(struct parsing *p, const struct flag *flag, const char *value)
 {
-	size_t length = strcspn(value, ",");
-	int i = parse_one_of(p, flag, arena_copy(&p->options->arena, value, length), core_size_names, CORE_SIZES);
+	const char *mistake = lasting_parse(&p->options->test.nemesis.core, without_colon(value), &p->options->arena);
 
-	if (i < 0)
-		return false;
-	p->options->test.nemesis.core.size = (enum core_size)i;
-	p->options->test.nemesis.core.clean = value[length] != '\0';
-	return value[length] == '\0' || strcmp(value + length, ",clean") == 0 ||
-	       bad_value(p, flag, "a size alone, or followed by ',clean'", value);
+	return mistake == NULL || flag_bad(p, "--%s: %s", flag->name, mistake);
 }
 
 static void
 write_core(const struct options *o, const struct flag *flag, struct buffer *line)
 {
-	const struct core_promise *core = &o->test.nemesis.core;
-
-	if (test_has_core(&o->test))
-		buffer_printf(line, " --%s %s%s", flag->name, core_size_names[core->size], core->clean ? ",clean" : "");
+	if (!test_has_core(&o->test))
+		return;
+	buffer_printf(line, " --%s ", flag->name);
+	lasting_write(o->test.nemesis.core, line);
 }
 
 const struct flag_type flag_core = {.parse = parse_core, .write = write_core};

@@ -117,10 +117,13 @@ const struct flag flags[] = {
 	.offset = AT(test.schedule.liveness_s), .max = SECONDS_MAX, .initial = "0",
 	.help = "after the faults end, every node must complete every kind of operation within this time; 0 turns "
 		"the check off"},
-    {"core", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_core, .metavar = "SIZE[,clean]", .initial = "all",
-	.help = "also check --liveness while faults last, at the nodes that can all talk to each other, if they are "
-		"so many: one, majority, two-thirds or all-but-one; with clean, only if they are cut off from all "
-		"other nodes"},
+    {"core", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_core, .metavar = "SIZE[,WORD...]", .initial = "all",
+	.help =
+	    "also check --liveness while faults last, at the nodes that can all talk to each other, if they are "
+	    "so many: one, majority, two-thirds or all-but-one; with clean, only if they are cut off from all "
+	    "other nodes; with survivors, every key must work at these nodes, and all must show what one of them has "
+	    "acknowledged or shown; death, second-death, isolation, cut-link and deaf-node demand that under these "
+	    "faults only; spare-first keeps the first node healthy, and read-only lets keys refuse writes"},
     {"latency", IN_ALL, GROUP_NETWORK, ROLE_RUN, &flag_integer, .metavar = "MILLIS", .offset = AT(test.latency.mean_ms),
 	.max = LATENCY_MS_MAX, .initial = "0", .maelstrom = MAELSTROM_HAS,
 	.summary = {IN_RUN, "the mean latency between nodes"}, .help = "mean latency of messages between nodes"},

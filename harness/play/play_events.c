@@ -54,7 +54,7 @@ play_record(struct play_request *r)
 	test.schedule.operations = NULL;
 	test.nemesis.list = NULL;
 	test.schedule.recorder = &recorder;
-	scenario_record_first_end(&end, &test.schedule);
+	scenario_record_first_end(&end, &test);
 	answer_say(r->answer, "event", words_take(&r->scenario.arena, &end));
 	run_test(&run, &test);
 	if (run.crashed && run.history.count == 0 && !run.mishap.at_work)

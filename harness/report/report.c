@@ -207,8 +207,11 @@ print_protocol(const struct run *run)
 static void
 print_unproven(const struct value *result)
 {
-	const struct value *all = value_get(result, "unproven");
+	const struct value *all = value_get(result, "unproven"), *errors = value_get(result, "errors");
 
+	for (size_t i = 0; errors != NULL && i < errors->count; i++)
+		printf("  %*s%s: %s\n", COLUMN + 2, "", value_get(errors->items[i], "kind")->text,
+		    value_get(errors->items[i], "title")->text);
 	for (size_t i = 0; all != NULL && i < all->count; i++) {
 		const struct value *answered = value_get(all->items[i], "answered");
 

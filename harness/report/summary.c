@@ -93,6 +93,22 @@ print_promises(struct arena *arena, const struct summary *s)
 			    evidence_for(arena, s, promise));
 }
 
+static void
+print_survivors(struct arena *arena, const struct value *survivors)
+{
+	const size_t nodes = evidence_length(value_get(survivors, "nodes"));
+	const size_t keys = (size_t)evidence_number(survivors, "key-count");
+
+	if (nodes == 0)
+		printf("  the survivors were not checked: no fault lasted that --core covers\n");
+	else if (keys == 0)
+		print_promise("the survivors of a lasting fault answer", words_count(arena, nodes, "node"));
+	else
+		print_promise(
+		    "the survivors of a lasting fault agree", words_join(arena, words_count(arena, nodes, "node"), ", ",
+								  keys > 1 ? words_count(arena, keys, "key") : NULL));
+}
+
 /* The promises that flags add to any workload. */
 static void
 print_progress(struct arena *arena, const struct summary *s)
@@ -108,6 +124,8 @@ print_progress(struct arena *arena, const struct summary *s)
 	if (value_get(liveness, "milliseconds") != NULL)
 		print_promise("the healthy nodes make progress in the end",
 		    arena_printf(arena, "within %" PRId64 " ms", evidence_number(liveness, "milliseconds")));
+	if (value_get(liveness, "survivors") != NULL)
+		print_survivors(arena, value_get(liveness, "survivors"));
 }
 
 /* ---- the figures ------------------------------------------------------------------------------- */

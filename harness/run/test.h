@@ -111,6 +111,13 @@ test_has_core(const struct test_options *test)
 	       (test->nemesis.faults & CORE_FAULTS) != 0;
 }
 
+/* Returns whether it also checks the survivors of these faults (lasting.h). */
+static inline bool
+test_has_survivors(const struct test_options *test)
+{
+	return test->nemesis.core.survives != 0 && test_has_core(test);
+}
+
 /* Returns whether its faults end a traced program, so that the model of the disk matters. */
 static inline bool
 test_has_crashes(const struct test_options *test)

@@ -127,6 +127,6 @@ FILE *scenario_record_open(const char *path, const struct options *);
 void scenario_record_close(const char *path, FILE *);
 
 /* Appends the `end` line that counts if a recorded run breaks off. Otherwise the true end follows, and replaces it. */
-void scenario_record_first_end(struct buffer *, const struct schedule *);
+void scenario_record_first_end(struct buffer *, const struct test_options *);
 
 #endif

@@ -9,15 +9,18 @@
 #include "harness/exit.h"
 #include "harness/os/trouble.h"
 
-#define OVERTIME_S 30 /* operations under way at the time limit prolong the main phase, and so does --core */
+#define OVERTIME_S  30 /* operations under way at the time limit prolong the main phase, and so does --core */
+#define SURVIVORS_S 50 /* two deaths with their repairs add less than this (generator_lasting.c) */
 
 static struct buffer old_copy; /* of the one file that is being recorded */
 
 void
-scenario_record_first_end(struct buffer *text, const struct schedule *schedule)
+scenario_record_first_end(struct buffer *text, const struct test_options *test)
 {
+	const int64_t overtime_s = OVERTIME_S + (test_has_survivors(test) ? SURVIVORS_S : 0);
+
 	scenario_write_end(
-	    text, MIN(schedule->time_limit_s + OVERTIME_S, SECONDS_MAX) * S_NS, schedule->liveness_s > 0);
+	    text, MIN(test->schedule.time_limit_s + overtime_s, SECONDS_MAX) * S_NS, test->schedule.liveness_s > 0);
 }
 
 FILE *
@@ -34,7 +37,7 @@ scenario_record_open(const char *path, const struct options *options)
 	if ((file = fopen(path, "we")) == NULL)
 		err(EXIT_ARGUMENTS, "--record: %s", path);
 	scenario_write_run(&head, options);
-	scenario_record_first_end(&head, &options->test.schedule);
+	scenario_record_first_end(&head, &options->test);
 	fputs(buffer_string(&head), file);
 	buffer_free(&head);
 	fflush(file);

@@ -9,6 +9,7 @@
 #include "harness/options/flags.h"
 #include "harness/run/adversary/injector.h"
 #include "harness/run/faults/fault.h"
+#include "harness/run/faults/lasting.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/random.h"
@@ -20,10 +21,11 @@
 #define LASTING_EVERY 2
 #define SLOW_EVERY    3
 
-#define CORE_EVERY  3  /* one in so many runs has faults that last, if the node promises progress then */
-#define FULL_EVERY  25 /* one in so many long runs fills the node's state */
-#define LOCKS_EVERY 10 /* one in so many runs of a traced program stalls threads at locks */
-#define BRISK_EVERY 5  /* one in so many runs ignores the time scale: a slow program has quick parts, too */
+#define CORE_EVERY      3  /* one in so many runs has faults that last, if the node promises progress then */
+#define SURVIVORS_EVERY 2  /* one in so many of the others checks the survivors, if they have the faults for that */
+#define FULL_EVERY      25 /* one in so many long runs fills the node's state */
+#define LOCKS_EVERY     10 /* one in so many runs of a traced program stalls threads at locks */
+#define BRISK_EVERY     5  /* one in so many runs ignores the time scale: a slow program has quick parts, too */
 
 /* One in so many runs is a quiet one: of a node that must always answer, and of another one that has a promise. */
 #define QUIET_ALWAYS_EVERY 5
@@ -357,20 +359,37 @@ draw_variant(const struct drawing *d, const struct options *o, const struct opti
 	return variant;
 }
 
+/* Two nodes would leave one survivor, which has nobody to agree with. */
+static bool
+can_check_survivors(const struct drawing *d, const struct test_options *so_far, const char *survives)
+{
+	struct core_promise promise;
+
+	if (survives == NULL || so_far->cluster.node_count < 3 || (d->faults & FAULT_BIT(FAULT_LIE)) != 0)
+		return false;
+	return lasting_parse(&promise, survives, d->words.arena) == NULL &&
+	       lasting_possible(promise, d->faults, so_far->cluster.node_count, 0) != 0;
+}
+
 /*
  * The promise of a node says nothing of the arguments that the user gives it. A way around a cut link takes two
  * messages, so the latency must leave room for that.
  */
 static void
-draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, const char *core)
+draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, struct node_variant variant)
 {
 	const struct node_reach reach = promise_reach(promise_of(o));
+	const char *core = variant.core != NULL ? variant.core : promise_of(o)->core;
+	const char *survives = variant.core != NULL ? NULL : promise_of(o)->survives;
 	int room_ms = so_far->latency.dist == LATENCY_CONSTANT ? reach.latency_ms : reach.random_ms;
 
-	if (core == NULL || o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms)
+	if (o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms ||
+	    (d->faults & CORE_FAULTS) == 0 || so_far->schedule.liveness_s <= 0)
 		return;
-	if ((d->faults & CORE_FAULTS) != 0 && so_far->schedule.liveness_s > 0 && draw(d, "--core", CORE_EVERY) == 0)
+	if (core != NULL && draw(d, "--core", CORE_EVERY) == 0)
 		shell_words_add_flag(&d->words, "--core", core);
+	else if (can_check_survivors(d, so_far, survives) && draw(d, "survivors", SURVIVORS_EVERY) == 0)
+		shell_words_add_flag(&d->words, "--core", survives);
 }
 
 /* Like draw_core(), but every run that can hold the node to its promise does. */
@@ -554,7 +573,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	if (state_bytes > 0) {
 		add_number(&d, "--liveness", 0);
 	} else {
-		draw_core(&d, o, &swarm->options.test, variant.core != NULL ? variant.core : promise->core);
+		draw_core(&d, o, &swarm->options.test, variant);
 		add_availability(&d, o);
 	}
 	add_given(&d, o);

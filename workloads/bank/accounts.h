@@ -27,4 +27,9 @@ extern const struct meaning bank_meanings[];
 /* ---- figures.c ----------------------------------------------------------------- */
 
 extern const struct workload_figure bank_figures[];
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects bank_effects;
+
 #endif

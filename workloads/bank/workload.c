@@ -196,6 +196,7 @@ const struct workload bank_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &bank_effects,
     .liveness.answers = answers,
     .liveness.collisions = collisions,
 };

@@ -8,4 +8,9 @@
 
 check_fn check_broadcast;
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects broadcast_effects;
+
 #endif

@@ -228,4 +228,5 @@ const struct workload broadcast_workload = {
     .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &broadcast_effects,
 };

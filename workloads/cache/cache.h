@@ -14,4 +14,9 @@ check_fn check_cache;
 finding_fn cache_finding;
 extern const struct meaning cache_meanings[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects cache_effects;
+
 #endif

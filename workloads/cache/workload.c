@@ -152,6 +152,7 @@ const struct workload cache_workload = {
     .rules.evidence.otherwise = "the checker compares the puts with what the service has stored",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &cache_effects,
 
     .flags.faults = "--nemesis service --concurrency 4n", /* a node's only client never asks twice in a second */
     /* Long enough for values to grow old, and for breakers to open. */

@@ -34,4 +34,9 @@ check_fn check_causal;
 
 finding_fn causal_finding;
 extern const struct meaning causal_meanings[];
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects causal_effects;
+
 #endif

@@ -130,4 +130,5 @@ const struct workload causal_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &causal_effects,
 };

@@ -19,4 +19,9 @@ check_fn check_consensus;
 finding_fn consensus_finding;
 extern const struct meaning consensus_meanings[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects consensus_effects;
+
 #endif

@@ -221,5 +221,6 @@ const struct workload consensus_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &consensus_effects,
     .liveness.collisions = collisions,
 };

@@ -38,4 +38,9 @@ measures_fn group_measures;
 extern const struct meaning group_meanings[];
 extern const struct meaning group_promises[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects group_effects;
+
 #endif

@@ -388,4 +388,5 @@ const struct workload consumer_group_workload = {
     .rules.evidence.otherwise = "the checker judges the final fetches together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &group_effects,
 };

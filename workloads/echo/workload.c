@@ -35,6 +35,7 @@ static const struct node_about about = {
     .workload = "echo",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
+    .survives = "one,survivors",
     .always = true,
 
     .title = "Echo",

@@ -36,4 +36,9 @@ check_fn check_election;
 
 finding_fn election_finding;
 extern const struct meaning election_meanings[];
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects election_effects;
+
 #endif

@@ -132,6 +132,7 @@ const struct workload election_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &election_effects,
 
     .faults.has_leaders = true,
     .faults.long_kills = true,

@@ -12,4 +12,9 @@ rule_fn set_judge_answers;
 /* Every node has every element that was acknowledged, or that any node has in the end. */
 rule_fn set_judge_end;
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects g_set_effects;
+
 #endif

@@ -124,4 +124,5 @@ const struct workload g_set_workload = {
     .rules.evidence.otherwise = "adds commute, so the final set proves no order",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &g_set_effects,
 };

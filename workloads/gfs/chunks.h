@@ -23,4 +23,9 @@ check_fn check_gfs;
 extern const struct meaning gfs_meanings[];
 extern const struct meaning gfs_promises[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects gfs_effects;
+
 #endif

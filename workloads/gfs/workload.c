@@ -338,4 +338,5 @@ const struct workload gfs_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &gfs_effects,
 };

@@ -37,4 +37,9 @@ finding_fn index_finding;
 extern const struct meaning index_meanings[];
 extern const struct meaning index_promises[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects index_effects;
+
 #endif

@@ -275,4 +275,5 @@ const struct workload index_workload = {
     .rules.evidence.otherwise = "the checker judges the final answers together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &index_effects,
 };

@@ -107,4 +107,9 @@ extern const struct meaning kafka_meanings[];
 
 pictures_fn kafka_pictures;
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects kafka_effects;
+
 #endif

@@ -53,6 +53,8 @@ int64_t logs_offset_of(const struct value *pair);
 void messages_judge_answers(struct review *, const struct known_logs *);
 /* Every node shows every message. */
 void messages_judge_end(struct review *, const struct known_logs *);
+/* Returns the further keys of a poll that begins at these offsets, by key, and commits what it gets or not. */
+const struct value *messages_poll_extra(struct arena *, const struct value *offsets, bool commits);
 /* Asks a node for a log, from this offset on. */
 void messages_ask(struct review *, size_t node, const struct known_log *, int64_t offset, bool commits);
 

@@ -4,6 +4,7 @@
 
 #include "harness/explain/picture.h"
 #include "harness/network/loop.h"
+#include "harness/run/workload/effects.h"
 #include "harness/run/workload/rules.h"
 #include "kafka_check.h"
 
@@ -173,7 +174,7 @@ sample_lag(void *arg, const struct op *poll, int64_t began_ns, int64_t lag_ns)
 	struct samples *s = arg;
 	struct source *source;
 
-	if (review_is_question(poll))
+	if (review_is_question(poll) || effects_is_question(poll))
 		return;
 	source = add_sample(s, (uint64_t)poll->process, began_ns, (double)lag_ns / S_NS);
 	source->weight = MAX(source->weight, (double)lag_ns);

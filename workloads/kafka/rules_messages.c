@@ -180,14 +180,22 @@ tell_missing(struct review *r, const struct copy *copy, const struct known_messa
 		review_accepted_in(r, "send");
 }
 
+const struct value *
+messages_poll_extra(struct arena *arena, const struct value *offsets, bool commits)
+{
+	struct value *extra = value_collection(arena, VALUE_MAP);
+
+	value_put_keyword(arena, extra, "from", offsets);
+	value_put_keyword(arena, extra, "commit?", value_bool(commits));
+	return extra;
+}
+
 static void
 ask_from(struct review *r, size_t node, const struct value *offsets, bool commits)
 {
-	struct value *extra = value_collection(&r->arena, VALUE_MAP);
+	const struct value *extra = messages_poll_extra(&r->arena, offsets, commits);
 	const struct value *poll = kafka_operation(&r->arena, &(struct key_draw){.writes = false});
 
-	value_put_keyword(&r->arena, extra, "from", offsets);
-	value_put_keyword(&r->arena, extra, "commit?", value_bool(commits));
 	review_ask(
 	    r, (struct question){.node = node, .f = "poll", .value = poll, .extra = extra, .needs_new_process = true});
 }

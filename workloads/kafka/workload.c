@@ -433,6 +433,7 @@ const struct workload kafka_workload = {
     .rules.evidence.otherwise = "offsets give the order, and the checker compares the final polls with all others",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &kafka_effects,
 
     .flags.contention = "--key-count 1 --max-writes-per-key 1000",
 };

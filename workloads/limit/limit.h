@@ -14,4 +14,9 @@ check_fn check_limit;
 finding_fn limit_finding;
 extern const struct meaning limit_meanings[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects limit_effects;
+
 #endif

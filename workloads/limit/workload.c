@@ -120,6 +120,7 @@ const struct workload limit_workload = {
     .rules.evidence.otherwise = "there is no final state",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &limit_effects,
     .liveness.collisions = collisions,
 
     /* Several phases, and enough demand for one key that its shares move. */

@@ -13,6 +13,7 @@
 #include "harness/explain/signature.h"
 #include "harness/run/workload/key_pool.h"
 #include "harness/run/workload/workload.h"
+#include "lin_kv_effects.h"
 
 #define VALUES        5  /* 0 to 4 */
 #define PROCESSES_MAX 20 /* of one key */
@@ -426,6 +427,7 @@ const struct workload lin_kv_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &lin_kv_effects,
     .liveness.answers = answers,
 
     .faults.has_leaders = true,

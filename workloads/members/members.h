@@ -14,4 +14,9 @@ check_fn check_members;
 finding_fn members_finding;
 extern const struct meaning members_meanings[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects members_effects;
+
 #endif

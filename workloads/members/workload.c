@@ -81,6 +81,7 @@ const struct workload members_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &members_effects,
 
     .faults.long_kills = true,
 

@@ -15,4 +15,9 @@ finding_fn or_set_finding;
 extern const struct meaning or_set_meanings[];
 extern const struct meaning or_set_promises[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects or_set_effects;
+
 #endif

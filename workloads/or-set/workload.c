@@ -117,4 +117,5 @@ const struct workload or_set_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &or_set_effects,
 };

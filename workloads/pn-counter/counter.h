@@ -18,4 +18,9 @@ rule_fn counter_judge_answers;
 /* Every node returns a possible sum, and all return the same one. */
 rule_fn counter_judge_end;
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects counter_effects;
+
 #endif

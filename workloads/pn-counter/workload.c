@@ -133,5 +133,6 @@ const struct workload pn_counter_workload = {
     .rules.evidence.otherwise = "adds commute, so the final sum proves no order",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &counter_effects,
     .liveness.subkinds = counter_subkinds,
 };

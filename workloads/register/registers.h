@@ -14,4 +14,9 @@ check_fn check_registers;
 finding_fn registers_finding;
 extern const struct meaning register_meanings[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects register_effects;
+
 #endif

@@ -230,6 +230,7 @@ const struct workload register_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &register_effects,
 
     .flags.swarm = "--max-writes-per-key 16", /* with fewer, most of a run would be final reads */
 };

@@ -18,4 +18,9 @@ check_fn check_text_editing;
 extern const struct meaning text_meanings[];
 extern const struct meaning text_promises[];
 
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects text_effects;
+
 #endif

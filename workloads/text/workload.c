@@ -250,4 +250,5 @@ const struct workload text_workload = {
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 
     .liveness.kinds = kinds,
+    .liveness.effects = &text_effects,
 };

@@ -97,6 +97,7 @@ accesses_ask(const struct accesses *all, size_t key, size_t node)
 	struct review *r = all->review;
 
 	if (r->can_ask)
-		review_ask_batched(r, node, "txn", txn_reading(&r->arena, all->keys.values[key])->items[0],
+		review_ask_batched(r, node, "txn",
+		    txn_of_one(&r->arena, "r", all->keys.values[key], &value_nil)->items[0],
 		    r->only_missing ? 1 : (size_t)r->options->max_txn_length);
 }

@@ -24,8 +24,8 @@ bool txn_generate(const struct txn_kind *, struct txn_state *, struct random *, 
     const struct test_options *, struct op_template *);
 /* A `skip` of a workload. */
 void txn_skip(void *state, struct arena *, const struct test_options *, const char *f, const struct value *txn);
-/* Returns a transaction that only reads this key. */
-const struct value *txn_reading(struct arena *, const struct value *key);
+/* Returns the transaction [[f key value]]. */
+const struct value *txn_of_one(struct arena *, const char *f, const struct value *key, const struct value *);
 /* A `read_back` of a workload: reads the key of the last write, or else of the first read. */
 bool txn_read_back(struct arena *, const struct op *, struct op_template *);
 /* Limits of --key-count and --max-txn-length; a `refuse` of a workload. */
@@ -48,5 +48,10 @@ extern const struct checked_promise txn_checked[];
 /* The rule `end` and the `checker_is_blind` of both workloads (harness/run/workload/rules.h). */
 rule_fn txn_judge_end;
 bool txn_checker_is_blind(const struct check_options *);
+
+/* ---- effects.c ----------------------------------------------------------------- */
+
+/* What the survivors of a lasting fault must serve (harness/run/workload/effects.h). */
+extern const struct workload_effects txn_list_effects, txn_register_effects;
 
 #endif

@@ -80,11 +80,11 @@ txn_skip(void *state, struct arena *arena, const struct test_options *options, c
 }
 
 const struct value *
-txn_reading(struct arena *arena, const struct value *key)
+txn_of_one(struct arena *arena, const char *f, const struct value *key, const struct value *value)
 {
 	struct value *txn = value_collection(arena, VALUE_VECTOR);
 
-	value_push(arena, txn, make_mop(arena, "r", key, &value_nil));
+	value_push(arena, txn, make_mop(arena, f, key, value));
 	return txn;
 }
 
@@ -104,7 +104,7 @@ txn_read_back(struct arena *arena, const struct op *op, struct op_template *next
 	if (key == NULL)
 		return false;
 	next->f = "txn";
-	next->value = txn_reading(arena, key);
+	next->value = txn_of_one(arena, "r", key, &value_nil);
 	return true;
 }
 
@@ -344,6 +344,7 @@ const struct workload txn_list_append_workload = {
     .rules.checker_is_blind = txn_checker_is_blind,
 
     .liveness.kinds = kinds,
+    .liveness.effects = &txn_list_effects,
     .liveness.collisions = collisions,
     .liveness.subkinds = txn_subkinds,
 };

@@ -80,6 +80,7 @@ const struct workload txn_rw_register_workload = {
     .rules.checker_is_blind = txn_checker_is_blind,
 
     .liveness.kinds = kinds,
+    .liveness.effects = &txn_register_effects,
     .liveness.collisions = collisions,
     .liveness.subkinds = txn_subkinds,
 };

@@ -137,8 +137,8 @@ outage_lasting(const struct outage *outage)
 	return outage->open & CORE_FAULTS & ~(outage->flaky ? FAULT_BIT(FAULT_PARTITION) : 0);
 }
 
-static bool
-runs(const struct outage *outage, int node)
+bool
+outage_runs(const struct outage *outage, int node)
 {
 	return !outage->killed[node] && !outage->paused[node];
 }
@@ -149,8 +149,8 @@ hears(const struct outage *outage, int dest, int src)
 	return outage->flaky || !outage->deaf[dest * outage->node_count + src];
 }
 
-static bool
-can_talk(const struct outage *outage, int a, int b)
+bool
+outage_can_talk(const struct outage *outage, int a, int b)
 {
 	return hears(outage, a, b) && hears(outage, b, a);
 }
@@ -178,7 +178,7 @@ find_misfit(const struct outage *outage, const bool *members)
 {
 	for (int a = 0; a < outage->node_count; a++)
 		for (int b = 0; members[a] && b < a; b++)
-			if (members[b] && !can_talk(outage, a, b))
+			if (members[b] && !outage_can_talk(outage, a, b))
 				return a;
 	return -1;
 }
@@ -187,7 +187,7 @@ static void
 keep_neighbours(const struct outage *outage, bool *members, int node)
 {
 	for (int other = 0; other < outage->node_count; other++)
-		members[other] = members[other] && can_talk(outage, node, other);
+		members[other] = members[other] && outage_can_talk(outage, node, other);
 }
 
 /*
@@ -222,7 +222,8 @@ is_cleanly_cut(const struct outage *outage, const bool *members)
 {
 	for (int in = 0; in < outage->node_count; in++)
 		for (int out = 0; members[in] && out < outage->node_count; out++)
-			if (!members[out] && runs(outage, out) && (hears(outage, in, out) || hears(outage, out, in)))
+			if (!members[out] && outage_runs(outage, out) &&
+			    (hears(outage, in, out) || hears(outage, out, in)))
 				return false;
 	return true;
 }
@@ -234,7 +235,7 @@ core_find(const struct outage *outage, struct core_promise promise, int node, st
 	bool *members = arena_alloc(arena, (size_t)outage->node_count * sizeof(*members));
 
 	for (int other = 0; other < outage->node_count; other++)
-		members[other] = runs(outage, other) && !outage->liars[other];
+		members[other] = outage_runs(outage, other) && !outage->liars[other];
 	keep_neighbours(outage, members, node);
 	if (!members[node] || !narrow(&search, members))
 		return NULL;

@@ -7,7 +7,7 @@
  * Only partitions, kills and pauses last. A leader that is merely slow violates no algorithm's promise, although its
  * clients time out.
  *
- * Drawing and judging are independent: core_draw() makes ordinary events of the nemesis, and core_find() looks at
+ * Drawing and judging are independent: the draws become ordinary events of the nemesis, and core_find() looks at
  * whatever faults are in force. So a scenario needs no word for a core, and stays fair when faults are left out of it.
  */
 #ifndef HEALTHY_CORE_H
@@ -26,6 +26,11 @@ extern const char *const core_size_names[CORE_SIZES];
 struct core_promise {
 	enum core_size size;
 	bool clean; /* it holds only if no message passes between the core and any other running node */
+
+	/* The check of the survivors (lasting.h). */
+	unsigned survives; /* the kinds of lasting faults (LASTING_BIT); 0: there is no such check */
+	bool spares_first; /* it holds only if the first node survives, and all survivors can talk with it */
+	bool read_only;    /* keys may refuse writes, but then at all survivors */
 };
 
 /* Returns how many of so many nodes a core needs. */
@@ -49,6 +54,10 @@ void outage_note(struct outage *, const struct fault_event *);
 bool outage_is_eased_by(const struct outage *, const struct fault_event *);
 /* Returns the kinds of faults that are in force and last (FAULT_BIT). */
 unsigned outage_lasting(const struct outage *);
+/* Returns whether a node is neither killed nor paused. */
+bool outage_runs(const struct outage *, int node);
+/* Returns whether no lasting partition separates two nodes, in either direction. */
+bool outage_can_talk(const struct outage *, int a, int b);
 
 /*
  * Looks for a core that has the node and that the promise covers. Returns it as flags by node, in the arena, or NULL.
@@ -56,10 +65,12 @@ unsigned outage_lasting(const struct outage *);
  */
 const bool *core_find(const struct outage *, struct core_promise, int node, struct arena *);
 
-/*
- * Draws a core, and appends the events that end all faults within it and give each other node a lasting one, of the
- * `allowed` kinds (FAULT_BIT). The events have the time 0, and what they point to is in the arena.
- */
+/* Draws a core, and returns a lasting fault of the `allowed` kinds (FAULT_BIT) for each other node, in the arena. */
+struct outage core_draw_outage(
+    const struct outage *now, struct core_promise, unsigned allowed, struct random *, struct arena *);
+/* Appends the events that begin an outage. They have the time 0, and what they point to is in the arena. */
+void outage_add_starts(struct fault_list *, const struct outage *, struct arena *);
+/* Does both, after events that end all faults in force. */
 void core_draw(
     struct fault_list *, const struct outage *, struct core_promise, unsigned allowed, struct random *, struct arena *);
 

@@ -95,6 +95,17 @@ draw_outsiders(struct drawing *d, const struct outage *now)
 	free(order);
 }
 
+struct outage
+core_draw_outage(
+    const struct outage *now, struct core_promise promise, unsigned allowed, struct random *random, struct arena *arena)
+{
+	struct drawing d = {outage_none(now->node_count, now->liars, arena), promise, allowed, random};
+
+	if ((allowed & CORE_FAULTS) != 0)
+		draw_outsiders(&d, now);
+	return d.next;
+}
+
 /* ---- events -------------------------------------------------------------- */
 
 static void
@@ -124,19 +135,23 @@ add_partition(struct fault_list *list, const struct outage *next, struct arena *
 		    &(struct fault_event){.kind = FAULT_PARTITION, .start = true, .spec = SPEC, .partition = links});
 }
 
+void
+outage_add_starts(struct fault_list *list, const struct outage *outage, struct arena *arena)
+{
+	add_partition(list, outage, arena);
+	add_stopped(list, FAULT_PAUSE, outage->paused, outage->node_count, arena);
+	add_stopped(list, FAULT_KILL, outage->killed, outage->node_count, arena);
+}
+
 /* A stop ends a fault at all nodes, so the faults of the outsiders begin again after it. */
 void
 core_draw(struct fault_list *list, const struct outage *now, struct core_promise promise, unsigned allowed,
     struct random *random, struct arena *arena)
 {
-	struct drawing d = {outage_none(now->node_count, now->liars, arena), promise, allowed, random};
+	const struct outage next = core_draw_outage(now, promise, allowed, random, arena);
 
-	if ((allowed & CORE_FAULTS) != 0)
-		draw_outsiders(&d, now);
 	for (int kind = 0; kind < FAULT_ROWS; kind++)
 		if ((now->open & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			fault_list_add(list, &(struct fault_event){.kind = (enum fault_kind)kind});
-	add_partition(list, &d.next, arena);
-	add_stopped(list, FAULT_PAUSE, d.next.paused, now->node_count, arena);
-	add_stopped(list, FAULT_KILL, d.next.killed, now->node_count, arena);
+	outage_add_starts(list, &next, arena);
 }

@@ -302,20 +302,26 @@ nemesis_outage(const struct nemesis *nemesis)
 	return outage;
 }
 
-/* Events that have been ordered, but have not happened yet, come first. */
-void
-nemesis_leave_core(struct nemesis *nemesis, struct core_promise promise, uint64_t seed, int64_t time)
+struct outage
+nemesis_ordered_outage(const struct nemesis *nemesis)
 {
 	struct outage outage = nemesis_outage(nemesis);
+
+	for (size_t i = nemesis->next; i < nemesis->ordered.count; i++)
+		outage_note(&outage, &nemesis->ordered.events[i]);
+	return outage;
+}
+
+void
+nemesis_leave_core(
+    struct nemesis *nemesis, struct core_promise promise, unsigned allowed, struct random *random, int64_t time)
+{
+	const struct outage outage = nemesis_ordered_outage(nemesis);
 	struct fault_list *ordered = &nemesis->ordered;
 	size_t first = ordered->count;
-	struct random random;
 
-	for (size_t i = nemesis->next; i < first; i++)
-		outage_note(&outage, &ordered->events[i]);
 	nemesis->clocked = 0;
-	random_seed(&random, seed, "core", 0);
-	core_draw(ordered, &outage, promise, nemesis->faults, &random, &nemesis->history->arena);
+	core_draw(ordered, &outage, promise, allowed, random, &nemesis->history->arena);
 	for (size_t i = first; i < ordered->count; i++)
 		ordered->events[i].time = time;
 }

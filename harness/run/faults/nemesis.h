@@ -82,9 +82,11 @@ void nemesis_act(struct nemesis *, int64_t now);
 /* Performs the kill that waits for a call of its node (aim.h), if there is one. Call it before healing, too. */
 void nemesis_end_wait(struct nemesis *, int64_t now);
 /* Draws no more faults by the clock, and orders the events of core_draw() for this time. */
-void nemesis_leave_core(struct nemesis *, struct core_promise, uint64_t seed, int64_t time);
+void nemesis_leave_core(struct nemesis *, struct core_promise, unsigned allowed, struct random *, int64_t time);
 /* Returns the faults in force, in the arena of the history. It ignores nemesis_heal(). */
 struct outage nemesis_outage(const struct nemesis *);
+/* The same once the events that have been ordered have happened. */
+struct outage nemesis_ordered_outage(const struct nemesis *);
 /*
  * Ends the faults of these kinds (FAULT_BIT) for good. The history gets a stop for each of them that is in the plan,
  * even if there is nothing to stop.

@@ -14,6 +14,7 @@
  *	generator_list.c	listed operations, and control by a scheduler
  *	generator_opening.c	the workload's example, for --opening
  *	generator_reaction.c	operations that follow an answer or a fault at once
+ *	generator_lasting.c	the faults that last, for --core
  *	generator_probe.c	the liveness phase
  *	generator_final.c	the final phase
  *	inspection.c		questions after the end of the test
@@ -103,14 +104,15 @@ generator_wake_at(struct generator *g, int64_t time)
 
 /*
  * The adversary's faults follow steps so closely that they meet other events at the very same time. They come last
- * then, in its run and in the replay alike.
+ * then, in its run and in the replay alike. So does a lasting kill, which follows a message as closely.
  */
 static bool
 must_yield(const struct generator *g)
 {
 	int64_t now = loop_now(g->loop);
 
-	return g->options->nemesis.adversary != TACTIC_NONE && fault_due(g) <= now && loop_due(g->loop) <= now;
+	return (g->options->nemesis.adversary != TACTIC_NONE || test_has_survivors(g->options)) &&
+	       fault_due(g) <= now && loop_due(g->loop) <= now;
 }
 
 /* A drawn operation follows the faults of its time, and a listed one precedes them unless the list is exact. */
@@ -169,38 +171,18 @@ end_wait_of_kill(void *arg)
 	generator_trace(g);
 }
 
-static void
-end_adversary(struct generator *g)
+void
+generator_end_adversary(struct generator *g)
 {
 	adversary_free(g->adversary);
 	g->adversary = NULL;
-}
-
-/*
- * Lets the main phase go on with faults that last, if it has not done so yet and the test wants that. Returns whether
- * it does. The clients go on meanwhile, so that work piles up for the nodes outside the core.
- */
-static bool
-leave_core(struct generator *g)
-{
-	const struct test_options *o = g->options;
-
-	if (g->has_left_core || !test_has_core(o) || o->nemesis.list != NULL)
-		return false;
-	g->has_left_core = true;
-	end_adversary(g);
-	nemesis_leave_core(&g->nemesis, o->nemesis.core, o->seed, generator_elapsed(g) + 1);
-	g->cutoff = loop_now(g->loop) + CORE_SETTLE_NS;
-	if (g->message_budget > 0)
-		g->message_budget = net_stats(g->net)->all.received + 1 + g->message_budget / 3;
-	return true;
 }
 
 static void
 end_main(struct generator *g)
 {
 	end_wait_of_kill(g);
-	end_adversary(g);
+	generator_end_adversary(g);
 	if (g->options->schedule.recorder != NULL)
 		g->options->schedule.recorder->end(g->options->schedule.recorder->arg, generator_elapsed(g));
 }
@@ -270,8 +252,8 @@ conclude_main(struct generator *g)
 static void
 step(struct generator *g)
 {
-	if (g->progress.phase == PHASE_MAIN && !g->over)
-		g->over = main_is_over(g) && (!leave_core(g) || main_is_over(g));
+	while (g->progress.phase == PHASE_MAIN && !g->over && main_is_over(g))
+		g->over = !lasting_prolong(g);
 	if (g->progress.phase == PHASE_MAIN && g->over && g->free_count == g->options->concurrency)
 		conclude_main(g);
 	if (g->progress.phase == PHASE_LIVENESS && probing_is_over(g))
@@ -462,7 +444,10 @@ generator_nemesis(const struct generator *g)
 const struct value *
 generator_liveness(const struct generator *g, struct arena *arena)
 {
-	return liveness_result(&g->liveness, arena);
+	const struct value *result = liveness_result(&g->liveness, arena);
+
+	return result != NULL && test_has_survivors(g->options) ? survivors_result(g->survivors, arena, result)
+								: result;
 }
 
 struct generator_answers
@@ -480,6 +465,9 @@ generator_free(struct generator *g)
 	for (int i = 0; i < g->options->concurrency; i++)
 		client_close(g->workers[i].client);
 	adversary_free(g->adversary);
+	if (g->lasting.has_begun)
+		net_watch(g->net, NULL);
+	survivors_free(g->survivors);
 	nemesis_free(&g->nemesis);
 	liveness_free(&g->liveness);
 	client_patterns_free(&g->patterns);

@@ -13,7 +13,8 @@
  *
  * With --core the main phase goes on for a while with faults that last (healthy_core.h).
  * The liveness phase then comes twice: for the nodes of the cores while these
- * faults stay in place, and for all nodes after they have ended.
+ * faults stay in place, and for all nodes after they have ended. The check of the
+ * survivors (survivors.h) surrounds the first of these.
  */
 #ifndef GENERATOR_H
 #define GENERATOR_H

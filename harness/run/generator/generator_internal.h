@@ -4,8 +4,10 @@
 
 #include "generator.h"
 #include "harness/run/adversary/adversary.h"
+#include "harness/run/faults/lasting.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/judge/liveness.h"
+#include "harness/run/judge/survivors.h"
 #include "harness/run/test.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/random.h"
@@ -27,6 +29,15 @@ struct worker {
 	int64_t final_due;
 };
 
+/* How far the main phase has come with the faults that last. */
+struct lasting_progress {
+	bool has_begun;
+	struct random random;
+	enum lasting_kind kind;
+	int left;              /* so many faults are yet to be ordered */
+	int64_t sent, sent_at; /* the messages in the last turn of a node that is about to be killed, and its time */
+};
+
 struct generator {
 	struct judging judging;
 	struct clients *clients;
@@ -46,11 +57,13 @@ struct generator {
 	uint64_t message_budget; /* of the main phase; 0: it has none */
 	bool advancing;          /* generator_advance() is running */
 	unsigned healed;         /* the kinds of faults that have ended for good */
-	bool has_left_core;      /* the main phase has drawn its lasting faults */
 	bool exhausted, over;    /* the workload has no operation left; the main phase is over */
 	struct nemesis nemesis;
 	struct adversary *adversary; /* NULL: there is none, or the main phase has ended */
+	struct lasting_progress lasting;
 	struct liveness liveness;
+	struct survivor_check *survivors; /* NULL: there are no survivors to check */
+	enum { ASKING_NOBODY, ASKING_BEFORE_PROBES, ASKING_AFTER_PROBES } asking;
 	struct client_patterns patterns;
 	const struct opening_op *opening; /* the next one; may be NULL */
 	struct inspection *inspection;    /* NULL: none is under way */
@@ -82,6 +95,8 @@ void generator_advance(void *);
 bool generator_wake_at(struct generator *, int64_t time);
 /* Ends all faults but those of the kinds in `lasting` (FAULT_BIT), unless it has done that already. */
 void generator_heal(struct generator *, unsigned lasting);
+/* Stops the adversary, if there is one. */
+void generator_end_adversary(struct generator *);
 
 /* ---- generator_op.c ------------------------------------------------------------------ */
 
@@ -90,6 +105,8 @@ int64_t generator_elapsed(const struct generator *); /* nanoseconds since the st
 void generator_trace(struct generator *);
 void generator_prepare(struct generator *, struct worker *); /* opens its client if it needs a new one */
 void generator_invoke(struct generator *, struct worker *, const struct op_template *, bool final);
+/* Gives a free worker a copy of a question. In the history the operation has the key `mark`. */
+void generator_ask(struct generator *, struct worker *, const struct question *, const char *mark);
 /* Draws an operation as if only this worker were free. Returns false if the workload has none left. */
 bool generator_draw_for(struct generator *, const struct worker *, struct op_template *);
 
@@ -128,6 +145,11 @@ bool opening_act(struct generator *);
 void reaction_to_answer(struct generator *, struct worker *, const struct op *);
 void reaction_to_fault(struct generator *, const struct fault_event *);
 void reaction_act(struct generator *);
+
+/* ---- generator_lasting.c -------------------------------------------------------------- */
+
+/* For when the main phase would be over. Returns whether it goes on, with faults that last. */
+bool lasting_prolong(struct generator *);
 
 /* ---- generator_probe.c ---------------------------------------------------------------- */
 

@@ -113,7 +113,7 @@ keep_op(struct generator *g, const struct worker *worker, const struct op *op)
 	    .extra = op->extra,
 	};
 
-	if (g->options->schedule.recorder != NULL && g->inspection == NULL)
+	if (g->options->schedule.recorder != NULL && g->inspection == NULL && g->asking == ASKING_NOBODY)
 		g->options->schedule.recorder->op(g->options->schedule.recorder->arg, &kept);
 }
 
@@ -139,6 +139,22 @@ generator_invoke(struct generator *g, struct worker *worker, const struct op_tem
 	g->progress.invoked++;
 	call_start(worker->client, g->options->workload, g->options->cluster.nodes[worker->node], &g->history->arena,
 	    &op, completed, worker);
+}
+
+void
+generator_ask(struct generator *g, struct worker *worker, const struct question *question, const char *mark)
+{
+	static const struct value none = {.type = VALUE_MAP};
+	struct arena *arena = &g->history->arena;
+	const struct value *extra = question->extra != NULL ? value_copy(arena, question->extra) : &none;
+	const struct op_template next = {.f = question->f,
+	    .value = question->value != NULL ? value_copy(arena, question->value) : NULL,
+	    .extra = check_with(arena, extra, mark, &value_true)};
+
+	if (question->needs_new_process || worker->node != (int)question->node)
+		g->processes[worker->index] += g->options->concurrency;
+	worker->node = (int)question->node;
+	generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
 }
 
 bool

@@ -1,4 +1,6 @@
 /* The liveness phase: operations until every node has done every kind of them, or until the time is up. */
+#include <sys/param.h>
+
 #include "generator_internal.h"
 
 /* The mean time between operations of this phase, and how many are drawn to find one that is needed. */
@@ -117,26 +119,90 @@ begin_healed(struct generator *g)
 	begin_phase(g, loop_now(g->loop));
 }
 
-/* Begins the phase with lasting faults. Returns false if there are none, or if they leave no core. */
+/* Returns whether there is any core. */
 static bool
-begin_with_cores(struct generator *g)
+begin_with_cores(struct generator *g, int64_t start)
 {
 	const struct outage outage = nemesis_outage(&g->nemesis);
-	int64_t now = loop_now(g->loop), settled = g->progress.started + g->nemesis.changed + CORE_SETTLE_NS;
 
-	if (outage_lasting(&outage) == 0)
+	begin_phase(g, start);
+	return liveness_ask_cores(&g->liveness, &outage, &g->history->arena);
+}
+
+/* Returns when the last request ended. Unlike the end of the main phase, that is just the same in a replay. */
+static int64_t
+last_completion(const struct history *history)
+{
+	for (size_t i = history->count; i-- > 0;)
+		if (op_is_client(&history->ops[i]))
+			return history->ops[i].time;
+	return 0;
+}
+
+/* Returns whether the promise covers the faults. */
+static bool
+begin_with_survivors(struct generator *g, const struct outage *outage, int64_t start)
+{
+	const bool *survivors =
+	    lasting_survivors(&g->nemesis.done, outage, g->options->nemesis.core, &g->history->arena);
+	const int64_t quiet = last_completion(g->history) + CORE_SETTLE_NS;
+
+	if (survivors == NULL)
 		return false;
-	begin_phase(g, settled > now ? settled : now);
-	if (!liveness_ask_cores(&g->liveness, &outage, &g->history->arena))
+	g->survivors = survivors_begin(g, outage, survivors, MAX(start - g->progress.started, quiet));
+	g->asking = ASKING_BEFORE_PROBES;
+	return true;
+}
+
+/* Begins the phase with lasting faults. Returns false if there are none, or if they leave nothing to check. */
+static bool
+begin_lasting(struct generator *g)
+{
+	const struct outage outage = nemesis_outage(&g->nemesis);
+	const int64_t now = loop_now(g->loop),
+		      start = MAX(now, g->progress.started + g->nemesis.changed + CORE_SETTLE_NS);
+
+	if (outage_lasting(&outage) == 0 || !begin_with_cores(g, start) ||
+	    (test_has_survivors(g->options) && !begin_with_survivors(g, &outage, start)))
 		return false;
 	generator_heal(g, outage_lasting(&outage));
 	return true;
+}
+
+static void
+end_with_cores(struct generator *g)
+{
+	if (g->survivors == NULL) {
+		begin_healed(g);
+		return;
+	}
+	g->asking = ASKING_AFTER_PROBES;
+	survivors_resume(g->survivors);
+}
+
+/* If keys may be read-only, the probes might draw only those, so they are left out. */
+static void
+end_questions(struct generator *g)
+{
+	const bool is_last = g->asking == ASKING_AFTER_PROBES;
+
+	g->asking = ASKING_NOBODY;
+	if (is_last)
+		begin_healed(g);
+	else if (g->options->nemesis.core.read_only)
+		end_with_cores(g);
+	else
+		begin_with_cores(g, MAX(loop_now(g->loop), g->liveness.began));
 }
 
 /* The next probe comes later than this completion, so that a recorded list keeps their order. */
 void
 probing_learn(struct generator *g, const struct worker *worker, const struct op *op)
 {
+	if (g->asking != ASKING_NOBODY) {
+		survivors_learn(g->survivors, worker->node);
+		return;
+	}
 	liveness_learn(&g->liveness, &g->history->arena, worker->node, op);
 	if (g->due <= loop_now(g->loop))
 		g->due = loop_now(g->loop) + 1;
@@ -152,8 +218,18 @@ probing_is_over(struct generator *g)
 		bool is_idle = g->free_count == g->options->concurrency;
 
 		g->liveness.ended = now;
+		if (g->asking != ASKING_NOBODY) {
+			if (!survivors_are_done(g->survivors))
+				return false;
+			if (survivors_have_failed(g->survivors)) {
+				g->asking = ASKING_NOBODY;
+				return true;
+			}
+			end_questions(g);
+			continue;
+		}
 		if (is_idle && g->liveness.has_cores && is_proven(g) && liveness_is_proven(&g->liveness)) {
-			begin_healed(g);
+			end_with_cores(g);
 			continue;
 		}
 		if (is_idle && !list_is_given(g) && is_proven(g) && liveness_encore(&g->liveness, g->history))
@@ -173,6 +249,6 @@ void
 probing_begin(struct generator *g)
 {
 	g->progress.phase = PHASE_LIVENESS;
-	if (!test_has_core(g->options) || !begin_with_cores(g))
+	if (!test_has_core(g->options) || !begin_lasting(g))
 		begin_healed(g);
 }

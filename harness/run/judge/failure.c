@@ -343,7 +343,10 @@ static void
 add_stall(char failure[FAILURE_MAX], const struct run *run)
 {
 	add_part(failure, run, "availability", NULL, NULL);
-	add_part(failure, run, "liveness", "unproven", "f");
+	if (value_get(value_get(run->results, "liveness"), "errors") != NULL)
+		add_part(failure, run, "liveness", "errors", "kind");
+	else
+		add_part(failure, run, "liveness", "unproven", "f");
 }
 
 void

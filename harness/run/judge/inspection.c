@@ -267,22 +267,6 @@ take_question(struct inspection *in, const struct generator *g, const struct wor
 	return NULL;
 }
 
-static void
-ask(struct generator *g, struct worker *worker, const struct question *question)
-{
-	static const struct value none = {.type = VALUE_MAP};
-	struct arena *arena = &g->history->arena;
-	const struct value *extra = question->extra != NULL ? value_copy(arena, question->extra) : &none;
-	const struct op_template next = {.f = question->f,
-	    .value = question->value != NULL ? value_copy(arena, question->value) : NULL,
-	    .extra = check_with(arena, extra, CHECK_QUESTION_KEY, &value_true)};
-
-	if (question->needs_new_process || worker->node != (int)question->node)
-		g->processes[worker->index] += g->options->concurrency;
-	worker->node = (int)question->node;
-	generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
-}
-
 /*
  * A node that fails one question is spared the others of that round, since each might take as long as a time-out. But a
  * mere rejection does not end the round at the deadline, which must see any progress.
@@ -311,7 +295,7 @@ inspection_is_over(struct generator *g)
 			return generator_wake_at(g, g->progress.started + in->due);
 		for (int i = 0; i < g->options->concurrency; i++)
 			while (g->is_free[i] && (question = take_question(in, g, &g->workers[i])) != NULL)
-				ask(g, &g->workers[i], question);
+				generator_ask(g, &g->workers[i], question, CHECK_QUESTION_KEY);
 		if (g->free_count < g->options->concurrency)
 			return generator_wake_at(g, NEVER);
 	} while (end_round(in, g));

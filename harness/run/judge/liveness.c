@@ -135,6 +135,12 @@ is_named(const struct op *op, const char *const *names)
 	return false;
 }
 
+bool
+liveness_is_answer(const struct workload *workload, const struct op *op)
+{
+	return op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->liveness.answers));
+}
+
 static const char *
 in_words(struct arena *arena, const struct op *op)
 {
@@ -172,7 +178,7 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 	cell->tries++;
 	l->last_time = op->time;
 	cell->answered = in_words(arena, op);
-	if (op->type == OP_OK || (op->type == OP_FAIL && is_named(op, workload->liveness.answers)))
+	if (liveness_is_answer(workload, op))
 		cell->proven = true;
 	else if (op->type != OP_FAIL || !is_named(op, workload->liveness.collisions))
 		begin_again(l, node);

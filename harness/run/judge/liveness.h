@@ -59,6 +59,8 @@ bool liveness_is_proven(const struct liveness *);
  */
 bool liveness_encore(struct liveness *, const struct history *);
 
+/* Returns whether a completion is a success, or an error that the state demands. */
+bool liveness_is_answer(const struct workload *, const struct op *);
 /* Takes a completed operation at a node into account. What it keeps is in the arena. */
 void liveness_learn(struct liveness *, struct arena *, int node, const struct op *);
 

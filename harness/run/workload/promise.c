@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "harness/run/faults/fault.h"
+#include "harness/run/faults/lasting.h"
 #include "registry.h"
 #include "workload.h"
 
@@ -101,6 +102,17 @@ unknown_fault(struct arena *arena, const char *list)
 	return NULL;
 }
 
+static const char *
+survives_mistake(struct arena *arena, const char *survives)
+{
+	struct core_promise promise;
+	const char *mistake = lasting_parse(&promise, survives, arena);
+
+	if (mistake == NULL && promise.survives == 0)
+		mistake = "it names no lasting fault; add ',survivors' or ',death'";
+	return mistake != NULL ? arena_printf(arena, ".survives takes the words of --core: %s", mistake) : NULL;
+}
+
 const char *
 promise_mistake(struct arena *arena, const struct node_about *about)
 {
@@ -118,7 +130,7 @@ promise_mistake(struct arena *arena, const struct node_about *about)
 		if (fault != NULL && fault_bit(fault) == 0)
 			return arena_printf(arena, "there is no fault '%s'; .unless takes one of .faults", fault);
 	}
-	return NULL;
+	return about->survives != NULL ? survives_mistake(arena, about->survives) : NULL;
 }
 
 static int

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "effects.h"
 #include "harness/check/check.h"
 #include "harness/check/recognition.h"
 #include "harness/cluster/rpc.h"
@@ -321,6 +322,9 @@ struct workload_liveness {
 		const char *name;                    /* "txn that writes" */
 		bool (*includes)(const struct op *); /* gets the invocation */
 	} * subkinds;
+
+	/* The keys that the survivors of a lasting fault must serve. NULL: they only do each kind of operation. */
+	const struct workload_effects *effects;
 };
 
 /* The swarm and the nemesis learn here which faults to inject. Nothing is required. */

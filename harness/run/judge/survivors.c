@@ -1,0 +1,390 @@
+/* Asks the survivors, in rounds. In a round, the first worker of each survivor goes through the keys in order. */
+#include "survivors.h"
+
+#include <sys/param.h>
+
+#include <stdlib.h>
+
+#include "harness/run/generator/generator_internal.h"
+#include "judge.h"
+#include "memory.h"
+#include "survivors_keys.h"
+
+#define NEW_KEYS    16 /* a lost node is likely to own one of these, however few keys the clients have used */
+#define SHARED_KEYS 4  /* all survivors write the last so many keys; for the others they take turns */
+
+#define FRESH_STEP 1000000 /* fresh values begin so far above those of the clients, who go on afterwards */
+
+/* After a failure or a disagreement the pause doubles, up to this part of the time of --liveness. */
+#define FIRST_PAUSE_NS (200 * MS_NS)
+#define PAUSE_MAX_PART 8
+
+#define ROUNDS_MAX 400 /* a node may make up new items for ever */
+
+/* The client of one survivor. Times are on the clock of the history. */
+struct asker {
+	size_t key; /* it has finished the keys before this one */
+	int64_t due, pause_ns;
+	int failures; /* of its current question */
+	size_t first_failure;
+	size_t pages; /* the reads of its current log */
+};
+
+struct survivor_check {
+	struct generator *generator;
+	struct effects effects;
+	struct asker *askers; /* by node */
+	struct random random;
+	int64_t patience_ns;
+	size_t pages_max; /* a log with more pages than there were operations may never end */
+	int64_t fresh;
+	int64_t questions;
+
+	bool is_writing, will_write;
+	int rounds;
+	int64_t round_began, pause_ns;
+	uint64_t least_wrong;
+	size_t item_count;
+	int64_t progressed; /* when one of these two last changed */
+
+	struct review review;
+	bool has_failed; /* the review says how */
+};
+
+static int
+node_count_of(const struct survivor_check *s)
+{
+	return s->effects.outage.node_count;
+}
+
+static int64_t
+longer_pause(const struct survivor_check *s, int64_t pause_ns)
+{
+	return MAX(MIN(2 * pause_ns, s->patience_ns / PAUSE_MAX_PART), FIRST_PAUSE_NS);
+}
+
+static void
+renew_review(struct survivor_check *s)
+{
+	review_free(&s->review);
+	review_begin(&s->review, s->effects.history, &s->effects.options, 0);
+}
+
+/* ---- rounds ---------------------------------------------------------------- */
+
+/* Explanations tell requests apart by their times, so no two begin together. */
+static void
+begin_round(struct survivor_check *s, int64_t time)
+{
+	s->round_began = time;
+	for (int node = 0; node < node_count_of(s); node++)
+		s->askers[node] = (struct asker){.due = time + (1 + node) * MS_NS};
+}
+
+static void
+plan_reads(struct survivor_check *s, int64_t time)
+{
+	const struct effects *e = &s->effects;
+
+	for (size_t key = 0; key < e->names.count; key++)
+		for (int node = 0; node < node_count_of(s); node++)
+			if (e->survivors[node] && !e->keys[key].is_settled && e->keys[key].kind->read != NULL)
+				e->keys[key].views[node].ask = ASK_READ;
+	begin_round(s, time);
+}
+
+static void
+begin_reading(struct survivor_check *s, int64_t time)
+{
+	survivors_note(&s->effects);
+	s->is_writing = false;
+	s->rounds = 0;
+	s->pause_ns = 0;
+	s->least_wrong = UINT64_MAX;
+	s->pages_max = s->effects.history->count;
+	plan_reads(s, time);
+}
+
+static void
+begin_writing(struct survivor_check *s)
+{
+	const bool may_refuse = s->generator->options->nemesis.core.read_only;
+	struct effects *e = &s->effects;
+	int turn = 0, shared = SHARED_KEYS;
+
+	s->is_writing = true;
+	s->will_write = false;
+	s->fresh = (e->greatest / FRESH_STEP + 2) * FRESH_STEP;
+	survivors_add_keys(e, NEW_KEYS);
+	for (size_t key = e->names.count; key-- > 0;) {
+		if (e->keys[key].kind->write == NULL)
+			continue;
+		do
+			turn = (turn + 1) % node_count_of(s);
+		while (!e->survivors[turn]);
+		for (int node = 0; node < node_count_of(s); node++)
+			if (e->survivors[node] && (node == turn || shared > 0))
+				e->keys[key].views[node].ask = may_refuse ? ASK_WRITE_ONCE : ASK_WRITE;
+		shared--;
+	}
+	begin_round(s, generator_elapsed(s->generator));
+}
+
+static bool
+reaches_all_survivors(const struct effects *e, int node)
+{
+	for (int other = 0; other < e->outage.node_count; other++)
+		if (e->survivors[other] && !outage_can_talk(&e->outage, node, other))
+			return false;
+	return true;
+}
+
+/* A key is not read-only if another survivor has written it. Returns whether any refused write is asked again. */
+static bool
+insist_on_writes(struct survivor_check *s)
+{
+	const struct effects *e = &s->effects;
+	bool any = false;
+
+	for (size_t key = 0; key < e->names.count; key++) {
+		for (int node = 0; node < node_count_of(s); node++) {
+			struct key_view *view = &e->keys[key].views[node];
+
+			if (!view->has_refused || !e->keys[key].is_writable || !reaches_all_survivors(e, node))
+				continue;
+			view->has_refused = false;
+			view->ask = ASK_WRITE;
+			any = true;
+		}
+	}
+	return any;
+}
+
+/* Returns whether anything is still wrong. Only a new low is progress, so answers that go back and forth are none. */
+static bool
+judge_round(struct survivor_check *s)
+{
+	const struct effects *e = &s->effects;
+	uint64_t all = 0;
+
+	renew_review(s);
+	for (size_t key = 0; key < e->names.count; key++) {
+		const uint64_t wrong = e->keys[key].is_settled ? 0 : survivors_judge_key(&s->review, e, &e->keys[key]);
+
+		e->keys[key].is_settled = wrong == 0;
+		all += wrong;
+	}
+	if (++s->rounds < ROUNDS_MAX && (all < s->least_wrong || e->item_count > s->item_count)) {
+		s->least_wrong = all;
+		s->item_count = e->item_count;
+		s->progressed = generator_elapsed(s->generator);
+	}
+	return all > 0;
+}
+
+/* Returns whether another round follows. */
+static bool
+end_round(struct survivor_check *s)
+{
+	const int64_t now = generator_elapsed(s->generator);
+
+	if (s->is_writing && insist_on_writes(s)) {
+		begin_round(s, now);
+	} else if (s->is_writing) {
+		begin_reading(s, now);
+	} else if (!judge_round(s)) {
+		if (!s->will_write)
+			return false;
+		begin_writing(s);
+	} else if (s->round_began - s->progressed < s->patience_ns) {
+		s->pause_ns = longer_pause(s, s->pause_ns);
+		plan_reads(s, now + s->pause_ns);
+	} else {
+		s->has_failed = true;
+	}
+	return !s->has_failed;
+}
+
+/* ---- questions ------------------------------------------------------------- */
+
+static void
+ask(struct survivor_check *s, int node, const struct checked_key *key)
+{
+	struct generator *g = s->generator;
+	struct key_request request = {.arena = &g->history->arena, .key = key->key, .offset = key->views[node].offset};
+
+	if (key->views[node].ask == ASK_READ) {
+		key->kind->read(&request);
+	} else {
+		request.fresh = value_int(request.arena, ++s->fresh);
+		key->kind->write(&request);
+	}
+	s->questions++;
+	generator_ask(g, &g->workers[node],
+	    &(struct question){.node = (size_t)node,
+		.f = request.f,
+		.value = request.value,
+		.extra = request.extra,
+		.needs_new_process = request.needs_new_process},
+	    CHECK_SURVIVORS_KEY);
+}
+
+/* Asks a node what is due. Returns when its next question is due; NEVER: it is busy, or has finished the round. */
+static int64_t
+advance(struct survivor_check *s, int node)
+{
+	struct asker *asker = &s->askers[node];
+	const struct effects *e = &s->effects;
+
+	while (s->generator->is_free[node] && asker->key < e->names.count && !s->has_failed) {
+		if (e->keys[asker->key].views[node].ask == ASK_NOTHING) {
+			asker->key++;
+			asker->pages = 0;
+		} else if (asker->due > generator_elapsed(s->generator)) {
+			return asker->due;
+		} else {
+			ask(s, node, &e->keys[asker->key]);
+		}
+	}
+	return NEVER;
+}
+
+bool
+survivors_are_done(struct survivor_check *s)
+{
+	struct generator *g = s->generator;
+
+	do {
+		int64_t due = NEVER;
+
+		for (int node = 0; node < node_count_of(s); node++) {
+			const int64_t next = advance(s, node);
+
+			due = MIN(due, next);
+		}
+		if (due < NEVER || g->free_count < g->options->concurrency)
+			return generator_wake_at(g, due < NEVER ? g->progress.started + due : NEVER);
+	} while (!s->has_failed && end_round(s));
+	return true;
+}
+
+/* The pauses are random, so that requests which have collided do not meet again. */
+static void
+learn_failure(struct survivor_check *s, struct asker *asker, const struct op *op)
+{
+	const struct history *history = s->effects.history;
+
+	if (asker->failures++ == 0)
+		asker->first_failure = history->count - 1;
+	asker->pause_ns = longer_pause(s, asker->pause_ns);
+	asker->due += (int64_t)random_below(&s->random, (uint64_t)asker->pause_ns);
+	if (s->has_failed || op_partner(history, op)->time - history->ops[asker->first_failure].time < s->patience_ns)
+		return;
+	s->has_failed = true;
+	renew_review(s);
+	survivors_tell_stuck(
+	    &s->review, &s->effects.keys[asker->key], asker->first_failure, history->count - 1, asker->failures);
+}
+
+void
+survivors_learn(struct survivor_check *s, int node)
+{
+	struct effects *e = &s->effects;
+	struct asker *asker = &s->askers[node];
+	struct key_view *view = &e->keys[asker->key].views[node];
+	const struct op *op = &e->history->ops[e->history->count - 1];
+	const bool is_answer = liveness_is_answer(s->generator->options->workload, op);
+	const int64_t offset = view->offset;
+
+	asker->due = op->time + MS_NS;
+	if (!is_answer && view->ask != ASK_WRITE_ONCE) {
+		learn_failure(s, asker, op);
+		return;
+	}
+	asker->failures = 0;
+	asker->pause_ns = 0;
+	if (view->ask == ASK_READ)
+		survivors_note_read(e, asker->key, node);
+	else if (is_answer)
+		e->keys[asker->key].is_writable = true;
+	else
+		view->has_refused = true;
+	if (view->offset == offset || asker->pages++ > s->pages_max)
+		view->ask = ASK_NOTHING;
+}
+
+/* ---- beginning and end ----------------------------------------------------- */
+
+struct survivor_check *
+survivors_begin(struct generator *g, const struct outage *outage, const bool *survivors, int64_t time)
+{
+	const struct test_options *o = g->options;
+	struct survivor_check *s = memory_zero(sizeof(*s));
+
+	s->generator = g;
+	s->effects = (struct effects){.history = g->history,
+	    .workload = o->workload->liveness.effects,
+	    .options = judge_options(o),
+	    .outage = *outage,
+	    .survivors = survivors};
+	s->effects.options.nodes = o->cluster.nodes;
+	s->askers = memory_zero((size_t)outage->node_count * sizeof(*s->askers));
+	s->patience_ns = (int64_t)(o->schedule.liveness_s * (double)S_NS);
+	random_seed(&s->random, o->seed, "survivors", 0);
+	begin_reading(s, time);
+	return s;
+}
+
+void
+survivors_resume(struct survivor_check *s)
+{
+	s->will_write = true;
+	begin_reading(s, generator_elapsed(s->generator));
+}
+
+bool
+survivors_have_failed(const struct survivor_check *s)
+{
+	return s->has_failed;
+}
+
+static const struct value *
+errors_of(const struct review *review, struct arena *arena)
+{
+	struct value *errors = value_collection(arena, VALUE_VECTOR);
+
+	for (const struct review_error *e = review->errors; e < review->errors + review->error_count; e++)
+		value_push(arena, errors,
+		    check_with(arena, value_copy(arena, e->example), "kind", value_keyword(arena, e->kind->name)));
+	return errors;
+}
+
+const struct value *
+survivors_result(const struct survivor_check *s, struct arena *arena, const struct value *liveness)
+{
+	struct value *map = value_collection(arena, VALUE_MAP), *nodes = value_collection(arena, VALUE_VECTOR);
+
+	for (int node = 0; s != NULL && node < node_count_of(s); node++)
+		if (s->effects.survivors[node])
+			value_push(arena, nodes, value_string(arena, s->effects.options.nodes[node]));
+	value_put_keyword(arena, map, "nodes", nodes);
+	value_put_int(arena, map, "key-count", s != NULL ? (int64_t)s->effects.names.count : 0);
+	value_put_int(arena, map, "questions", s != NULL ? s->questions : 0);
+	liveness = check_with(arena, liveness, "survivors", map);
+	if (s == NULL || !s->has_failed)
+		return liveness;
+	liveness = check_with(arena, liveness, "unproven", value_collection(arena, VALUE_VECTOR));
+	liveness = check_with(arena, liveness, "errors", errors_of(&s->review, arena));
+	return check_with(arena, liveness, "valid?", &value_false);
+}
+
+void
+survivors_free(struct survivor_check *s)
+{
+	if (s == NULL)
+		return;
+	survivors_free_keys(&s->effects);
+	review_free(&s->review);
+	free(s->askers);
+	free(s);
+}

@@ -1,0 +1,32 @@
+/* All survivors have the same set. */
+#include "harness/run/workload/effects.h"
+#include "or_set.h"
+
+static void
+add(struct key_request *request)
+{
+	request->f = "add";
+	request->value = request->fresh;
+}
+
+static const struct key_kind set = {.noun = "the set", .item = "element", .read = effects_plain_read, .write = add};
+
+/* No client removes the elements that the harness adds. */
+static void
+describe(struct effects *e, const struct op *op)
+{
+	effects_key(e, &set, NULL);
+	if (strcmp(op->f, "read") == 0)
+		effects_state_unordered(e, op->value);
+	else if (effects_is_question(op))
+		effects_acknowledged(e, op->value);
+}
+
+static void
+enumerate(struct effects *e, int64_t number)
+{
+	(void)number;
+	effects_key(e, &set, NULL);
+}
+
+const struct workload_effects or_set_effects = {.describe = describe, .enumerate = enumerate};
