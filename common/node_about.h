@@ -74,6 +74,7 @@ struct node_about {
 
 	/* The lasting faults after which eddy checks the survivors, as --core takes them: "majority,survivors". */
 	const char *survives;
+	const char *survives_with; /* a flag that this promise needs, with its value; NULL: none */
 };
 
 #endif

@@ -194,6 +194,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .core = "one",
     .survives = "one,survivors",
+    .survives_with = "--topology total",
     .always = true,
     .rounds = 2,
 

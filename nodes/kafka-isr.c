@@ -191,7 +191,8 @@ static const struct node_about about = {
     .survives = "all-but-one,death",
     .checks = "--consistency-models monotonic-reads",
     .variants = {{.args = ""}, {.args = "--partitions 1"}, {.args = "--min-insync-replicas 1"},
-	{.args = "--replication-factor 2"}, {.args = "--replication-factor 5 --min-insync-replicas 3"}},
+	{.args = "--replication-factor 2", .core = "all"},
+	{.args = "--replication-factor 5 --min-insync-replicas 3", .core = "all"}},
 
     .title = "Kafka's in-sync replicas",
     .topic = "Quorums and chains",

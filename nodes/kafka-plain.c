@@ -328,7 +328,6 @@ static const struct route routes[] = {
 static const struct node_about about = {
     .workload = "kafka",
     .faults = "partition,pause,loss,clock,slow",
-    .survives = "majority,survivors,read-only",
 
     .title = "Kafka-style log, plain",
     .topic = "The six workloads",

@@ -103,7 +103,7 @@ static const struct node_about about = {
     /* It has no core: the one node that is missing may be the only up-to-date replica of a partition. */
     .faults = NODE_ALL_FAULTS,
     .survives = "all-but-one,death",
-    .variants = {{.args = ""}, {.args = "--replicas 1"}, {.args = "--replicas 3"}},
+    .variants = {{.args = ""}, {.args = "--replicas 1", .core = "all"}, {.args = "--replicas 3"}},
 
     .title = "Calvin",
     .topic = "Transactions",

@@ -266,7 +266,6 @@ static const struct node_about about = {
     .faults = NODE_ALL_BUT_KILLS,
     .model = "read-atomic",
     .core = "one",
-    .survives = "one,survivors",
     .always = true,
 
     .title = "Last-writer-wins transactions",

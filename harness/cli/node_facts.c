@@ -58,6 +58,8 @@ survives(struct arena *arena, const struct node_about *about)
 	if (about->survives == NULL || lasting_parse(&promise, about->survives, arena) != NULL)
 		return "no promise";
 	lasting_describe(promise, &text);
+	if (about->survives_with != NULL)
+		buffer_printf(&text, ", with `%s`", about->survives_with);
 	return words_take(arena, &text);
 }
 

@@ -361,11 +361,15 @@ draw_variant(const struct drawing *d, const struct options *o, const struct opti
 
 /* Two nodes would leave one survivor, which has nobody to agree with. */
 static bool
-can_check_survivors(const struct drawing *d, const struct test_options *so_far, const char *survives)
+can_check_survivors(const struct drawing *d, const struct options *o, const struct test_options *so_far)
 {
+	const char *survives = promise_of(o)->survives, *with = promise_of(o)->survives_with;
 	struct core_promise promise;
 
 	if (survives == NULL || so_far->cluster.node_count < 3 || (d->faults & FAULT_BIT(FAULT_LIE)) != 0)
+		return false;
+	if (is_given(o, "--core") ||
+	    (with != NULL && is_given(o, arena_copy(d->words.arena, with, strcspn(with, " =")))))
 		return false;
 	return lasting_parse(&promise, survives, d->words.arena) == NULL &&
 	       lasting_possible(promise, d->faults, so_far->cluster.node_count, 0) != 0;
@@ -380,16 +384,18 @@ draw_core(struct drawing *d, const struct options *o, const struct test_options 
 {
 	const struct node_reach reach = promise_reach(promise_of(o));
 	const char *core = variant.core != NULL ? variant.core : promise_of(o)->core;
-	const char *survives = variant.core != NULL ? NULL : promise_of(o)->survives;
 	int room_ms = so_far->latency.dist == LATENCY_CONSTANT ? reach.latency_ms : reach.random_ms;
 
 	if (o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms ||
 	    (d->faults & CORE_FAULTS) == 0 || so_far->schedule.liveness_s <= 0)
 		return;
-	if (core != NULL && draw(d, "--core", CORE_EVERY) == 0)
+	if (core != NULL && draw(d, "--core", CORE_EVERY) == 0) {
 		shell_words_add_flag(&d->words, "--core", core);
-	else if (can_check_survivors(d, so_far, survives) && draw(d, "survivors", SURVIVORS_EVERY) == 0)
-		shell_words_add_flag(&d->words, "--core", survives);
+	} else if (variant.core == NULL && can_check_survivors(d, o, so_far) &&
+		   draw(d, "survivors", SURVIVORS_EVERY) == 0) {
+		shell_words_add_flag(&d->words, "--core", promise_of(o)->survives);
+		shell_words_add_all(&d->words, promise_of(o)->survives_with);
+	}
 }
 
 /* Like draw_core(), but every run that can hold the node to its promise does. */

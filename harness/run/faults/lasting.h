@@ -54,17 +54,18 @@ const bool *lasting_survivors(const struct fault_list *, const struct outage *, 
 struct lasting_draw {
 	struct core_promise promise;
 	unsigned allowed; /* the kinds of --nemesis (FAULT_BIT) */
+	int64_t onset_ns; /* the time for which a node may lose messages before it dies */
 	struct random *random;
 	struct arena *arena; /* for what the events point to */
 };
 
 /* Returns the promised kinds that the allowed faults can cause among so many nodes, some of which lie. */
 unsigned lasting_possible(struct core_promise, unsigned allowed, int node_count, int liar_count);
-/* Draws one of a set of kinds, which must not be empty. */
+/* Draws one of a set of kinds, which must not be empty. Deaths are twice as likely as the others. */
 enum lasting_kind lasting_draw_kind(unsigned kinds, struct random *);
 /*
  * Appends the events of a fault of a possible kind. The last one happens at this time, and none more than
- * LASTING_ONSET_MS earlier. A second death takes two calls.
+ * `onset_ns` earlier. A second death takes two calls.
  */
 void lasting_draw(
     struct fault_list *, const struct lasting_draw *, const struct outage *, enum lasting_kind, int64_t time);

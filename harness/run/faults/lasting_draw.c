@@ -1,7 +1,6 @@
 /* Draws a lasting fault of a named kind. */
 #include <assert.h>
 
-#include "harness/network/loop.h"
 #include "lasting.h"
 
 #define DEATHS      (LASTING_BIT(LASTING_DEATH) | LASTING_BIT(LASTING_SECOND_DEATH))
@@ -34,7 +33,7 @@ lasting_draw_kind(unsigned kinds, struct random *random)
 	assert(kinds != 0);
 	do
 		kind = (enum lasting_kind)random_below(random, LASTING_KINDS);
-	while ((kinds & LASTING_BIT(kind)) == 0);
+	while ((kinds & LASTING_BIT(kind)) == 0 || ((LASTING_BIT(kind) & DEATHS) == 0 && random_below(random, 2) == 0));
 	return kind;
 }
 
@@ -65,12 +64,14 @@ static void
 lose_last_messages(struct fault_list *list, const struct lasting_draw *d, int n, int victim, int64_t time)
 {
 	struct outage added = outage_none(n, NULL, d->arena);
+	const int certain = (victim + 1 + (int)random_below(d->random, (uint64_t)n - 1)) % n;
 
-	if ((d->allowed & FAULT_BIT(FAULT_PARTITION)) == 0 || random_below(d->random, 3) == 0)
+	if ((d->allowed & FAULT_BIT(FAULT_PARTITION)) == 0 || random_below(d->random, 4) == 0)
 		return;
 	for (int other = 0; other < n; other++)
-		added.deaf[other * n + victim] = other != victim && random_below(d->random, 2) == 0;
-	add_events(list, &added, time - LASTING_ONSET_MS * MS_NS * 4 / 5, d->arena);
+		added.deaf[other * n + victim] =
+		    other == certain || (other != victim && random_below(d->random, 3) == 0);
+	add_events(list, &added, time - d->onset_ns, d->arena);
 }
 
 static void

@@ -2,18 +2,33 @@
  * The end of the main phase with --core: the faults that will last begin.
  *
  * For the check of the survivors (lasting.h), all other faults end first. Clients then work only around each lasting
- * fault, so that it meets operations in flight. In half of the cases they stop at once, since a later write may repair
+ * fault, so that it meets operations in flight. Mostly they stop at once, since a later write may repair
  * the damage. Otherwise they go on, so that work piles up for the nodes that are gone.
  */
 #include <string.h>
 
 #include "generator_internal.h"
 
-#define LEAD_NS (2 * S_NS)    /* clients begin so long before a fault */
-#define AIM_NS  S_NS          /* a kill may come so much earlier, to fall between two messages */
-#define GAP_NS  (200 * MS_NS) /* twice the mean time between their operations */
+#define AIM_NS    S_NS /* a kill may come so much earlier, to fall between two messages */
+#define AIM_EVERY 2    /* one in so many chances for that is taken */
 
-#define AIM_EVERY 2 /* one in so many chances is taken */
+/* How a lasting fault comes about. */
+struct lasting_pace {
+	int64_t rest_ns;  /* nothing happens for so long */
+	int64_t lead_ns;  /* then clients work for so long before the fault */
+	int64_t onset_ns; /* see struct lasting_draw */
+	int64_t gap_ns;   /* twice the mean time between operations */
+};
+
+/* The only one that is fair to a promise without `mixed`. */
+static const struct lasting_pace after_repair = {.rest_ns = LASTING_REPAIR_S * S_NS,
+    .lead_ns = 2 * S_NS,
+    .onset_ns = LASTING_ONSET_MS * MS_NS * 4 / 5,
+    .gap_ns = S_NS / 5};
+static const struct lasting_pace at_once = {.lead_ns = 2 * S_NS, .onset_ns = S_NS, .gap_ns = S_NS / 5};
+/* A few operations spread as far as they can, so that no node waits for an answer when the victim dies. */
+static const struct lasting_pace when_idle = {
+    .rest_ns = 3 * S_NS, .lead_ns = 4 * S_NS, .onset_ns = 4 * S_NS, .gap_ns = 6 * S_NS};
 
 static struct fault_event *
 last_ordered(struct generator *g)
@@ -24,7 +39,7 @@ last_ordered(struct generator *g)
 static void
 end_after_fault(struct generator *g, int64_t time)
 {
-	g->cutoff = g->progress.started + time + 1 + (random_below(&g->lasting.random, 2) == 0 ? CORE_SETTLE_NS : 0);
+	g->cutoff = g->progress.started + time + 1 + (random_below(&g->lasting.random, 3) == 0 ? CORE_SETTLE_NS : 0);
 }
 
 /* ---- a kill in the middle of a turn ---------------------------------------- */
@@ -56,21 +71,22 @@ on_sent(void *arg, const struct envelope *message)
 
 /* ---- the faults ------------------------------------------------------------ */
 
-/* Orders the next lasting fault, and lets the clients rest for so long before they lead up to it. */
 static void
-order_fault(struct generator *g, int64_t rest_ns)
+order_fault(struct generator *g, const struct lasting_pace *pace)
 {
 	const struct lasting_draw draw = {.promise = g->options->nemesis.core,
 	    .allowed = g->options->nemesis.faults,
+	    .onset_ns = pace->onset_ns,
 	    .random = &g->lasting.random,
 	    .arena = &g->history->arena};
 	const struct outage outage = nemesis_ordered_outage(&g->nemesis);
-	const int64_t time = generator_elapsed(g) + rest_ns + LEAD_NS;
+	const int64_t time = generator_elapsed(g) + pace->rest_ns + pace->lead_ns;
 	const size_t first = g->nemesis.ordered.count;
 
 	lasting_draw(&g->nemesis.ordered, &draw, &outage, g->lasting.kind, time);
 	g->lasting.left--;
-	g->due = loop_now(g->loop) + rest_ns + 1;
+	g->due = loop_now(g->loop) + pace->rest_ns + 1;
+	g->gap_ns = pace->gap_ns;
 	end_after_fault(g, time);
 	if (loop_is_virtual(g->loop) && g->nemesis.ordered.count == first + 1 && last_ordered(g)->kind == FAULT_KILL &&
 	    last_ordered(g)->target_count == 1)
@@ -91,10 +107,12 @@ begin_for_survivors(struct generator *g)
 		return false;
 	g->lasting.kind = lasting_draw_kind(kinds, &g->lasting.random);
 	g->lasting.left = g->lasting.kind == LASTING_SECOND_DEATH ? 2 : 1;
-	g->gap_ns = GAP_NS;
 	g->message_budget = 0;
 	nemesis_leave_core(&g->nemesis, promise, 0, &g->lasting.random, generator_elapsed(g) + 1);
-	order_fault(g, promise.survives == LASTING_ALL ? 0 : LASTING_REPAIR_S * S_NS);
+	if (promise.survives != LASTING_ALL)
+		order_fault(g, &after_repair);
+	else
+		order_fault(g, random_below(&g->lasting.random, 2) == 0 ? &at_once : &when_idle);
 	return true;
 }
 
@@ -117,7 +135,7 @@ lasting_prolong(struct generator *g)
 		return false;
 	net_watch(g->net, NULL);
 	if (g->lasting.left > 0) {
-		order_fault(g, LASTING_REPAIR_S * S_NS);
+		order_fault(g, &after_repair);
 		return true;
 	}
 	if (g->lasting.has_begun)

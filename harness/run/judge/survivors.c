@@ -40,7 +40,8 @@ struct survivor_check {
 	int64_t fresh;
 	int64_t questions;
 
-	bool is_writing, will_write;
+	bool is_writing;
+	void (*plan_writes)(struct survivor_check *); /* for when the survivors agree; NULL: the step ends then */
 	int rounds;
 	int64_t round_began, pause_ns;
 	uint64_t least_wrong;
@@ -105,28 +106,58 @@ begin_reading(struct survivor_check *s, int64_t time)
 	plan_reads(s, time);
 }
 
-static void
-begin_writing(struct survivor_check *s)
+static int
+next_survivor(const struct survivor_check *s, int node)
 {
-	const bool may_refuse = s->generator->options->nemesis.core.read_only;
+	do
+		node = (node + 1) % node_count_of(s);
+	while (!s->effects.survivors[node]);
+	return node;
+}
+
+static void
+plan_write(struct survivor_check *s, size_t key, int node)
+{
+	s->effects.keys[key].views[node].ask =
+	    s->generator->options->nemesis.core.read_only ? ASK_WRITE_ONCE : ASK_WRITE;
+}
+
+static void
+plan_one_write(struct survivor_check *s)
+{
+	const int node = next_survivor(s, (int)random_below(&s->random, (uint64_t)node_count_of(s)));
+	struct effects *e = &s->effects;
+
+	survivors_add_keys(e, 1);
+	if (e->names.count > 0 && e->keys[e->names.count - 1].kind->write != NULL)
+		plan_write(s, e->names.count - 1, node);
+}
+
+static void
+plan_all_writes(struct survivor_check *s)
+{
 	struct effects *e = &s->effects;
 	int turn = 0, shared = SHARED_KEYS;
 
-	s->is_writing = true;
-	s->will_write = false;
-	s->fresh = (e->greatest / FRESH_STEP + 2) * FRESH_STEP;
 	survivors_add_keys(e, NEW_KEYS);
 	for (size_t key = e->names.count; key-- > 0;) {
 		if (e->keys[key].kind->write == NULL)
 			continue;
-		do
-			turn = (turn + 1) % node_count_of(s);
-		while (!e->survivors[turn]);
+		turn = next_survivor(s, turn);
 		for (int node = 0; node < node_count_of(s); node++)
 			if (e->survivors[node] && (node == turn || shared > 0))
-				e->keys[key].views[node].ask = may_refuse ? ASK_WRITE_ONCE : ASK_WRITE;
+				plan_write(s, key, node);
 		shared--;
 	}
+}
+
+static void
+begin_writing(struct survivor_check *s)
+{
+	s->is_writing = true;
+	s->fresh = MAX(s->fresh, (s->effects.greatest / FRESH_STEP + 2) * FRESH_STEP);
+	s->plan_writes(s);
+	s->plan_writes = NULL;
 	begin_round(s, generator_elapsed(s->generator));
 }
 
@@ -193,7 +224,7 @@ end_round(struct survivor_check *s)
 	} else if (s->is_writing) {
 		begin_reading(s, now);
 	} else if (!judge_round(s)) {
-		if (!s->will_write)
+		if (s->plan_writes == NULL)
 			return false;
 		begin_writing(s);
 	} else if (s->round_began - s->progressed < s->patience_ns) {
@@ -331,6 +362,7 @@ survivors_begin(struct generator *g, const struct outage *outage, const bool *su
 	s->askers = memory_zero((size_t)outage->node_count * sizeof(*s->askers));
 	s->patience_ns = (int64_t)(o->schedule.liveness_s * (double)S_NS);
 	random_seed(&s->random, o->seed, "survivors", 0);
+	s->plan_writes = plan_one_write;
 	begin_reading(s, time);
 	return s;
 }
@@ -338,7 +370,7 @@ survivors_begin(struct generator *g, const struct outage *outage, const bool *su
 void
 survivors_resume(struct survivor_check *s)
 {
-	s->will_write = true;
+	s->plan_writes = plan_all_writes;
 	begin_reading(s, generator_elapsed(s->generator));
 }
 

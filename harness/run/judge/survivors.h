@@ -2,6 +2,7 @@
  * Checks the survivors of a lasting fault (effects.h). It is a part of the liveness phase:
  *
  * 1. The survivors read every key until they agree. Nobody writes, since a new write may repair the damage.
+ *    Then only one of them writes, which the others must learn without having anything to say themselves.
  * 2. The nodes of the cores do every kind of operation (liveness.h).
  * 3. The survivors read what has changed. Then they write every key and some new ones, and read again.
  *

@@ -203,10 +203,10 @@ note_until(struct effects *e, size_t end)
 		if (!op_is_client(e->op))
 			continue;
 		e->counts = e->op->type == OP_OK && is_survivor(e, e->op->node);
-		if (e->op->type == OP_INVOKE)
-			note_integers(e, e->op->value);
-		else
+		if (e->op->type != OP_INVOKE)
 			e->workload->describe(e, e->op);
+		else if (!effects_is_question(e->op))
+			note_integers(e, e->op->value);
 	}
 	e->op = NULL;
 }

@@ -48,7 +48,7 @@ struct effects {
 	size_t key_capacity;
 	size_t item_count; /* of all keys */
 	size_t noted;      /* so much of the history has been taken into account */
-	int64_t greatest;  /* the greatest integer in these requests, apart from huge ones */
+	int64_t greatest;  /* the greatest integer in the clients' requests, apart from huge ones */
 
 	/* The operation that is being described. */
 	const struct op *op;
