@@ -277,8 +277,11 @@ static const struct node_about about = {
 		  "caller's new calls would pass for duplicates",
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "The counter is wrong"}},
+		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+		   .says = "The counter is wrong"},
+	{.assumes = "that the server, which is the first node, does not stop for good",
+	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
+	    .says = "at the survivor"}},
 };
 
 const struct program g_counter_retry_program = {

@@ -278,8 +278,12 @@ static const struct node_about about = {
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that a lost update does no harm",
-	.flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
-	.says = "lost-update"}},
+		   .flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
+		   .says = "lost-update"},
+	{.assumes = "that the node which took a write reaches all others in the end",
+	    .flags = "--node-count 3 --time-limit 1 --consistency-models read-committed --nemesis partition "
+		     "--liveness 10 --core one,cut-link",
+	    .says = "survivor"}},
 };
 
 const struct program txn_rw_register_plain_program = {

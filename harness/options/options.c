@@ -19,6 +19,7 @@
 #include "harness/os/home.h"
 #include "harness/run/adversary/injector.h"
 #include "harness/run/faults/fault.h"
+#include "harness/run/faults/lasting.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/pasted.h"
@@ -233,6 +234,9 @@ finish_core(struct parsing *p)
 {
 	const struct test_options *o = &p->options->test;
 
+	if (test_has_survivors(o) && !p->options->swarm && lasting_allowed(o->nemesis.core, o->nemesis.faults) == 0)
+		return flag_bad(p, "--core names faults that --nemesis lacks: a death needs kill or pause, and the "
+				   "others need partition");
 	if (o->nemesis.core.size == CORE_ALL || p->options->swarm || test_has_core(o))
 		return true;
 	if (o->schedule.liveness_s <= 0)

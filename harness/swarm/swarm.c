@@ -272,6 +272,8 @@ draw_faults(const struct drawing *d, const struct options *o)
 		kinds |= FAULT_BIT(FAULT_LIE);
 	if ((d->style->faults != 0 || o->test.nemesis.core.size != CORE_ALL) && (kinds & allowed & CORE_FAULTS) == 0)
 		kinds |= CORE_FAULTS;
+	if (o->test.nemesis.core.survives != 0 && lasting_allowed(o->test.nemesis.core, kinds & allowed) == 0)
+		kinds |= CORE_FAULTS;
 	if ((kinds & allowed) == 0 && (o->test.nemesis.faults != 0 || !is_short(d->style)))
 		return allowed;
 	return kinds & allowed;

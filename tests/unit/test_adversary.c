@@ -281,6 +281,22 @@ test_scenarios_repeat_a_core(void **state)
 	}
 }
 
+/* A replay makes the questions to the survivors anew, at the same times. */
+static void
+test_scenarios_repeat_the_survivors(void **state)
+{
+	char text[512];
+
+	(void)state;
+	for (int seed = 1; seed <= 12; seed++) {
+		snprintf(text, sizeof(text),
+		    "-w g-set --node g-set --time-limit 2 --liveness 30 --nemesis %s --core one,%s --seed %d -q -- "
+		    "--data-dir any",
+		    seed % 2 == 0 ? "kill" : ALL, seed % 3 == 0 ? "second-death" : "survivors", seed);
+		assert_replays(text);
+	}
+}
+
 /* ---- interceptions in a scenario ------------------------------------------- */
 
 /* n0 passes a value on to n1 once, which takes 100 ms. Returns when n1 got it, in tenths of a second, as bits. */
@@ -341,6 +357,7 @@ main(void)
 	    cmocka_unit_test(test_crashes_cut_turns),
 	    cmocka_unit_test(test_scenarios_repeat_it),
 	    cmocka_unit_test(test_scenarios_repeat_a_core),
+	    cmocka_unit_test(test_scenarios_repeat_the_survivors),
 	    cmocka_unit_test(test_interceptions),
 	    cmocka_unit_test(test_refusals),
 	};

@@ -184,6 +184,12 @@ test_refusals(void **state)
 	    {"--core majority --liveness 5 --nemesis slow", "add partition, kill or pause"},
 	    {"--core most", "majority"},
 	    {"--core majority,tidy", "',clean'"},
+	    {"--core one,death --liveness 5 --nemesis partition", "needs kill or pause"},
+	    {"--core survivors", "begin with a size"},
+	    {"--core one,", "',survivors'"},
+	    {"--core all,death", "take a smaller size"},
+	    {"--core one,read-only", "add ',survivors'"},
+	    {"--core one,clean,cut-link", "leave it out"},
 	};
 	char text[256];
 

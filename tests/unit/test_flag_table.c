@@ -40,6 +40,8 @@ static const struct {
     {&flag_concurrency, "3n"},
     {&flag_core, "majority"},
     {&flag_core, "one,clean"},
+    {&flag_core, "one,clean,survivors"},
+    {&flag_core, "majority,death,second-death,deaf-node,spare-first,read-only"},
     {&flag_clients, "bursts,chain"},
     {&flag_faults, "kill,loss"},
     {&flag_partitions, "flaky,one"},

@@ -102,9 +102,9 @@ test_everything_is_drawn(void **state)
 	assert_int_equal(diskless, with & ~FAULT_BIT(FAULT_KILL) & ~FAULT_BIT(FAULT_DISK));
 }
 
-/* Returns how many of 150 seeds check progress while faults last. */
+/* Returns how many of 150 seeds check progress while faults last, with or without the survivors. */
 static int
-count_cores(const char *text)
+count_lasting(const char *text, bool survivors)
 {
 	int count = 0;
 
@@ -112,21 +112,34 @@ count_cores(const char *text)
 		struct swarm swarm;
 
 		draw(&swarm, text, seed);
-		count += test_has_core(&swarm.options.test);
+		count += test_has_core(&swarm.options.test) && test_has_survivors(&swarm.options.test) == survivors;
 		swarm_free(&swarm);
 	}
 	return count;
 }
 
 static void
+test_survivors_follow_promises(void **state)
+{
+	(void)state;
+	assert_in_range(count_lasting("-w kafka --node kafka-isr --swarm", true), 15, 60);
+	assert_in_range(count_lasting("-w broadcast --node broadcast-flood --swarm", true), 25, 60);
+	assert_int_equal(count_lasting("-w broadcast --node broadcast-flood --swarm --topology line", true), 0);
+	assert_int_equal(count_lasting("-w broadcast --node broadcast --swarm --core one", true), 0);
+	assert_int_equal(count_lasting("-w kafka --node kafka-isr --swarm --nemesis partition", true), 0);
+	assert_int_equal(count_lasting("-w lin-kv --node lin-kv-paxos --swarm -- --quorums n,1", true), 0);
+	assert_int_equal(count_lasting("-w broadcast --node broken:broadcast-once --swarm", true), 0);
+}
+
+static void
 test_cores_follow_promises(void **state)
 {
 	(void)state;
-	assert_in_range(count_cores("-w lin-kv --node lin-kv-caspaxos --swarm"), 25, 60);
-	assert_int_equal(count_cores("-w lin-kv --node lin-kv --swarm --latency 400"), 0);
-	assert_int_equal(count_cores("-w lin-kv --node lin-kv-paxos --swarm -- --quorums n,1"), 0);
-	assert_int_equal(count_cores("-w broadcast --node broken:broadcast-once --swarm"), 0);
-	assert_int_equal(count_cores("-w broadcast --node broken:broadcast-once --swarm --core one"), 150);
+	assert_in_range(count_lasting("-w lin-kv --node lin-kv-caspaxos --swarm", false), 25, 60);
+	assert_int_equal(count_lasting("-w lin-kv --node lin-kv --swarm --latency 400", false), 0);
+	assert_int_equal(count_lasting("-w lin-kv --node lin-kv-paxos --swarm -- --quorums n,1", false), 0);
+	assert_int_equal(count_lasting("-w broadcast --node broken:broadcast-once --swarm", false), 0);
+	assert_int_equal(count_lasting("-w broadcast --node broken:broadcast-once --swarm --core one", false), 150);
 }
 
 /* HotStuff serves less latency than the usual draws have. */
@@ -393,6 +406,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_the_same_each_time),
 	    cmocka_unit_test(test_everything_is_drawn),
+	    cmocka_unit_test(test_survivors_follow_promises),
 	    cmocka_unit_test(test_cores_follow_promises),
 	    cmocka_unit_test(test_latency_stays_within_reach),
 	    cmocka_unit_test(test_flags_win),

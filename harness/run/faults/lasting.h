@@ -59,7 +59,9 @@ struct lasting_draw {
 	struct arena *arena; /* for what the events point to */
 };
 
-/* Returns the promised kinds that the allowed faults can cause among so many nodes, some of which lie. */
+/* Returns the promised kinds that these faults can cause. */
+unsigned lasting_allowed(struct core_promise, unsigned allowed);
+/* The same among so many nodes, some of which lie. */
 unsigned lasting_possible(struct core_promise, unsigned allowed, int node_count, int liar_count);
 /* Draws one of a set of kinds, which must not be empty. Deaths are twice as likely as the others. */
 enum lasting_kind lasting_draw_kind(unsigned kinds, struct random *);

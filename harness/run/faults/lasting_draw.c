@@ -7,19 +7,25 @@
 #define FIRST_EVERY 3 /* Programs like to give a role to the first node, so it is the victim at least that often. */
 
 unsigned
+lasting_allowed(struct core_promise promise, unsigned allowed)
+{
+	unsigned kinds = 0;
+
+	if ((allowed & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))) != 0)
+		kinds |= DEATHS | LASTING_BIT(LASTING_MIXED);
+	if ((allowed & FAULT_BIT(FAULT_PARTITION)) != 0)
+		kinds |= ~DEATHS;
+	return kinds & lasting_promised(promise);
+}
+
+unsigned
 lasting_possible(struct core_promise promise, unsigned allowed, int node_count, int liar_count)
 {
 	const int room = node_count - liar_count - core_quorum(promise.size, node_count);
-	unsigned kinds = lasting_promised(promise);
+	unsigned kinds = room > 0 ? lasting_allowed(promise, allowed) : 0;
 
-	if (room < 1 || (allowed & CORE_FAULTS) == 0)
-		return 0;
 	if (room < 2)
 		kinds &= ~LASTING_BIT(LASTING_SECOND_DEATH);
-	if ((allowed & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE))) == 0)
-		kinds &= ~DEATHS;
-	if ((allowed & FAULT_BIT(FAULT_PARTITION)) == 0)
-		kinds &= DEATHS | LASTING_BIT(LASTING_MIXED);
 	if (promise.spares_first)
 		kinds &= ~(LASTING_BIT(LASTING_MIXED) | (node_count < 3 ? LASTING_BIT(LASTING_CUT_LINK) : 0));
 	return kinds;

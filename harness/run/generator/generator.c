@@ -249,12 +249,23 @@ conclude_main(struct generator *g)
 	}
 }
 
+/* A scenario has no fault at the very end of its main phase, so that phase must outlast the one that survivors face. */
+static bool
+may_conclude_main(struct generator *g)
+{
+	if (g->free_count < g->options->concurrency)
+		return false;
+	if (g->lasting.has_begun && test_has_survivors(g->options) && g->nemesis.changed == generator_elapsed(g))
+		return generator_wake_at(g, loop_now(g->loop) + 1);
+	return true;
+}
+
 static void
 step(struct generator *g)
 {
 	while (g->progress.phase == PHASE_MAIN && !g->over && main_is_over(g))
 		g->over = !lasting_prolong(g);
-	if (g->progress.phase == PHASE_MAIN && g->over && g->free_count == g->options->concurrency)
+	if (g->progress.phase == PHASE_MAIN && g->over && may_conclude_main(g))
 		conclude_main(g);
 	if (g->progress.phase == PHASE_LIVENESS && probing_is_over(g))
 		conclude_liveness(g);

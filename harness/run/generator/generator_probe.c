@@ -192,7 +192,7 @@ end_questions(struct generator *g)
 	else if (g->options->nemesis.core.read_only)
 		end_with_cores(g);
 	else
-		begin_with_cores(g, MAX(loop_now(g->loop), g->liveness.began));
+		begin_with_cores(g, loop_now(g->loop));
 }
 
 /* The next probe comes later than this completion, so that a recorded list keeps their order. */

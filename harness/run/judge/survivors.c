@@ -286,7 +286,7 @@ survivors_are_done(struct survivor_check *s)
 	struct generator *g = s->generator;
 
 	do {
-		int64_t due = NEVER;
+		int64_t due = generator_elapsed(g) < s->round_began ? s->round_began : NEVER;
 
 		for (int node = 0; node < node_count_of(s); node++) {
 			const int64_t next = advance(s, node);
