@@ -8,8 +8,14 @@
  * peer lacks. The peer answers "I have all before place N", with its next
  * message or on its own a while later, and what is not acknowledged is told
  * again. A peer that has not acknowledged anything for too long is silent: it is
- * only tried at intervals, and with few entries or none, until it is heard again.
- * Once everybody has everything, nothing is sent.
+ * only tried at intervals, and with few entries or none, until it answers again.
+ *
+ * A peer may die, or lose a link, after it has told only some nodes. The others
+ * must notice that although they wait for nothing. So a node sends a heartbeat
+ * over a link that has been idle for three seconds. A peer is suspected while it
+ * is silent or its heartbeat is overdue. A node that suspects a peer asks the
+ * other nodes in turn for what it lacks. Thus nodes that can talk to each other
+ * agree within seconds, even if the fault never ends.
  *
  * apply() gets the entries of a peer's log in order and without gaps, so a
  * change never arrives before one that its sender had seen. Several ways lead
@@ -38,7 +44,8 @@
 #define REPLICATION_PROBE_MS     1500 /* how often a silent peer is tried, unless the node says otherwise */
 #define REPLICATION_GRACE_MS     800  /* how long an acknowledgement may be under way */
 #define REPLICATION_GAP_MS       600  /* how long a node waits for a part that others overtook before it asks for it */
-#define REPLICATION_ASK_MS       400  /* how often a node asks another one while its hub is silent */
+#define REPLICATION_HEARTBEAT_MS 3000 /* the longest time that a link stays idle */
+#define REPLICATION_ASK_MS       400  /* how often a busy node asks another one while it suspects a peer */
 #define REPLICATION_BYTES_MAX    ((size_t)1 << 20) /* about so much in one message; the rest follows */
 #define REPLICATION_PROBE_BYTES  1024              /* more is not sent to a peer that may be out of reach */
 #define REPLICATION_UNSTORED_MAX 32 /* acknowledged entries that a restarted node may tell a peer again */
@@ -79,9 +86,10 @@ struct replication_program {
 	size_t key;
 
 	/*
-	 * For nodes that keep a copy of every peer's log. Then entries are not passed on: every node tells its own to
-	 * all others, and with --data-dir apply() gets each of them once, also through kills. Without, nodes must not
-	 * be started again.
+	 * For nodes that keep a copy of every peer's log. Every node tells its own entries to all others, and passes
+	 * on a peer's entries only to nodes that suspect this peer. With --data-dir apply() gets each entry once, also
+	 * through kills. Without, nodes must not be started again. If wait() keeps an entry from some peers, any peer
+	 * that suspects the writer may miss it.
 	 */
 	bool copies;
 
@@ -116,7 +124,7 @@ struct replication {
 	uint64_t timer;
 	int64_t timer_due;
 	int hub;         /* -1: there is none */
-	int asked;       /* while the hub is silent: the node that was asked last, ... */
+	int asked;       /* while a peer is suspected: the node that was asked last, ... */
 	int64_t ask_due; /* ... when the next one is, ... */
 	int fruitless;   /* ... and how many were asked since anything was new */
 };
@@ -130,7 +138,7 @@ void replication_stop(struct node *);
 void replication_link(struct node *, int peer, bool linked);
 /*
  * Links all nodes with one only, the hub, which passes on what the others tell it: few messages, and two hops. A node
- * that finds the hub silent asks the others, one after the other, and passes on what it hears. Returns the
+ * that suspects the hub asks the others, one after the other, and passes on what it hears. Returns the
  * hub's index.
  */
 int replication_star(struct node *);

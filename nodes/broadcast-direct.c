@@ -11,6 +11,7 @@
  *
  * Promises and assumptions are those of broadcast.c; but without faults a value
  * is everywhere after one hop. It costs a message to every node for each value.
+ * A value that survives only as a push takes four seconds longer to spread.
  *
  * Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance
  * (PODC 1987), call this direct mail, with anti-entropy to repair it.

@@ -1,7 +1,8 @@
 /*
  * Broadcast with few messages. The nodes form a star: all of them bring their
  * values to the hub, the node with the smallest id, and it brings them to all
- * others, in batches. While the hub is silent, nodes ask each other in turn.
+ * others, in batches. A node that misses the hub's acknowledgements or heartbeats
+ * asks the other nodes in turn.
  *
  * Why it works: every node keeps a log of the values that it has learned, and
  * repeats each part of it until the receiver has acknowledged it. So a value
@@ -12,7 +13,7 @@
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
  *	topology	from a client: acknowledged and ignored
- *	log		between nodes: new values, and acknowledgements
+ *	log		between nodes: new values, acknowledgements and heartbeats
  *	push		between nodes, with --direct: see broadcast-direct.c
  *
  * The handlers are in nodes/broadcast_star/broadcast_star.c, which broadcast-direct.c
@@ -20,9 +21,11 @@
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
  * that any living node has reaches every node, within about four seconds once
- * the network lets it through; in a partition it reaches the nodes that can be
- * reached. Without faults a value is everywhere after two hops, --collect-ms,
- * --batch-ms and at most 50 ms. Values are any JSON, and equal values are one.
+ * the network lets it through. While the hub is dead or cut off, the value still
+ * reaches the nodes that can be reached. They need up to four seconds to notice,
+ * and about three more to ask all others (0.1 s per node with over 32 nodes).
+ * Without faults a value is everywhere after two hops, --collect-ms, --batch-ms
+ * and at most 50 ms. Values are any JSON, and equal values are one.
  *
  * Kills: with --data-dir no acknowledged value is lost, though all nodes be
  * killed. Without, a killed node forgets, and gets back within seconds of its

@@ -13,6 +13,7 @@
  * Promises: total availability. Nodes show each post behind all that its author
  * can have seen. What a node shows stays, in the same order. Every acknowledged
  * post is on all nodes within a few seconds after the network lets it through.
+ * If a node is dead or cut off, the others pass on the posts that they have of it.
  * Posts that know nothing of each other may stand in another order elsewhere.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without,

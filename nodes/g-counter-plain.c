@@ -25,7 +25,7 @@
  * hide its new adds.
  *
  * g-counter.c has a disk and a count for each incarnation, so it tolerates kills. It
- * also sends only changes, and is silent when it has none:
+ * also sends only changes, or a rare heartbeat when it has none:
  *
  *	eddy sim -w g-counter --node NODE --node-count 3 --rate 100 --time-limit 20
  *	messages per operation: 0.2 for g-counter-plain, 0.1 for g-counter

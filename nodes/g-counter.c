@@ -4,7 +4,7 @@
  * total. A sum has one writer and only grows, so to merge is to take the maximum.
  *
  * Read g-counter-plain.c first: it has this algorithm and nothing else. This node
- * sends only the sums that have changed, is silent when all agree, and survives
+ * sends only the sums that have changed, or a rare heartbeat, and survives
  * kills. It is the counter of pn-counter.c with all decrements at zero, and has the
  * same messages, promises and assumptions. A negative delta gets error 12.
  *

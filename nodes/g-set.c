@@ -11,7 +11,7 @@
  *	log		between nodes: new elements, and acknowledgements
  *
  * Read g-set-plain.c first: it shows the gossip in the same file. This node needs
- * fewer and shorter messages, is silent when all agree, and survives kills.
+ * fewer and shorter messages, only heartbeats when all agree, and survives kills.
  *
  * Promises: total availability; strong eventual consistency: nodes that have
  * got the same elements, in whatever order and however often, read the same

@@ -35,7 +35,8 @@ load_copy(struct node *n, json_t *copy)
 	if (entry.writer == node_index(n))
 		entry_log_append(r->log, entry.json, entry.writer);
 	else
-		*end = entry.place + 1;
+		replication_keep(n, &entry);
+	*end = entry.place + 1;
 	return true;
 }
 

@@ -26,14 +26,19 @@ replication_take(struct node *n, int writer, int64_t place, json_t *json)
 {
 	struct replication *r = replication_of(n);
 	struct replication_entry entry = {.json = json, .writer = writer, .place = place};
+	enum replication_outcome outcome = apply(n, &entry);
+	bool is_copy = r->program->copies && writer != node_index(n);
 
-	if (apply(n, &entry) != REPLICATION_NEW)
+	/* A copy also has the entries that change nothing here, because another node may need them. */
+	if (outcome == REPLICATION_INVALID || (outcome == REPLICATION_KNOWN && !is_copy))
 		return;
 	if (node_is_durable(n))
 		json_array_append_new(
 		    r->unwritten, r->program->copies ? replication_copy(n, &entry) : json_incref(json));
-	if (r->program->copies && writer != node_index(n))
+	if (is_copy) {
+		replication_keep(n, &entry);
 		return;
+	}
 	entry_log_append(r->log, json, writer);
 	replication_announce(n, json);
 	r->fruitless = 0;
@@ -249,6 +254,8 @@ replication_stop(struct node *n)
 	for (int i = 0; i < node_count(n); i++)
 		if (r->links[i] != NULL) {
 			reorder_clear(&r->links[i]->early);
+			if (r->links[i]->copy != NULL)
+				entry_log_free(r->links[i]->copy);
 			free(r->links[i]);
 		}
 	free(r->links);

@@ -1,19 +1,27 @@
 /* When nodes talk to each other: one timer serves all links. */
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "replication_internal.h"
 
-/* After all nodes were asked and had nothing new, the next one is asked after so many times as long. */
-#define PAUSE_ROUNDS 8
+#define ROUND_MS   3200 /* a node that suspects a peer asks all others within this time, ... */
+#define ASK_MIN_MS 100  /* ... unless it would have to ask more often than this */
 
 /* ---- when ----------------------------------------------------------------------------- */
+
+static int64_t
+earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
 
 /* Whether an answer is missing: an acknowledgement, or the peer's incarnation. */
 static bool
 is_unanswered(const struct replication_link *link)
 {
-	return link->incarnation == 0 || link->doubtful || link->holding || link->acked < link->told;
+	return link->incarnation == 0 || link->doubtful || link->holding || link->silent || link->acked < link->told;
 }
 
 /* Whether news are told to the peer as they come. */
@@ -63,11 +71,32 @@ due_of(struct node *n, int peer)
 	return due;
 }
 
-/* Whether the hub is silent, so that this node must ask others. */
-static bool
-is_lost(const struct replication *r)
+/* Returns when a peer gets its next heartbeat. The hub needs none, as it has nobody else to ask. */
+static int64_t
+heartbeat_at(const struct replication *r, int peer)
 {
-	return r->hub != -1 && r->links[r->hub] != NULL && r->links[r->hub]->silent;
+	const struct replication_link *link = r->links[peer];
+
+	if (!link->linked || peer == r->hub || is_unanswered(link))
+		return NEVER;
+	return link->last_sent + REPLICATION_HEARTBEAT_MS;
+}
+
+/* Returns from when on a peer is suspected, unless it is heard before. */
+static int64_t
+suspected_at(const struct replication *r, int peer)
+{
+	const struct replication_link *link = r->links[peer];
+
+	if (link == NULL || !link->linked || (r->hub != -1 && peer != r->hub))
+		return NEVER;
+	return link->last_heard + (link->silent ? 0 : REPLICATION_HEARTBEAT_MS + REPLICATION_GRACE_MS);
+}
+
+bool
+replication_suspects(struct node *n, int peer)
+{
+	return suspected_at(replication_of(n), peer) <= node_now_ms(n);
 }
 
 static void flush(struct node *, void *);
@@ -90,14 +119,15 @@ void
 replication_schedule(struct node *n)
 {
 	struct replication *r = replication_of(n);
-	int64_t due = is_lost(r) ? r->ask_due : NEVER;
+	int64_t due = NEVER, suspicion = NEVER;
 
 	for (int i = 0, count = node_count(n); i < count; i++) {
-		int64_t next = is_unused(r->links[i]) ? NEVER : due_of(n, i);
-
-		due = next < due ? next : due;
+		if (is_unused(r->links[i]))
+			continue;
+		due = earlier(due, earlier(due_of(n, i), heartbeat_at(r, i)));
+		suspicion = earlier(suspicion, suspected_at(r, i));
 	}
-	arm(n, due);
+	arm(n, earlier(due, MAX(suspicion, r->ask_due)));
 }
 
 /* ---- links ---------------------------------------------------------------------------- */
@@ -111,7 +141,7 @@ replication_link(struct node *n, int peer, bool linked)
 		return;
 	replication_link_of(n, peer)->linked = linked;
 	if (linked) {
-		arm(n, due_of(n, peer));
+		arm(n, earlier(due_of(n, peer), suspected_at(replication_of(n), peer)));
 	} else if ((*link)->incarnation == 0 && (*link)->told == 0 && (*link)->received == 0) {
 		free(*link); /* the two have not talked yet */
 		*link = NULL;
@@ -183,38 +213,60 @@ miss(struct node *n, int peer)
 	replication_ask(n, peer);
 }
 
-/* Asks the next node that is not the hub. */
+/* Asks the next node for what a suspected peer would have told us. A linked node tells its own log anyway. */
 static void
 ask_next(struct node *n)
 {
 	struct replication *r = replication_of(n);
-	bool all_asked = r->fruitless++ >= node_count(n);
+	int64_t pause_ms = MAX(ASK_MIN_MS, ROUND_MS / node_count(n));
 
+	if (r->fruitless < node_count(n)) { /* a small cluster can afford to hurry while there are news */
+		r->fruitless++;
+		pause_ms = MIN(pause_ms, REPLICATION_ASK_MS);
+	}
 	do
 		r->asked = (r->asked + 1) % node_count(n);
 	while (r->asked == r->hub);
-	if (r->asked != node_index(n))
+	r->ask_due = node_now_ms(n) + pause_ms;
+	if (r->asked == node_index(n) || replication_suspects(n, r->asked))
+		return;
+	if (r->program->copies)
+		replication_ask_relay(n, r->asked);
+	if (r->links[r->asked] == NULL || !r->links[r->asked]->linked)
 		replication_ask(n, r->asked);
-	r->ask_due = node_now_ms(n) + (all_asked ? PAUSE_ROUNDS : 1) * REPLICATION_ASK_MS;
+}
+
+/* Sends a peer the message that is due, if any. */
+static void
+serve(struct node *n, int peer)
+{
+	const struct replication *r = replication_of(n);
+	const struct replication_link *link = r->links[peer];
+	int64_t now = node_now_ms(n);
+
+	if (link->linked && is_unanswered(link) && overdue_at(r, link) <= now)
+		miss(n, peer);
+	else if (due_of(n, peer) <= now)
+		replication_tell(n, peer);
+	else if (heartbeat_at(r, peer) <= now)
+		replication_heartbeat(n, peer);
 }
 
 static void
 flush(struct node *n, void *arg)
 {
 	struct replication *r = replication_of(n);
-	int64_t now = node_now_ms(n);
+	bool suspects = false;
 
 	(void)arg;
 	r->timer = 0;
 	for (int i = 0, count = node_count(n); i < count; i++) {
-		if (is_unused(r->links[i]) || due_of(n, i) > now)
+		if (is_unused(r->links[i]))
 			continue;
-		if (r->links[i]->linked && is_unanswered(r->links[i]) && overdue_at(r, r->links[i]) <= now)
-			miss(n, i);
-		else
-			replication_tell(n, i);
+		serve(n, i);
+		suspects = suspects || replication_suspects(n, i);
 	}
-	if (is_lost(r) && r->ask_due <= now)
+	if (suspects && r->ask_due <= node_now_ms(n))
 		ask_next(n);
 	replication_schedule(n);
 }

@@ -35,7 +35,7 @@ assert_shows(struct world *w, int i, const char *posts)
 	json_decref(expected);
 }
 
-/* n2 cannot hear n0, and so it has the answer without the question. */
+/* n2 cannot hear n0, and so it has the answer without the question, until it suspects n0 and asks n1. */
 static void
 check_early_answer(const struct program *program)
 {
@@ -44,17 +44,17 @@ check_early_answer(const struct program *program)
 	world_new(&w, program, 3, 1, disk_args);
 	w.latency_min_ms = 1;
 	w.latency_max_ms = 200;
-	w.loss = w.duplication = 200;
+	w.duplication = 200;
 	world_run(&w, QUIET);
+	world_restart(&w, program, 2, disk_args); /* so n2 trusts n0 for the next seconds */
 	post(&w, 0, "why?", "[]");
 	w.blocked[0][2] = true;
-	world_run(&w, QUIET);
+	world_run(&w, 500);
 	post(&w, 1, "because", "[\"why?\"]");
-	world_run(&w, QUIET);
+	world_run(&w, 500);
 	assert_shows(&w, 2, "[]");
 	world_restart(&w, program, 2, disk_args);
 	assert_shows(&w, 2, "[]");
-	w.blocked[0][2] = false;
 	world_run(&w, QUIET);
 	for (int i = 0; i < 3; i++)
 		assert_shows(&w, i, "[\"why?\", \"because\"]");

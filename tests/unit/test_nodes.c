@@ -8,6 +8,7 @@
 
 #include "harness/run/workload/registry.h"
 #include "json_set.h"
+#include "replication.h"
 #include "world.h"
 
 /* Fifty messages in a thousand are lost, as many arrive twice, and they overtake each other. */
@@ -65,14 +66,27 @@ assert_error(struct world *w, int64_t msg_id, enum error code)
 	assert_int_equal(json_integer_value(json_object_get(world_reply(w, msg_id), "code")), code);
 }
 
-/* Nobody says anything any more. */
+/* Returns over how many links the program sends heartbeats, at most. */
+static uint64_t
+heartbeat_links(const struct world *w)
+{
+	const struct program *p = w->options.program;
+	int senders = strcmp(p->name, "broadcast-flood") == 0 ? w->count : 1;
+
+	for (const struct route *route = p->routes; route->type != NULL; route++)
+		if (strcmp(route->type, "log") == 0)
+			return (uint64_t)(senders * (w->count - 1));
+	return 0;
+}
+
+/* Nobody sends anything but heartbeats any more. */
 static void
 assert_silence(struct world *w)
 {
 	uint64_t before = w->server_messages;
 
-	world_run(w, 60000);
-	assert_int_equal(w->server_messages, before);
+	world_run(w, 20 * REPLICATION_HEARTBEAT_MS);
+	assert_in_range(w->server_messages - before, 0, 20 * heartbeat_links(w));
 }
 
 /* JSON values that are easily damaged, all different. */
@@ -430,12 +444,12 @@ test_broadcast_is_cheap(void **state)
 	set_add(&w, s, 1, json_integer(0));
 	world_run(&w, 10000);
 	assert_sizes(&w, s, 1);
-	assert_int_equal(w.server_messages, 8);
+	assert_int_equal(w.server_messages, 8 + 11); /* the latter are heartbeats */
 	for (int k = 1; k <= 1000; k++)
 		set_add(&w, s, 1, json_integer(k));
 	world_run(&w, 10000);
 	assert_sizes(&w, s, 1001);
-	assert_int_equal(w.server_messages, 20);
+	assert_int_equal(w.server_messages, 20 + 23);
 	world_free(&w);
 }
 
@@ -456,7 +470,7 @@ test_broadcast_directly(void **state)
 	}
 	world_run(&w, 10000);
 	assert_sizes(&w, s, 100);
-	assert_true(w.server_messages <= 4 * 100 + 2 * 4);
+	assert_true(w.server_messages <= 4 * 100 + 2 * 4 + 3 * heartbeat_links(&w));
 	assert_silence(&w);
 	world_free(&w);
 }

@@ -190,7 +190,7 @@ repeats_what_is_not_acknowledged(void **state)
 	say(&p, "7,0,0", 2, "", "", false);
 	say(&p, "7,0,0", 1, "", "", false); /* late */
 	world_run(&p.world, 10000);
-	assert_null(heard(&p));
+	assert_told(&p, 2, 2, "", "", 0); /* a heartbeat */
 	world_free(&p.world);
 }
 
