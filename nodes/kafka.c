@@ -25,7 +25,9 @@
  * never done) when the owner is silent; one that was on its way then gets error 0,
  * and may be done later, once. Committed offsets never go back at a node. With
  * --acks majority a majority has a message before it is acknowledged. No other
- * node takes over the keys of one that is gone: they are read only until then.
+ * node takes over the keys of one that is gone: they are read only until it returns.
+ * But the others pass on its log. So if one of them shows a message or a committed
+ * offset, all that can talk to it do within about ten seconds.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
  * killed node must not come back: it would give out offsets a second time.
@@ -49,7 +51,7 @@
 #define ACK_MS      500
 #define PROBE_MS    500
 #define DEADLINE_MS 3000 /* clients give up after 5 s, and their requests may have been late */
-#define SENDS_MAX   4096 /* that wait for an answer */
+#define SENDS_MAX   4096 /* that wait for one owner */
 
 /* A client's send that is not answered yet. */
 struct send {
@@ -280,13 +282,37 @@ answer_sends(struct node *n)
 	}
 }
 
+/* Forgets the sends whose deadline has passed. The runtime has answered them already. */
+static void
+expire_sends(struct kafka *k)
+{
+	struct send *send, *next;
+
+	TAILQ_FOREACH_SAFE (send, &k->sends, link, next)
+		if (request_closed(send->request)) {
+			request_error(send->request, ERROR_TIMEOUT, "the send has timed out");
+			send_end(k, send);
+		}
+}
+
+static size_t
+count_sends(const struct kafka *k, int owner)
+{
+	const struct send *send;
+	size_t count = 0;
+
+	TAILQ_FOREACH (send, &k->sends, link)
+		count += send->owner == owner;
+	return count;
+}
+
 /* Returns why this node takes no send for that owner now, or NULL if it does. */
 static const char *
 reason_to_refuse(struct node *n, int owner)
 {
 	const struct kafka *k = node_state(n);
 
-	if (k->send_count >= node_limit(n, "sends", SENDS_MAX, 4))
+	if (count_sends(k, owner) >= node_limit(n, "sends", SENDS_MAX, 4))
 		return "too many sends are waiting";
 	if (replication_is_silent(n, owner))
 		return "the owner is cut off";
@@ -306,6 +332,7 @@ handle_send(struct node *n, const struct message *m)
 	if (!partition_logs_unpack_send(n, m, &key, &message))
 		return;
 	owner = rendezvous(n, key);
+	expire_sends(node_state(n));
 	reason = reason_to_refuse(n, owner);
 	if (reason != NULL) {
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%s: %s", node_peer(n, owner), reason);

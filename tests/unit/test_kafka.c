@@ -3,6 +3,7 @@
 
 #include "partition_log.h"
 #include "rendezvous.h"
+#include "replication.h"
 
 #define SENDS_MAX 4096 /* as in kafka.c */
 
@@ -17,6 +18,16 @@ begin(struct world *w, int count, uint64_t seed, char *const args[])
 	world_new(w, registry_find("kafka"), count, seed, args);
 	w->latency_min_ms = w->latency_max_ms = 1;
 	world_run(w, NODE_HOLD_MS + 1);
+}
+
+/* Nodes send no more than a heartbeat over each link. */
+static void
+assert_idle(struct world *w)
+{
+	uint64_t before = w->server_messages, links = (uint64_t)(w->count * (w->count - 1));
+
+	world_run(w, 20 * REPLICATION_HEARTBEAT_MS);
+	assert_in_range(w->server_messages - before, 0, 20 * links);
 }
 
 /* ---- one node ------------------------------------------------------------------ */
@@ -167,7 +178,7 @@ test_everybody_sees_everything(void **state)
 			expect(&w, ask(&w, node, "{\"type\":\"list_committed_offsets\",\"keys\":[\"k1\"]}"),
 			    "{\"type\":\"list_committed_offsets_ok\",\"offsets\":{\"k1\":2}}");
 		}
-	assert_silence(&w);
+	assert_idle(&w);
 	world_free(&w);
 }
 
@@ -254,7 +265,7 @@ test_owner_cut_off(void **state)
 		assert_int_equal(count_in(log, 102), 1);
 		json_decref(log);
 	}
-	assert_silence(&w);
+	assert_idle(&w);
 	world_free(&w);
 }
 
@@ -283,7 +294,7 @@ test_overload(void **state)
 	log = log_at(&w, 1, key);
 	assert_int_equal(json_array_size(log), 1 + SENDS_MAX);
 	json_decref(log);
-	assert_silence(&w);
+	assert_idle(&w);
 	world_free(&w);
 }
 
@@ -311,6 +322,88 @@ test_majority(void **state)
 	world_run(&w, 4000);
 	assert_int_not_equal(error_of(&w, id), -1);
 	assert_int_equal(error_of(&w, send(&w, 0, key, 6)), ERROR_TEMPORARILY_UNAVAILABLE);
+	world_free(&w);
+}
+
+/* ---- faults that last: with three nodes n0 owns the key "8", and n1 "7" --------------- */
+
+static json_int_t
+open_sends(struct world *w, int node)
+{
+	json_auto_t *description = w->options.program->describe(w->nodes[node].node);
+
+	return json_integer_value(json_object_get(description, "open_sends"));
+}
+
+/* The owner keeps probing, but hears nobody. Its sends neither take the room of other keys nor pile up. */
+static void
+test_deaf_owner(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 3, 1, NULL);
+	world_run(&w, 2000);
+	w.blocked[1][0] = w.blocked[2][0] = true;
+	send(&w, 0, "8", -1);
+	world_run(&w, 2000);
+	for (int i = 0; i < SENDS_MAX; i++)
+		send(&w, 1, "8", i);
+	assert_int_equal(error_of(&w, send(&w, 1, "7", 0)), -1);
+	world_run(&w, 4000);
+	for (int i = 0; i < 20; i++) {
+		assert_int_equal(error_of(&w, send(&w, 1, "8", -2)), ERROR_TEMPORARILY_UNAVAILABLE);
+		world_run(&w, 100);
+	}
+	assert_int_equal(open_sends(&w, 1), 0);
+	world_free(&w);
+}
+
+/* n0 and n1 commit the same offset and die. n2 got n0's commit second, but must not leave it out of n0's log. */
+static void
+test_relays_known_commits(void **state)
+{
+	const char *commit = "{\"type\":\"commit_offsets\",\"offsets\":{\"k\":5}}";
+	struct world w;
+
+	(void)state;
+	begin(&w, 4, 1, with_disk);
+	world_run(&w, 2000);
+	w.blocked[0][3] = w.blocked[1][3] = true;
+	ask(&w, 1, commit);
+	world_run(&w, 50);
+	ask(&w, 0, commit);
+	world_run(&w, 200);
+	world_kill(&w, 0);
+	world_kill(&w, 1);
+	world_restart(&w, w.options.program, 2, with_disk);
+	world_tell(&w, "n3", 2, json_pack("{s:s, s:{s:i}}", "type", "log", "wanted", "n0", 0));
+	world_run(&w, NODE_HOLD_MS + 10);
+	expect(&w, ask(&w, 3, "{\"type\":\"list_committed_offsets\",\"keys\":[\"k\"]}"),
+	    "{\"type\":\"list_committed_offsets_ok\",\"offsets\":{\"k\":5}}");
+	world_free(&w);
+}
+
+/* A relayed part counts only if it continues a peer's log, and only once. */
+static void
+test_relayed_parts(void **state)
+{
+	static const struct {
+		const char *writer;
+		int from;
+	} parts[] = {{"n7", 0}, {"n2", 0}, {"n0", 1}, {"n0", 0}, {"n0", 0}};
+	struct world w;
+
+	(void)state;
+	begin(&w, 3, 1, NULL);
+	world_kill(&w, 0);
+	for (int i = 0; i < 5; i++)
+		world_tell(&w, "n1", 2,
+		    json_pack("{s:s, s:s, s:i, s:i, s:[i], s:[[s, i, [s, i, i]]]}", "type", "log", "writer",
+			parts[i].writer, "from", parts[i].from, "to", parts[i].from + 1, "places", parts[i].from,
+			"entries", "8", i, "n0", 1, 1));
+	expect(&w, ask(&w, 2, "{\"type\":\"poll\",\"offsets\":{\"8\":0}}"),
+	    "{\"type\":\"poll_ok\",\"msgs\":{\"8\":[[0,3]]}}");
 	world_free(&w);
 }
 
@@ -374,6 +467,9 @@ main(void)
 	    cmocka_unit_test(test_owner_cut_off),
 	    cmocka_unit_test(test_overload),
 	    cmocka_unit_test(test_majority),
+	    cmocka_unit_test(test_deaf_owner),
+	    cmocka_unit_test(test_relays_known_commits),
+	    cmocka_unit_test(test_relayed_parts),
 	    cmocka_unit_test(test_loss_and_repetition),
 	    cmocka_unit_test(test_restarts),
 	    cmocka_unit_test(test_malformed_peers),
