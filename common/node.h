@@ -99,6 +99,11 @@ struct program {
 	 * NULL.
 	 */
 	int64_t (*describe_timer)(struct node *);
+	/*
+	 * A node refuses a file that has visibly lost synced records at its end. Return true if peers make up for them:
+	 * start() then gets the others. It is called before start(), with the options set. May be NULL.
+	 */
+	bool (*repairs_short_file)(struct node *);
 };
 
 /* ---- the node and its peers -------------------------------------------------- */

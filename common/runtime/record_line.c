@@ -223,6 +223,14 @@ damage_at(const struct buffer *file, size_t at, enum record_kind before)
 	return "it was written to its end, but its checksum is wrong";
 }
 
+/* Judges a last line that has no newline. No record has the bytes 0x00 or 0xff, which erased sectors have. */
+static bool
+is_beginning_of_line(const struct buffer *file, const struct record_line *line)
+{
+	return begins_as_records(file) && !has_a_wrong_newline(line) &&
+	       memchr(line->start, 0x00, line->length) == NULL && memchr(line->start, 0xff, line->length) == NULL;
+}
+
 struct record_survey
 record_line_survey(const struct buffer *file)
 {
@@ -234,13 +242,16 @@ record_line_survey(const struct buffer *file)
 
 		if (at > file->length || !has_its_checksum(line.start, line.length)) {
 			survey.damage = damage_at(file, survey.bytes, before);
+			survey.is_shortened =
+			    survey.damage != NULL && at > file->length && is_beginning_of_line(file, &line);
 			return survey;
 		}
 		before = line.kind;
 		survey.bytes = at;
 		survey.lines++;
 	}
-	if (before == RECORD_REPLACED)
+	survey.is_shortened = before == RECORD_REPLACED;
+	if (survey.is_shortened)
 		survey.damage = "it is missing, but was there when the file got its name";
 	return survey;
 }

@@ -9,6 +9,7 @@
 #define RECORD_LINE_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #include "buffer.h"
 
@@ -39,6 +40,7 @@ struct record_line record_line_next(const struct buffer *, size_t *at);
 struct record_survey {
 	size_t lines, bytes; /* that are intact, from the beginning on */
 	const char *damage;  /* why no power failure can have left the next line as it is; or NULL */
+	bool is_shortened;   /* the damage is only that the file ends too early */
 };
 
 struct record_survey record_line_survey(const struct buffer *file);

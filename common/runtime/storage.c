@@ -76,6 +76,14 @@ write_anew(struct storage *storage, struct record_survey intact)
 	storage->stored = storing->bytes.length;
 }
 
+static bool
+can_repair(struct node *node, const struct record_survey *survey)
+{
+	const struct program *program = node->program;
+
+	return survey->is_shortened && program->repairs_short_file != NULL && program->repairs_short_file(node);
+}
+
 bool
 storage_load(struct node *node)
 {
@@ -89,7 +97,7 @@ storage_load(struct node *node)
 		return false;
 	}
 	survey = record_line_survey(&storage->loaded);
-	if (survey.damage != NULL) {
+	if (survey.damage != NULL && !can_repair(node, &survey)) {
 		node_fail(node,
 		    "%s/%s.records: line %zu is damaged: %s. The file is left alone: mend it as docs/reference/data.md "
 		    "says",
@@ -98,7 +106,10 @@ storage_load(struct node *node)
 	}
 	if (!check_identity(node, &survey))
 		return false;
-	if (survey.bytes < storage->loaded.length)
+	if (survey.is_shortened)
+		node_log(node, LOG_LEVEL_WARN, "%s/%s.records has lost its end, from byte %zu on: peers must supply it",
+		    storage->dir, node->id, survey.bytes);
+	else if (survey.bytes < storage->loaded.length)
 		node_log(node, LOG_LEVEL_WARN,
 		    "cut off %zu bytes of records: their write was not finished. They are kept in %s/%s.records.cut",
 		    storage->loaded.length - survey.bytes, storage->dir, node->id);

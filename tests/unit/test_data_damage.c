@@ -143,7 +143,7 @@ damage_the_replacement(size_t replaced)
 	size_t at = between(12, replaced);
 
 	cut_at(between(0, 2) == 0 && line_start(at) > 0 ? line_start(at) : at);
-	assert_int_equal(kept_bytes(), -1);
+	assert_int_equal(kept_bytes(), program->repairs_short_file != NULL ? (int64_t)line_start(at) : -1);
 	cut_at(whole.length);
 	lose_sector(at, 0);
 	if (file.length > SECTOR + 1)
