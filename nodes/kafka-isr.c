@@ -16,12 +16,16 @@
  *   The follower truncates only there, so it drops no committed entry.
  * - The node that forwards a send numbers it, and the number is in the entry. So it can repeat the send to the next
  *   leader, which appends it only if its log lacks it.
+ * - A restarted member's file may have lost its end. So it leads only after it has compared its log with that of
+ *   another member.
  *
  * No majorities are needed, because the service orders all changes. The data outlives all but one member of the ISR.
  *
  * Promises: an acknowledged message keeps its offset, no message is there twice, and no poll skips one. Committed
  * offsets never go back at a node. A send succeeds while its node reaches the leader, and that has
  * --min-insync-replicas. If one of three or more nodes dies for good, the others take all sends again within seconds.
+ * But a member that restarts waits for a second member of its ISR. One shortened or removed file loses nothing, unless
+ * its node was the whole ISR.
  *
  * Assumes: that the service keeps its state, and without --data-dir, that one member of each ISR survives. Time-outs
  * matter only for progress. --acks 1 and --unclean-leader-election give up the first promise for speed or availability.
@@ -123,6 +127,14 @@ start(struct node *n)
 	k->broker = isr_new(n, &k->options);
 }
 
+static bool
+repairs_short_file(struct node *n)
+{
+	const struct kafka *k = node_state(n);
+
+	return isr_repairs_short_file(n, &k->options);
+}
+
 static void
 stop(struct node *n)
 {
@@ -198,8 +210,9 @@ static const struct node_about about = {
     .algorithm = "[Kafka's replication](isr/README.md): in-sync replicas, a high watermark and leader epochs",
     .source = "Wang and others 2015; KIP-101 and KIP-279",
     .promise = "no acknowledged message is lost, moved or repeated, and no poll skips one",
-    .available = "where the leader of the key's partition is reachable, while that has enough in-sync replicas. "
-		 "Replacing a leader or a follower takes the service",
+    .available =
+	"where the leader of the key's partition is reachable, while that has enough in-sync replicas. "
+	"Replacing a leader or a follower takes the service, and a restarted leader needs a second in-sync replica",
     .without_disk = "the node copies its partitions again. One whose in-sync replicas were all killed is lost, and its "
 		    "requests get errors",
     .state_limit = "none: followers fetch a log in pieces",
@@ -223,4 +236,5 @@ const struct program kafka_isr_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = repairs_short_file,
 };

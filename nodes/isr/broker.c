@@ -10,6 +10,10 @@
 #define TICKS   4
 #define RETRIES 2
 
+/* A client's deadline does not grow with replica_lag_ms, so these periods must not either. */
+#define TICK_MS_MAX  250
+#define RETRY_MS_MAX 500
+
 /* ---- replicas ------------------------------------------------------------ */
 
 int
@@ -38,7 +42,7 @@ isr_is_in_sync(const struct isr_partition *p)
 int64_t
 isr_retry_ms(const struct isr_broker *b)
 {
-	return b->options.replica_lag_ms / RETRIES;
+	return MIN(b->options.replica_lag_ms / RETRIES, RETRY_MS_MAX);
 }
 
 static void
@@ -72,6 +76,12 @@ fit_to_cluster(const struct isr_options *given, int nodes)
 	return options;
 }
 
+bool
+isr_repairs_short_file(const struct node *n, const struct isr_options *options)
+{
+	return fit_to_cluster(options, node_count(n)).min_insync_replicas > 1 && !options->unclean_leader_election;
+}
+
 static void
 partition_init(struct isr_broker *b, int index)
 {
@@ -93,7 +103,7 @@ isr_new(struct node *n, const struct isr_options *options)
 	    .node = n,
 	    .options = fit_to_cluster(options, node_count(n)),
 	    .steps = {isr_become_follower, isr_log_end_of_epoch, isr_log_poll},
-	    .producer = (int64_t)node_random(n, ISR_RANDOM_MAX),
+	    .process = 1 + (int64_t)node_random(n, ISR_RANDOM_MAX),
 	};
 	b->partitions = memory_resize(NULL, (size_t)b->options.partitions, sizeof(*b->partitions));
 	for (int i = 0; i < b->options.partitions; i++)
@@ -103,7 +113,7 @@ isr_new(struct node *n, const struct isr_options *options)
 	b->claims = node_claims(n) && !options->unclean_leader_election && b->options.min_insync_replicas > 1;
 	for (int i = 0; i < b->options.partitions; i++)
 		isr_doubt(&b->partitions[i]);
-	node_every(n, options->replica_lag_ms / TICKS, tick, b, NULL);
+	node_every(n, MIN(options->replica_lag_ms / TICKS, TICK_MS_MAX), tick, b, NULL);
 	return b;
 }
 

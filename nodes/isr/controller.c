@@ -2,7 +2,8 @@
  * Elections, and changes of the ISR. The service lin-kv has each partition's {leader, leader_epoch, isr}, as ZooKeeper
  * had. Every change is a compare-and-set of all three, so it fails if it rests on an old state. There are two kinds:
  *
- * - A replica whose leader is silent makes itself the leader of the next epoch. The ISR stays as it is.
+ * - A replica whose leader is silent makes itself the leader of the next epoch. The ISR stays as it is. A leader does
+ *   the same after it or a follower has restarted.
  * - The leader replaces the ISR by the replicas that keep up, if these are at least min_insync_replicas.
  *
  * Kafka elects one broker as the controller, which chooses all leaders. Here each replica does that work for itself.
@@ -61,8 +62,8 @@ begin_epoch(struct isr_partition *p, int previous_leader)
 {
 	/* At first the leader may be unable to speak: see node_send(). */
 	p->heard_ms = node_now_ms(p->broker->node) + (p->state.leader_epoch == 0 ? NODE_STARTUP_MS : 0);
-	if (p->leads)
-		isr_become_leader(p, previous_leader);
+	if (p->is_elected)
+		isr_on_elected(p, previous_leader);
 	else if (isr_follows(p))
 		p->broker->steps.become_follower(p);
 	isr_producer_resend(p);
@@ -84,7 +85,8 @@ adopt(struct isr_partition *p, int64_t won_epoch)
 	}
 	p->state = next;
 	if (next.leader_epoch != previous.leader_epoch) {
-		p->leads = next.leader_epoch == won_epoch;
+		p->is_elected = next.leader_epoch == won_epoch;
+		p->leads = false;
 		begin_epoch(p, previous.leader);
 	}
 	if (p->leads)
@@ -115,7 +117,7 @@ should_stand(const struct isr_partition *p)
 {
 	static const int64_t empty[ISR_REPLICAS_MAX];
 
-	if (p->own_replica == -1)
+	if (p->own_replica == -1 || p->is_elected)
 		return false;
 	if (isr_is_in_sync(p) || isr_equals(p->state.isr, empty))
 		return p->state.leader == node_index(p->broker->node) || is_leader_silent(p, ELECTION_LAGS);
@@ -175,6 +177,13 @@ isr_doubt(struct isr_partition *p)
 		return;
 	p->is_consulting = true;
 	node_task(p->broker->node, consult, p);
+}
+
+void
+isr_resign(struct isr_partition *p)
+{
+	p->is_elected = p->leads = false;
+	isr_doubt(p);
 }
 
 /* Silence may also mean that the others are in a new epoch. So a node reads the state even if it cannot change it. */

@@ -20,6 +20,7 @@ fetch(struct isr_partition *p)
 	    .fetch_offset = p->log.end_offset,
 	    .last_fetched_epoch = isr_log_epoch_before(&p->log, p->log.end_offset),
 	    .incarnation = p->broker->incarnation,
+	    .process = p->broker->process,
 	};
 
 	p->fetched_ms = node_now_ms(p->broker->node);
@@ -53,19 +54,30 @@ isr_on_fetched(struct isr_partition *p, const struct isr_message *m)
 	if (json_array_size(m->entries) > 0)
 		isr_storage_append(p, m->entries);
 	isr_log_commit(p, m->high_watermark);
+	if (m->verified == p->broker->process)
+		p->is_unverified = false;
 	fetch(p);
 }
 
-/* Both logs agree at most up to where that epoch ends in either. The next fetch shows whether they do. */
+/*
+ * Both logs agree at most up to where that epoch ends in either. The next fetch shows whether they do. A cleanly
+ * elected leader lacks committed entries only if files were damaged, and then this log may be their last copy.
+ */
 void
 isr_on_diverging(struct isr_partition *p, const struct isr_message *m)
 {
 	struct isr_epoch_end own = isr_log_end_of_epoch(&p->log, m->diverging.epoch);
+	int64_t offset = MIN(own.end_offset, m->diverging.end_offset);
 
 	if (!is_about_this_log(&p->log, m))
 		return;
+	if (offset < p->log.high_watermark && !p->broker->options.unclean_leader_election) {
+		node_log(p->broker->node, LOG_LEVEL_WARN,
+		    "the leader of partition %d has lost committed entries: not following it", p->index);
+		return;
+	}
 	p->heard_ms = node_now_ms(p->broker->node);
-	isr_storage_truncate(p, MIN(own.end_offset, m->diverging.end_offset));
+	isr_storage_truncate(p, offset);
 	fetch(p);
 }
 

@@ -25,6 +25,8 @@ struct isr_broker;
 
 /* For start(). Loads what the node has stored, and calls node_fail() if that does not fit the options. */
 struct isr_broker *isr_new(struct node *, const struct isr_options *);
+/* For repairs_short_file(). Returns whether these options keep a second copy of every committed entry. */
+bool isr_repairs_short_file(const struct node *, const struct isr_options *);
 /* For stop(). NULL is ignored. */
 void isr_free(struct isr_broker *);
 

@@ -17,7 +17,7 @@
 #include "wire.h"
 
 #define ISR_NEVER      (INT64_MIN / 2)     /* a time before all others */
-#define ISR_RANDOM_MAX ((uint64_t)1 << 52) /* of incarnations and producers */
+#define ISR_RANDOM_MAX ((uint64_t)1 << 52) /* of incarnations and processes */
 
 /* ---- logs ---------------------------------------------------------------- */
 
@@ -69,12 +69,13 @@ struct isr_leader_and_isr {
 /* What a leader knows of a follower, in the current epoch. */
 struct isr_follower {
 	int64_t incarnation;        /* 0: unknown */
+	int64_t process;            /* the only one whose fetches count in this epoch; 0: none has fetched yet */
 	int64_t end_offset;         /* it has stored the leader's entries up to here */
 	int64_t last_fetched_epoch; /* that of its last entry */
 	int64_t caught_up_ms;       /* it has all that the leader had at this time */
-	int64_t last_fetch_ms;
-	int64_t last_fetch_leader_end; /* where the leader's log ended at that time */
-	bool waits;                    /* its fetch has not been answered yet */
+	int64_t target_ms;          /* when a fetch last reached its target */
+	int64_t target_offset;      /* the next target: where the leader's log ended at that time */
+	bool waits;                 /* its fetch has not been answered yet */
 };
 
 TAILQ_HEAD(isr_parts, isr_part);
@@ -84,16 +85,18 @@ struct isr_partition {
 	int index;
 	int own_replica;    /* this node's place among the replicas, or -1 */
 	struct isr_log log; /* empty unless this node is a replica */
+	bool is_unverified; /* the log came from a file, which may have lost committed entries */
 
 	/* controller.c */
 	struct kv_cell cell;
 	struct isr_leader_and_isr state; /* as last seen. The epoch is -1 before the first answer of the service */
 	bool is_consulting;              /* a task talks to the service */
 	bool is_doubted;                 /* the state is to be read again */
+	bool is_elected;                 /* this process has won the current epoch, and has not resigned */
 
 	/* leader.c */
-	bool leads;                 /* this process has won the current epoch */
-	int64_t epoch_start_offset; /* where its log ended then */
+	bool leads;                 /* it is elected, and its log is verified */
+	int64_t epoch_start_offset; /* where its log ended when it began to lead, after its marker */
 	struct isr_follower followers[ISR_REPLICAS_MAX];
 	int64_t proposed_isr[ISR_REPLICAS_MAX]; /* while the service has not answered; otherwise zeros */
 
@@ -117,9 +120,9 @@ struct isr_broker {
 	struct isr_options options; /* with the numbers that apply to this cluster */
 	struct isr_steps steps;
 	bool claims;         /* the simulator is to compare the committed entries of all nodes */
-	int64_t incarnation; /* random, and kept for as long as the logs are. Kafka has a "broker epoch" for this */
+	int64_t incarnation; /* random, and kept for as long as the logs are */
 	struct isr_partition *partitions;
-	int64_t producer;      /* random, and new in each process */
+	int64_t process;       /* random, and new at each start. It also names this producer */
 	int64_t last_sequence; /* of this producer */
 	size_t request_count;  /* of clients that wait */
 };
@@ -132,10 +135,10 @@ enum isr_type {
 	ISR_CONSUME,      /* to the leader: {producer, sequence, offsets}, for a poll */
 	ISR_OFFSET_FETCH, /* to the leader: {producer, sequence, offsets}, for the commits of these keys */
 	ISR_RESPONSE,     /* to any of these three: {producer, sequence, result} */
-	ISR_FETCH,        /* from a follower: {fetch_offset, last_fetched_epoch, incarnation} */
-	ISR_FETCHED,      /* to a fetch: {fetch_offset, last_fetched_epoch, entries, high_watermark} */
+	ISR_FETCH,        /* from a follower: {fetch_offset, last_fetched_epoch, incarnation, process} */
+	ISR_FETCHED,      /* to a fetch: {fetch_offset, last_fetched_epoch, entries, high_watermark, verified} */
 	ISR_DIVERGING,    /* to a fetch: {fetch_offset, last_fetched_epoch, epoch, end_offset} */
-	ISR_NEW_EPOCH,    /* from a new leader, and to the sender of a message with an old epoch */
+	ISR_NEW_EPOCH,    /* only tells the sender's epoch, and is the answer to any message with an old one */
 };
 
 /* A message of any type. Its pointers are borrowed. */
@@ -148,7 +151,8 @@ struct isr_message {
 	json_t *result;
 	int64_t fetch_offset;       /* where the follower's log ends */
 	int64_t last_fetched_epoch; /* of its last entry */
-	int64_t incarnation;
+	int64_t incarnation, process;
+	int64_t verified; /* the follower's process if that has all committed entries, and otherwise 0 */
 	json_t *entries;
 	int64_t high_watermark;
 	struct isr_epoch_end diverging;
@@ -196,8 +200,8 @@ void isr_storage_truncate(struct isr_partition *, int64_t offset);
 
 /* ---- leader.c ------------------------------------------------------------ */
 
-/* Begins an epoch that this node has won. The leader of the previous one counts as lagging. */
-void isr_become_leader(struct isr_partition *, int previous_leader);
+/* Begins an epoch that this node has won. With an unverified log, it leads only after another member's fetch. */
+void isr_on_elected(struct isr_partition *, int previous_leader);
 void isr_on_produce(struct isr_partition *, const struct isr_message *);
 void isr_on_consume(struct isr_partition *, const struct isr_message *);
 void isr_on_offset_fetch(struct isr_partition *, const struct isr_message *);
@@ -224,7 +228,9 @@ void isr_follower_tick(struct isr_partition *);
 
 /* Has the state read from the service, since it may be outdated. Returns at once. */
 void isr_doubt(struct isr_partition *);
-/* Does that if an election or a change of the ISR may be due. */
+/* Stops leading, and stands for the next epoch. */
+void isr_resign(struct isr_partition *);
+/* Has the state read if an election or a change of the ISR may be due. */
 void isr_controller_tick(struct isr_partition *);
 
 /* ---- producer.c ---------------------------------------------------------- */

@@ -15,25 +15,102 @@ replica_count(const struct isr_partition *p)
 	return (int)p->broker->options.replication_factor;
 }
 
-/* The other members of the ISR have one replica_lag_ms to find their new leader. */
+/* Appends the entry of a producer at that node. */
+static void
+append(struct isr_partition *p, int node, struct isr_entry entry)
+{
+	json_auto_t *entries = NULL;
+
+	entry.epoch = p->state.leader_epoch;
+	entry.node = node;
+	entries = json_pack("[o]", isr_entry_encode(p->broker->node, &entry));
+	isr_storage_append(p, entries);
+}
+
+/* ---- the beginning of an epoch ------------------------------------------- */
+
+/*
+ * Entries of earlier epochs are committed only together with one of this epoch, as in Raft (section 5.4.2), because
+ * verifies_log() compares logs by their last entries. The marker is such an entry: a commit of no offsets.
+ */
+static void
+append_marker(struct isr_partition *p)
+{
+	struct isr_broker *b = p->broker;
+	json_auto_t *none = json_object();
+	struct isr_entry marker = {.producer = b->process, .sequence = ++b->last_sequence, .offsets = none};
+
+	append(p, node_index(b->node), marker);
+}
+
+static void
+become_leader(struct isr_partition *p)
+{
+	p->is_unverified = false;
+	p->leads = true;
+	if (p->log.high_watermark < p->log.end_offset)
+		append_marker(p);
+	p->epoch_start_offset = p->log.end_offset;
+}
+
+/*
+ * At most one file is damaged, so this log or that of another member of the ISR has all committed entries. Then the
+ * more up-to-date one has them (Raft, section 5.4.1). A member with a new incarnation is the one that lost its file.
+ */
+static bool
+verifies_log(const struct isr_partition *p, int replica, const struct isr_message *fetch)
+{
+	int64_t last_epoch = isr_log_epoch_before(&p->log, p->log.end_offset);
+
+	if (p->state.isr[replica] == 0)
+		return false;
+	if (p->state.isr[replica] != fetch->incarnation)
+		return true;
+	if (last_epoch != fetch->last_fetched_epoch)
+		return last_epoch > fetch->last_fetched_epoch;
+	return p->log.end_offset >= fetch->fetch_offset;
+}
+
+/* Returns whether the ISR has a member besides this node and the given one. */
+static bool
+has_member_besides(const struct isr_partition *p, int node)
+{
+	for (int r = 0; r < replica_count(p); r++)
+		if (p->state.isr[r] != 0 && r != p->own_replica && isr_replica_node(p, r) != node)
+			return true;
+	return false;
+}
+
+/* If the previous leader wrote this log's last entry, it has stored the whole log. These two may be the whole ISR. */
+static bool
+is_whole_log_committed(const struct isr_partition *p, int previous_leader)
+{
+	return isr_is_in_sync(p) && !has_member_besides(p, previous_leader) &&
+	       isr_log_epoch_before(&p->log, p->log.end_offset) == p->state.leader_epoch - 1;
+}
+
+/* The previous leader counts as lagging. The other members of the ISR have one replica_lag_ms to find the new one. */
 void
-isr_become_leader(struct isr_partition *p, int previous_leader)
+isr_on_elected(struct isr_partition *p, int previous_leader)
 {
 	struct node *n = p->broker->node;
 
-	p->epoch_start_offset = p->log.end_offset;
 	for (int r = 0; r < replica_count(p); r++) {
 		bool is_expected = p->state.isr[r] != 0 && isr_replica_node(p, r) != previous_leader;
 
 		p->followers[r] = (struct isr_follower){
 		    .incarnation = p->state.isr[r],
 		    .caught_up_ms = is_expected ? node_now_ms(n) : ISR_NEVER,
-		    .last_fetch_ms = ISR_NEVER,
+		    .target_ms = ISR_NEVER,
 		};
 	}
 	for (int node = 0; node < node_count(n); node++)
 		if (node != node_index(n))
 			isr_message_send(p, node, &(struct isr_message){.type = ISR_NEW_EPOCH});
+	if (is_whole_log_committed(p, previous_leader))
+		isr_log_commit(p, p->log.end_offset);
+	if (!p->is_unverified || !has_member_besides(p, node_index(n)) || p->broker->options.unclean_leader_election)
+		become_leader(p);
 }
 
 /* ---- the in-sync replicas and the high watermark ------------------------- */
@@ -126,12 +203,12 @@ acknowledge(struct isr_partition *p, int64_t offset)
 void
 isr_advance_high_watermark(struct isr_partition *p)
 {
-	int64_t offset = p->log.high_watermark;
+	int64_t offset = p->log.high_watermark, stored = stored_by_all(p);
 
 	assert(p->leads);
-	if (!isr_is_in_sync(p))
+	if (!isr_is_in_sync(p) || stored < p->epoch_start_offset)
 		return;
-	isr_log_commit(p, stored_by_all(p));
+	isr_log_commit(p, stored);
 	for (; p->broker->options.acks_all && offset < p->log.high_watermark; offset++)
 		acknowledge(p, offset);
 }
@@ -150,6 +227,7 @@ answer_fetch(struct isr_partition *p, int replica)
 	    .last_fetched_epoch = f->last_fetched_epoch,
 	    .entries = entries,
 	    .high_watermark = p->log.high_watermark,
+	    .verified = has_all_committed(p, f) ? f->process : 0,
 	};
 
 	f->waits = false;
@@ -181,35 +259,52 @@ refuse_if_diverging(struct isr_partition *p, const struct isr_message *fetch)
 	return true;
 }
 
-/* Under a steady load a follower never reaches the end of the log. It is enough to reach where that was last time. */
+/*
+ * Under a steady load a follower never reaches the end of the log. It is enough to reach where that was at an earlier
+ * fetch. This target stays until it is reached, or repeated fetches in a slow network would keep moving it.
+ */
 static void
 note_progress(const struct isr_partition *p, struct isr_follower *f, const struct isr_message *fetch)
 {
 	int64_t now_ms = node_now_ms(p->broker->node);
 
-	if (fetch->fetch_offset == p->log.end_offset)
-		f->caught_up_ms = now_ms;
-	else if (fetch->fetch_offset >= f->last_fetch_leader_end)
-		f->caught_up_ms = MAX(f->caught_up_ms, f->last_fetch_ms);
 	f->end_offset = fetch->fetch_offset;
 	f->last_fetched_epoch = fetch->last_fetched_epoch;
-	f->last_fetch_ms = now_ms;
-	f->last_fetch_leader_end = p->log.end_offset;
+	if (f->end_offset < f->target_offset)
+		return;
+	f->caught_up_ms = f->end_offset == p->log.end_offset ? now_ms : MAX(f->caught_up_ms, f->target_ms);
+	f->target_ms = now_ms;
+	f->target_offset = p->log.end_offset;
 }
 
-/* A fetch that finds nothing new waits for the next entry, or for the next tick. */
+/*
+ * A fetch that finds nothing new waits for the next entry, or for the next tick. While this log is unverified, a member
+ * with a more up-to-date log gets no answer, and so it takes over.
+ *
+ * If two processes of one follower fetch in an epoch, either may be the dead one, and the living one may have lost what
+ * the other had stored. A new epoch settles both, since a dead process never learns of it (the race of KIP-903).
+ */
 void
 isr_on_fetch(struct isr_partition *p, const struct isr_message *m)
 {
 	int replica = isr_replica_of(p, m->sender);
 	struct isr_follower *f;
 
-	if (replica == -1 || refuse_if_diverging(p, m))
+	if (replica == -1)
+		return;
+	if (!p->leads && verifies_log(p, replica, m))
+		become_leader(p);
+	if (!p->leads || refuse_if_diverging(p, m))
 		return;
 	f = &p->followers[replica];
+	if (f->process != 0 && f->process != m->process) {
+		isr_resign(p);
+		return;
+	}
 	if (f->incarnation != m->incarnation)
 		*f = (struct isr_follower){
-		    .incarnation = m->incarnation, .caught_up_ms = ISR_NEVER, .last_fetch_ms = ISR_NEVER};
+		    .incarnation = m->incarnation, .caught_up_ms = ISR_NEVER, .target_ms = ISR_NEVER};
+	f->process = m->process;
 	if (m->fetch_offset < f->end_offset)
 		return; /* a later fetch has overtaken it */
 	note_progress(p, f, m);
@@ -228,19 +323,6 @@ isr_leader_tick(struct isr_partition *p)
 
 /* ---- producers and consumers --------------------------------------------- */
 
-static void
-append(struct isr_partition *p, const struct isr_message *produce)
-{
-	struct isr_entry entry = produce->entry;
-	json_auto_t *entries = NULL;
-
-	entry.epoch = p->state.leader_epoch;
-	entry.node = produce->sender;
-	entries = json_pack("[o]", isr_entry_encode(p->broker->node, &entry));
-	isr_storage_append(p, entries);
-	answer_waiting_fetches(p);
-}
-
 /* A producer repeats an entry until it is acknowledged, also to the next leader. The log has it only once. */
 void
 isr_on_produce(struct isr_partition *p, const struct isr_message *m)
@@ -249,14 +331,15 @@ isr_on_produce(struct isr_partition *p, const struct isr_message *m)
 
 	if (offset == -1) {
 		offset = p->log.end_offset;
-		append(p, m);
+		append(p, m->sender, m->entry);
+		answer_waiting_fetches(p);
 	}
 	if (offset < p->log.high_watermark || !p->broker->options.acks_all)
 		acknowledge(p, offset);
 	isr_advance_high_watermark(p);
 }
 
-/* A new leader answers no reads while it might show less than the old one did (KIP-207). The reader asks again. */
+/* A new leader answers no reads while it might show less than the old one did. The reader asks again. */
 static bool
 may_read(const struct isr_partition *p)
 {

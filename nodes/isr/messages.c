@@ -66,12 +66,14 @@ static const struct wire_member response[] = {{WIRE_OBJECT(M, result)}, {WIRE_IN
 static const struct wire_member fetch[] = {
     {WIRE_ALSO(position)},
     {WIRE_NUMBER(M, incarnation), .min = 1},
+    {WIRE_NUMBER(M, process), .min = 1},
     {0},
 };
 static const struct wire_member fetched[] = {
     {WIRE_NUMBER(M, high_watermark)},
     {WIRE_ARRAY(M, entries)},
     {WIRE_ALSO(position)},
+    {WIRE_NUMBER(M, verified)},
     {0},
 };
 static const struct wire_member diverging[] = {{WIRE_INLINE(M, diverging, epoch_end)}, {WIRE_ALSO(position)}, {0}};
@@ -79,6 +81,7 @@ static const struct wire_member diverging[] = {{WIRE_INLINE(M, diverging, epoch_
 /* Which node a message is for, and which it comes from. */
 enum direction {
 	TO_LEADER,
+	TO_ELECTED,
 	LEADER_TO_REPLICA,
 	TO_ANY,
 };
@@ -92,7 +95,7 @@ static const struct type {
     [ISR_CONSUME] = {{"consume", consume}, TO_LEADER, isr_on_consume},
     [ISR_OFFSET_FETCH] = {{"offset_fetch", consume}, TO_LEADER, isr_on_offset_fetch},
     [ISR_RESPONSE] = {{"response", response}, TO_ANY, isr_on_response},
-    [ISR_FETCH] = {{"fetch", fetch}, TO_LEADER, isr_on_fetch},
+    [ISR_FETCH] = {{"fetch", fetch}, TO_ELECTED, isr_on_fetch},
     [ISR_FETCHED] = {{"fetched", fetched}, LEADER_TO_REPLICA, isr_on_fetched},
     [ISR_DIVERGING] = {{"diverging", diverging}, LEADER_TO_REPLICA, isr_on_diverging},
     [ISR_NEW_EPOCH] = {{"new_epoch", NULL}, TO_ANY, NULL},
@@ -117,6 +120,8 @@ is_for_this_node(const struct isr_partition *p, enum direction direction, int se
 {
 	if (direction == LEADER_TO_REPLICA)
 		return isr_follows(p) && sender == p->state.leader;
+	if (direction == TO_ELECTED)
+		return p->is_elected;
 	return direction == TO_ANY || p->leads;
 }
 

@@ -117,7 +117,7 @@ part_begin(struct isr_partition *p, struct call *call, const struct isr_entry *e
 	struct isr_part *part = memory_alloc(sizeof(*part));
 
 	*part = (struct isr_part){.call = call, .entry = *entry};
-	part->entry.producer = p->broker->producer;
+	part->entry.producer = p->broker->process;
 	part->entry.sequence = ++p->broker->last_sequence;
 	call->open_parts++;
 	TAILQ_INSERT_TAIL(&p->parts, part, link);
@@ -158,19 +158,36 @@ isr_producer_resend(struct isr_partition *p)
 		part_send(p, part);
 }
 
+/*
+ * A node that is no replica gets no heartbeats, and may have missed an election. A replica in a later epoch answers
+ * this message. So a leader that is merely slow costs no request to the service.
+ */
+static void
+ask_followers_for_epoch(struct isr_partition *p)
+{
+	for (int r = 0; r < p->broker->options.replication_factor; r++)
+		if (isr_replica_node(p, r) != p->state.leader)
+			isr_message_send(p, isr_replica_node(p, r), &(struct isr_message){.type = ISR_NEW_EPOCH});
+}
+
 void
 isr_producer_tick(struct isr_partition *p)
 {
 	struct isr_part *part, *next;
+	bool is_overdue = false;
 
 	TAILQ_FOREACH_SAFE (part, &p->parts, link, next) {
 		if (request_closed(part->call->request)) {
 			part_end(p, part, call_answer);
 		} else if (node_now_ms(p->broker->node) - part->sent_ms >= isr_retry_ms(p->broker)) {
 			part_send(p, part);
-			isr_doubt(p);
+			is_overdue = true;
 		}
 	}
+	if (is_overdue && p->state.leader_epoch <= 0)
+		isr_doubt(p);
+	else if (is_overdue && p->own_replica == -1)
+		ask_followers_for_epoch(p);
 }
 
 void

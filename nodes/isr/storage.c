@@ -6,6 +6,9 @@
  *
  * The high watermark is only stored along with other changes. A restarted node may find an old one, which does no harm
  * as long as nobody truncates a log to it.
+ *
+ * A file that has lost its end looks like the file of an earlier moment. So every loaded log is unverified until it has
+ * been compared with another replica's.
  */
 #include <inttypes.h>
 #include <sys/param.h>
@@ -129,6 +132,8 @@ isr_storage_load(struct isr_broker *b)
 	}
 	if (!load_first(b, record))
 		return;
+	for (int i = 0; i < b->options.partitions; i++)
+		b->partitions[i].is_unverified = true;
 	while ((record = node_next_record(b->node)) != NULL)
 		if (!load_change(b, record)) {
 			node_fail(b->node, "a stored record is not one of kafka-isr");

@@ -23,6 +23,6 @@ start_and_plant(struct node *n)
 /* The members of a struct program, except its name and summary. */
 #define KAFKA_ISR_PLANTED                                                                             \
 	.state_size = sizeof(struct kafka), .start = start_and_plant, .stop = stop, .routes = routes, \
-	.options = options, .describe = describe
+	.options = options, .describe = describe, .repairs_short_file = repairs_short_file
 
 #endif

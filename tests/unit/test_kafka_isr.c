@@ -160,12 +160,13 @@ large_messages_travel_in_pieces(void **state)
 }
 
 static void
-a_send_does_not_ask_the_service(void **state)
+send_without_the_service(int latency_ms, char *const args[])
 {
 	struct world w;
 
-	(void)state;
-	begin(&w, 5, NULL);
+	begin(&w, 5, args);
+	w.latency_min_ms = w.latency_max_ms = latency_ms;
+	world_run(&w, SETTLE_MS);
 	for (int i = 0; i < 500; i++) {
 		send(&w, i % 5, (char[]){(char)('a' + i % KEYS), '\0'}, i);
 		for (int ms = 0; ms < 10; ms++) {
@@ -175,6 +176,67 @@ a_send_does_not_ask_the_service(void **state)
 		}
 	}
 	assert_int_equal(offset_of(&w, w.next_msg_id), 500 / KEYS - 1);
+	world_free(&w);
+}
+
+static void
+a_send_does_not_ask_the_service(void **state)
+{
+	static char lag[] = "--replica-lag-ms=3000";
+
+	(void)state;
+	send_without_the_service(1, NULL);
+	send_without_the_service(150, NULL);
+	send_without_the_service(500, (char *const[]){name, lag, NULL});
+}
+
+static void
+a_node_that_is_no_replica_finds_a_leader_whose_election_it_missed(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 4, one_partition);
+	world_partition(&w, 1 << 3);
+	world_kill(&w, 0);
+	world_run(&w, FAILOVER_MS);
+	world_partition(&w, 0);
+	assert_int_equal(offset_of(&w, send(&w, 3, "a", 1)), 0);
+	world_free(&w);
+}
+
+static void
+a_long_lag_delays_neither_the_start_nor_a_retry(void **state)
+{
+	static char lag[] = "--replica-lag-ms=60000";
+	struct world w;
+	int64_t id;
+
+	(void)state;
+	begin(&w, 3, (char *const[]){name, one, lag, NULL});
+	w.blocked[1][0] = true;
+	id = send(&w, 1, "a", 1);
+	world_run(&w, 10);
+	w.blocked[1][0] = false;
+	assert_int_equal(offset_of(&w, id), 0);
+	world_free(&w);
+}
+
+/* The follower never hears that the message is committed. */
+static void
+the_survivor_of_two_nodes_answers_polls(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, one_partition_on_disk);
+	restart(&w, 1, one_partition_on_disk);
+	world_run(&w, SETTLE_MS + 100);
+	assert_int_equal(offset_of(&w, send(&w, 0, "a", 1)), 0);
+	world_kill(&w, 0);
+	assert_json(shown(&w, 1, "committed"), "-1");
+	world_run(&w, FAILOVER_MS);
+	assert_json(log_at(&w, 1, "a"), "[1]");
 	world_free(&w);
 }
 
@@ -385,14 +447,160 @@ no_message_is_lost_in_a_hostile_network(void **state)
 		hostile(name, seed, args, true);
 }
 
+/* ---- shortened files -------------------------------------------------------------- */
+
+/* Leaves so many bytes of the victim's file. The others may be down for a while, too. Returns the file's former size.
+ */
+static size_t
+survive_cut(int count, int victim, size_t left, bool all_stop)
+{
+	json_auto_t *leader = NULL;
+	struct world w;
+	size_t size;
+
+	begin(&w, count, one_partition_on_disk);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(offset_of(&w, send(&w, 0, "a", i)), i);
+	for (int node = 0; node < count; node++)
+		if (all_stop || node == victim)
+			world_kill(&w, node);
+	size = world_tear(&w, victim, left);
+	restart(&w, victim, one_partition_on_disk);
+	world_run(&w, 2 * SETTLE_MS);
+	for (int node = 0; node < count; node++)
+		if (all_stop && node != victim)
+			restart(&w, node, one_partition_on_disk);
+	world_run(&w, 2 * SETTLE_MS);
+	assert_int_equal(offset_of(&w, send(&w, victim, "a", 3)), 3);
+	assert_json(log_at(&w, victim, "a"), "[0,1,2,3]");
+	world_run(&w, LAG_MS);
+	leader = shown(&w, victim, "leader");
+	assert_json(shown(&w, json_string_value(leader)[1] - '0', "isr"),
+	    count == 2 ? "[\"n0\",\"n1\"]" : "[\"n0\",\"n1\",\"n2\"]");
+	world_free(&w);
+	return size;
+}
+
+static void
+one_shortened_file_loses_nothing(void **state)
+{
+	(void)state;
+	for (int count = 2; count <= 3; count++)
+		for (int victim = 0; victim < count; victim++)
+			for (size_t left = 0; left < survive_cut(count, victim, left, false); left += 70)
+				survive_cut(count, victim, left, true);
+}
+
+/* The cut undoes a truncation. So the damaged log ends with a later epoch than that of the committed message. */
+static void
+a_shortened_file_does_not_win_by_an_entry_that_it_had_dropped(void **state)
+{
+	struct world w;
+	size_t size;
+
+	(void)state;
+	begin(&w, 2, one_partition_on_disk);
+	world_partition(&w, 1);
+	send(&w, 0, "a", 1);
+	world_run(&w, FAILOVER_MS);
+	send(&w, 1, "a", 2);
+	world_run(&w, 10);
+	world_kill(&w, 1);
+	assert_json(shown(&w, 0, "leader"), "\"n1\"");
+	world_run(&w, FAILOVER_MS);
+	assert_json(shown(&w, 0, "committed"), "-1"); /* n0 leads again, and n1 lacks its entry */
+	world_partition(&w, 0);
+	restart(&w, 1, one_partition_on_disk);
+	size = disk_size(w.nodes[1].disk);
+	world_run(&w, SETTLE_MS);
+	assert_json(log_at(&w, 0, "a"), "[1]");
+	world_kill(&w, 0);
+	world_kill(&w, 1);
+	world_tear(&w, 1, size);
+	for (int node = 0; node < 2; node++)
+		restart(&w, node, one_partition_on_disk);
+	world_run(&w, 2 * SETTLE_MS);
+	assert_json(log_at(&w, 0, "a"), "[1]");
+	world_free(&w);
+}
+
+static void
+the_only_replica_refuses_a_visibly_shortened_file(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 1, one_partition_on_disk);
+	assert_int_equal(offset_of(&w, send(&w, 0, "a", 1)), 0);
+	restart(&w, 0, one_partition_on_disk);
+	world_kill(&w, 0);
+	world_tear(&w, 0, disk_size(w.nodes[0].disk) - 1);
+	w.nodes[0].fails = true;
+	restart(&w, 0, one_partition_on_disk);
+	fflush(w.log);
+	assert_non_null(strstr(w.log_text, "is damaged"));
+	world_free(&w);
+}
+
+/* One answer does not bring all that the follower has lost, and then the leader dies for a while. */
+static void
+a_half_repaired_follower_does_not_lead(void **state)
+{
+	size_t length = PARTITION_LOGS_MESSAGE_BYTES_MAX - 10, empty;
+	char *key = memset(memory_zero(length + 1), 'x', length);
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, one_partition_on_disk);
+	empty = disk_size(w.nodes[1].disk);
+	assert_int_equal(offset_of(&w, send(&w, 0, key, 0)), 0);
+	assert_int_equal(offset_of(&w, send(&w, 0, "a", 1)), 0);
+	world_kill(&w, 1);
+	world_tear(&w, 1, empty);
+	restart(&w, 1, one_partition_on_disk);
+	for (int ms = 0; ms < SETTLE_MS && disk_size(w.nodes[1].disk) < length; ms++)
+		world_run(&w, 1);
+	world_kill(&w, 0);
+	world_run(&w, FAILOVER_MS);
+	assert_json(shown(&w, 1, "entries"), "1");
+	restart(&w, 0, one_partition_on_disk);
+	world_run(&w, 2 * SETTLE_MS);
+	assert_json(log_at(&w, 1, "a"), "[1]");
+	world_free(&w);
+	free(key);
+}
+
+/* The leader was alone in its ISR, so nobody can verify its log. */
+static void
+a_follower_never_drops_what_it_knows_to_be_committed(void **state)
+{
+	static char alone[] = "--min-insync-replicas=1";
+	char *const args[] = {name, one, disk, alone, NULL};
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, args);
+	assert_int_equal(offset_of(&w, send(&w, 0, "a", 1)), 0);
+	world_run(&w, LAG_MS);
+	world_partition(&w, 1);
+	world_run(&w, FAILOVER_MS);
+	world_kill(&w, 0);
+	world_tear(&w, 0, disk_size(w.nodes[0].disk) - 1);
+	world_partition(&w, 0);
+	restart(&w, 0, args);
+	world_run(&w, 2 * SETTLE_MS);
+	assert_json(shown(&w, 1, "entries"), "1");
+	world_free(&w);
+}
+
 /* ---- one node, whose peers are played by the test -------------------------------- */
 
 static void
 fetch_from(struct world *w, int leader, const char *follower, int epoch, int offset, int last_epoch)
 {
 	world_tell(w, follower, leader,
-	    json_pack("{s:s, s:i, s:i, s:i, s:i, s:i}", "type", "fetch", "partition", 0, "leader_epoch", epoch,
-		"fetch_offset", offset, "last_fetched_epoch", last_epoch, "incarnation", follower[1]));
+	    json_pack("{s:s, s:i, s:i, s:i, s:i, s:i, s:i}", "type", "fetch", "partition", 0, "leader_epoch", epoch,
+		"fetch_offset", offset, "last_fetched_epoch", last_epoch, "incarnation", follower[1], "process", 1));
 }
 
 /* Repeats a fetch for so long. */
@@ -492,11 +700,13 @@ a_new_epoch_begins_with_all_that_may_be_committed(void **state)
 	assert_json(shown(&w, 0, "committed"), "-1");
 	poll = ask(&w, 0, "{\"type\":\"poll\",\"offsets\":{\"a\":0}}");
 	list = ask(&w, 0, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\"]}");
+	fetch_from(&w, 0, "n1", 2, 1, 1); /* without the marker, it commits nothing */
+	assert_json(shown(&w, 0, "committed"), "-1");
 	keep_fetching(&w, "n2", 2, 0, 0, LAG_MS);
 	assert_json(shown(&w, 0, "isr"), "[\"n0\",\"n1\"]");
 	assert_null(world_reply(&w, poll));
 	assert_null(world_reply(&w, list));
-	keep_fetching(&w, "n2", 2, 1, 1, LAG_MS);
+	keep_fetching(&w, "n2", 2, 2, 2, LAG_MS);
 	expect(&w, answered(&w, poll), "{\"type\":\"poll_ok\",\"msgs\":{\"a\":[[0,1]]}}");
 	world_free(&w);
 }
@@ -537,11 +747,58 @@ only_a_matching_fetch_of_the_right_incarnation_commits(void **state)
 	fetch_from(&w, 0, "n1", 1, 2, 1);
 	fetch_from(&w, 0, "n1", 1, 1, 2);
 	world_tell(&w, "n1", 0,
-	    json_pack("{s:s, s:i, s:i, s:i, s:i, s:i}", "type", "fetch", "partition", 0, "leader_epoch", 1,
-		"fetch_offset", 1, "last_fetched_epoch", 1, "incarnation", 7));
+	    json_pack("{s:s, s:i, s:i, s:i, s:i, s:i, s:i}", "type", "fetch", "partition", 0, "leader_epoch", 1,
+		"fetch_offset", 1, "last_fetched_epoch", 1, "incarnation", 7, "process", 1));
 	assert_json(shown(&w, 0, "committed"), "-1");
 	fetch_from(&w, 0, "n1", 1, 1, 1);
 	assert_json(shown(&w, 0, "committed"), "0");
+	world_free(&w);
+}
+
+/* The test plays n1's first process, whose fetches keep arriving after the second one has joined. */
+static void
+a_dead_process_does_not_displace_the_living_one(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin_as_leader(&w);
+	restart(&w, 1, one_partition);
+	world_run(&w, SETTLE_MS);
+	w.blocked[1][0] = true;
+	keep_fetching(&w, "n1", 1, 0, 0, LAG_MS / 2);
+	world_kill(&w, 0);
+	world_run(&w, FAILOVER_MS);
+	assert_json(shown(&w, 1, "leader"), "\"n1\"");
+	world_free(&w);
+}
+
+static void
+a_replica_outside_the_isr_verifies_no_log(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin_as_leader(&w);
+	restart(&w, 0, one_partition_on_disk);
+	keep_fetching(&w, "n2", 2, 0, 0, 2 * SETTLE_MS);
+	assert_json(shown(&w, 0, "isr"), "[\"n0\",\"n1\"]");
+	world_free(&w);
+}
+
+/* A new incarnation cannot be elected, so the leader must not wait for it to take over. */
+static void
+a_member_that_lost_its_file_verifies_any_log(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, one_partition_on_disk);
+	world_kill(&w, 1);
+	restart(&w, 0, one_partition_on_disk);
+	world_run(&w, SETTLE_MS);
+	fetch_from(&w, 0, "n1", 2, 1, 1);
+	assert_json(log_at(&w, 0, "a"), "[]");
 	world_free(&w);
 }
 
@@ -557,8 +814,9 @@ answer_n1(struct world *w, int offset, int last_epoch, json_t *body)
 static json_t *
 fetched(int epoch, int sequence)
 {
-	return json_pack("{s:s, s:i, s:[{s:i, s:s, s:i, s:i, s:s, s:i}]}", "type", "fetched", "high_watermark", 0,
-	    "entries", "epoch", epoch, "node", "n0", "producer", 1, "sequence", sequence, "key", "a", "msg", sequence);
+	return json_pack("{s:s, s:i, s:i, s:[{s:i, s:s, s:i, s:i, s:s, s:i}]}", "type", "fetched", "verified", 0,
+	    "high_watermark", 0, "entries", "epoch", epoch, "node", "n0", "producer", 1, "sequence", sequence, "key",
+	    "a", "msg", sequence);
 }
 
 static json_t *
@@ -606,11 +864,35 @@ a_follower_truncates_exactly_and_once(void **state)
 
 	/* As the next leader, it recognises the entries that it has kept, and takes a truncated one anew. */
 	world_run(&w, NODE_STARTUP_MS + FAILOVER_MS);
+	fetch_from(&w, 1, "n0", 4, 2, 3);
 	produce_at_n1(&w, 1);
 	produce_at_n1(&w, 4);
 	assert_json(shown(&w, 1, "entries"), "2");
 	produce_at_n1(&w, 2);
 	assert_json(shown(&w, 1, "entries"), "3");
+	world_free(&w);
+}
+
+static void
+an_answer_to_a_dead_process_verifies_no_log(void **state)
+{
+	json_t *answer = fetched(3, 1);
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, one_partition_on_disk);
+	for (int node = 0; node < 2; node++) {
+		restart(&w, node, one_partition_on_disk);
+		world_run(&w, SETTLE_MS);
+	}
+	world_kill(&w, 0);
+	restart(&w, 1, one_partition_on_disk);
+	world_run(&w, SETTLE_MS);
+	json_object_set_new(answer, "verified", json_integer(1));
+	answer_n1(&w, 0, 0, answer);
+	world_run(&w, FAILOVER_MS);
+	produce_at_n1(&w, 2);
+	assert_json(shown(&w, 1, "entries"), "1");
 	world_free(&w);
 }
 
@@ -632,9 +914,10 @@ no_node_dies_of_a_faulty_peer(void **state)
 	    {"consume", {{"producer", LIE_NUMBER}, {"sequence", LIE_NUMBER}, {"offsets", LIE_OBJECT}}},
 	    {"offset_fetch", {{"producer", LIE_NUMBER}, {"sequence", LIE_NUMBER}, {"offsets", LIE_OBJECT}}},
 	    {"response", {{"producer", LIE_NUMBER}, {"sequence", LIE_NUMBER}, {"result", LIE_OBJECT}}},
-	    {"fetch", {{"fetch_offset", LIE_NUMBER}, {"last_fetched_epoch", LIE_NUMBER}, {"incarnation", LIE_NUMBER}}},
+	    {"fetch", {{"fetch_offset", LIE_NUMBER}, {"last_fetched_epoch", LIE_NUMBER}, {"incarnation", LIE_NUMBER},
+			  {"process", LIE_NUMBER}}},
 	    {"fetched", {{"fetch_offset", LIE_NUMBER}, {"last_fetched_epoch", LIE_NUMBER}, {"entries", LIE_ENTRIES},
-			    {"high_watermark", LIE_NUMBER}}},
+			    {"high_watermark", LIE_NUMBER}, {"verified", LIE_NUMBER}}},
 	    {"diverging", {{"fetch_offset", LIE_NUMBER}, {"last_fetched_epoch", LIE_NUMBER}, {"epoch", LIE_NUMBER},
 			      {"end_offset", LIE_NUMBER}}},
 	};
@@ -663,6 +946,9 @@ main(void)
 	    cmocka_unit_test(bad_requests_get_errors),
 	    cmocka_unit_test(large_messages_travel_in_pieces),
 	    cmocka_unit_test(a_send_does_not_ask_the_service),
+	    cmocka_unit_test(a_node_that_is_no_replica_finds_a_leader_whose_election_it_missed),
+	    cmocka_unit_test(a_long_lag_delays_neither_the_start_nor_a_retry),
+	    cmocka_unit_test(the_survivor_of_two_nodes_answers_polls),
 	    cmocka_unit_test(a_send_whose_response_is_lost_is_appended_once),
 	    cmocka_unit_test(all_keys_outlive_any_node),
 	    cmocka_unit_test(the_first_leader_may_die_before_it_leads),
@@ -674,12 +960,21 @@ main(void)
 	    cmocka_unit_test(with_acks_1_a_send_is_acknowledged_before_polls_see_it),
 	    cmocka_unit_test(data_needs_its_options_and_its_service),
 	    cmocka_unit_test(no_message_is_lost_in_a_hostile_network),
+	    cmocka_unit_test(one_shortened_file_loses_nothing),
+	    cmocka_unit_test(a_shortened_file_does_not_win_by_an_entry_that_it_had_dropped),
+	    cmocka_unit_test(the_only_replica_refuses_a_visibly_shortened_file),
+	    cmocka_unit_test(a_half_repaired_follower_does_not_lead),
+	    cmocka_unit_test(a_follower_never_drops_what_it_knows_to_be_committed),
 	    cmocka_unit_test(a_follower_counts_while_its_joining_has_no_answer),
 	    cmocka_unit_test(a_follower_counts_until_its_removal_has_an_answer),
 	    cmocka_unit_test(a_new_epoch_begins_with_all_that_may_be_committed),
 	    cmocka_unit_test(a_follower_joins_only_with_all_committed_entries),
 	    cmocka_unit_test(only_a_matching_fetch_of_the_right_incarnation_commits),
+	    cmocka_unit_test(a_dead_process_does_not_displace_the_living_one),
+	    cmocka_unit_test(a_replica_outside_the_isr_verifies_no_log),
+	    cmocka_unit_test(a_member_that_lost_its_file_verifies_any_log),
 	    cmocka_unit_test(a_follower_truncates_exactly_and_once),
+	    cmocka_unit_test(an_answer_to_a_dead_process_verifies_no_log),
 	    cmocka_unit_test(no_node_dies_of_a_faulty_peer),
 	};
 
