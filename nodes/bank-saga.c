@@ -31,7 +31,7 @@
 #include "quorum.h"
 #include "shapes.h"
 
-#define SAGAS_MAX 1000 /* sagas that began at this node and have not ended; beyond, clients get error 11 */
+#define SAGAS_MAX 250 /* open sagas of this node with the same route; beyond, clients get error 11 */
 
 struct bank {
 	struct branch branch; /* first */
@@ -138,11 +138,34 @@ handle_refund(struct node *n, int sender, const char *id, json_t *message)
 
 /* ---- the origin: where a saga begins and ends -------------------------------------------------- */
 
-/* Returns the sagas that began at this node and have not ended, as a set {id: true, ...}. Each step stores it. */
+/* Returns the sagas that began at this node and have not ended, as {id: route, ...}. Each step stores them. */
 static json_t *
 open_sagas(struct node *n)
 {
 	return branch_part(n, "open");
+}
+
+/*
+ * Returns a number above 0 for the pair of nodes that a transfer needs. Each route has its own limit, because the
+ * origin cannot tell which of the two holds a saga up.
+ */
+static int
+route_of(struct node *n, const struct transfer *transfer)
+{
+	return 1 + branch_of(n, transfer->from) * node_count(n) + branch_of(n, transfer->to);
+}
+
+/* A saga from the file of an earlier release has `true` in place of its route, and counts for none. */
+static size_t
+count_open(struct node *n, int route)
+{
+	size_t count = 0;
+	const char *id;
+	json_t *value;
+
+	json_object_foreach (open_sagas(n), id, value)
+		count += json_integer_value(value) == route;
+	return count;
 }
 
 static void
@@ -155,8 +178,8 @@ handle_transfer(struct node *n, const struct message *m)
 
 	if (!branch_transfer(n, m, &transfer))
 		return;
-	if (json_object_size(open_sagas(n)) >= sagas_max) {
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%zu transfers wait for other nodes", sagas_max);
+	if (count_open(n, route_of(n, &transfer)) >= sagas_max) {
+		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%zu transfers wait for the same nodes", sagas_max);
 		return;
 	}
 	id = branch_new_id(n);
@@ -168,7 +191,7 @@ handle_transfer(struct node *n, const struct message *m)
 	    .to = transfer.to,
 	    .amount = transfer.amount,
 	};
-	json_object_set_new(open_sagas(n), saga.id, json_true());
+	json_object_set_new(open_sagas(n), saga.id, json_integer(route_of(n, &transfer)));
 	send_step(n, branch_of(n, saga.from), "debit", &saga);
 	channel_step(n);
 }

@@ -436,6 +436,20 @@ sagas_are_seen_under_way_and_undone(void **state)
 	ask(1, "{'type':'snapshot'}", 100, "'under_way':{},'value':{'0':1,'1':19,'2':10,");
 }
 
+static void
+sagas_that_wait_for_a_dead_node_leave_room_for_others(void **state)
+{
+	static const char from_dead[] = "{'type':'transfer','from':2,'to':1,'amount':1}";
+
+	(void)state;
+	world_new(&w, registry_find("bank-saga"), 3, 1, NULL);
+	world_kill(&w, 2);
+	for (int i = 0; i < 250; i++)
+		ask(0, from_dead, 0, "nothing");
+	ask(0, from_dead, 0, "'code':11");
+	ask(0, "{'type':'transfer','from':0,'to':1,'amount':1}", 1000, "transfer_ok");
+}
+
 int
 main(void)
 {
@@ -451,6 +465,7 @@ main(void)
 	    cmocka_unit_test(a_full_store_refuses_to_grow),
 	    cmocka_unit_test_teardown(participants_wait_for_a_dead_coordinator, end),
 	    cmocka_unit_test_teardown(sagas_are_seen_under_way_and_undone, end),
+	    cmocka_unit_test_teardown(sagas_that_wait_for_a_dead_node_leave_room_for_others, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
