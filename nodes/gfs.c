@@ -4,7 +4,8 @@
  *
  * Promises: an acknowledged record is whole, at its offset, in every replica that a later read is given. A file may
  * also have padding, and copies of records, and its replicas may differ in those. Appends and reads work while the
- * master and an up-to-date replica are alive and connected.
+ * master and an up-to-date replica are alive and connected. For an append, the client's node and the primary must also
+ * reach every replica that the master hears.
  *
  * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
  *
@@ -95,7 +96,8 @@ static const struct node_about about = {
     .source = "Ghemawat, Gobioff and Leung 2003",
     .promise = "an acknowledged record is whole, at its offset, in every replica that a later read is given; a file "
 	       "may also have padding and duplicates",
-    .available = "while the master, which is the first node, and an up-to-date replica can be reached",
+    .available = "while the master, which is the first node, and an up-to-date replica can be reached. For an append, "
+		 "the client's node and the primary must also reach every replica that the master hears",
     .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
     .state_limit = "32 MiB for all chunks together, counting each as full",
     .play = "--node-count 4",

@@ -5,8 +5,9 @@
  * Clients send read, write and cas. nodes/chain/chain_internal.h says why it works, and lists the other messages.
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress at the members of the
- * chain while the service lin-kv answers; one living member is enough. Error 20: no such key; 22: cas has found another
- * value; 11: it has not happened and never will; 0: nobody can tell.
+ * chain while the service lin-kv answers; one living member is enough. For a write or cas, a member must also reach the
+ * head. Error 20: no such key; 22: cas has found another value; 11: it has not happened and never will; 0: nobody can
+ * tell.
  *
  * Assumes: that the service keeps the order of the members, and that the nodes' clocks run at nearly the same rate.
  * Without --data-dir, that the last member is not killed.
@@ -113,7 +114,7 @@ static const struct node_about about = {
     .source = "van Renesse and Schneider 2004; Terrace and Freedman 2009",
     .promise = "linearizable, if clocks run at nearly the same rate",
     .available = "at the members of the chain, while the service answers. One living member is enough. Writes wait "
-		 "after each change of the chain",
+		 "after each change of the chain, and their member must reach the head",
     .without_disk = "the node joins again; if it was the last member, the data is lost and all requests get error 11",
     .state_limit = "32 MiB",
     .play = "--node-count 4 --opening 2100",

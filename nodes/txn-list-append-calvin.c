@@ -10,8 +10,10 @@
  *
  * Promises: strict serializability, even if the network loses, delays or repeats messages. No transaction is aborted
  * because of another. A transaction is answered if its node can reach a majority, and an up-to-date replica of each of
- * its partitions, and if the same holds for the earlier transactions that it waits for. Errors 11, 12 and 14: it has
- * not happened and never will. Error 0: it may be in the log, and then it will happen.
+ * its partitions, and if the same holds for the earlier transactions that it waits for. But a node holds at most 1024
+ * unfinished transactions, including those that timed out. Once so many wait for a dead partition, it refuses all
+ * others. Errors 11, 12 and 14: it has not happened and never will. Error 0: it may be in the log, and then it will
+ * happen.
  *
  * Assumes: that no node lies, that all nodes have the same --replicas, and with --data-dir that disks keep what they
  * have synced. A node that is started again without one answers with error 11, as in raft.h. A partition is lost if
@@ -111,7 +113,8 @@ static const struct node_about about = {
 	"[Calvin](calvin/README.md): one log of input, deterministic locks over partitions, no commit protocol",
     .source = "Thomson et al. 2012",
     .promise = "strict serializable; no transaction is aborted because of another",
-    .available = "in a connected majority that includes an up-to-date replica of each partition",
+    .available = "in a connected majority that includes an up-to-date replica of each partition. A node refuses "
+		 "all transactions while 1024 of its own are unfinished",
     .without_disk =
 	"the node no longer takes part, and each partition must keep an up-to-date replica that was never killed",
     .state_limit = "32 MiB for all partitions together. The size of each append includes its key",

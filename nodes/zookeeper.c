@@ -4,7 +4,8 @@
  *
  * Promises: writes are linearizable. Reads are answered by one node and may be stale, unless a sync comes before them.
  * But a session never goes back, and a watch fires before its client sees the change. An ephemeral znode lasts as long
- * as its session. A node serves while it is part of a connected majority.
+ * as its session. A node serves while it is part of a connected majority, if the other nodes are down or cut off
+ * completely.
  *
  * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
  *
