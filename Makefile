@@ -342,10 +342,11 @@ $(BUILD)/fuzz/%: tests/fuzz/%.c $(BUILD)/fuzz/all.a
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined $(test_linker) -MMD -MP -o $@ $< \
 	    $(BUILD)/fuzz/all.a $(pkg_libs)
 
+$(BUILD)/bench/length-dead: bench_link := -Wl,--wrap=node_free
 $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
 	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -o $@ $< $(BUILD)/libharness.a $(BUILD)/libcommon.a \
-	    $(program_libs)
+	    $(program_libs) $(bench_link)
 
 ## builds the targets of libFuzzer, with clang
 fuzzers: all $(fuzzers:%=$(BUILD)/fuzz/%)

@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length echo start saturation delivered simulation traced servers large raft checkers histories linearizable journal pages costs click source class sandbox messages"
+parts="machine counts paired length dead echo start saturation delivered simulation traced servers large raft checkers histories linearizable journal pages costs click source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -580,6 +580,11 @@ part_messages() {
 part_length() {
 	heading "An operation's cost in 200 s against 20 s"
 	tests/bench/length.sh
+}
+
+part_dead() {
+	heading "The nodes' memory in 200 s against 20 s, with a dead peer"
+	tests/bench/length-dead.sh
 }
 
 # ---- search ----------------------------------------------------------------------------

@@ -188,7 +188,7 @@ part_upkeep() {
 	case $1 in
 	valgrind | load | bench-count | test-arm) make_it "$1" ;;
 	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
-	search | length) make_it bench PARTS="$1" ;;
+	search | length | dead) make_it bench PARTS="$1" ;;
 	minimise) make_it bench PARTS=minimise NAMES="$2" ;;
 	macos) tests/more/ports/cross.sh x86_64-macos ;;
 	first-run) tests/debian/first-run.sh ;;
@@ -204,7 +204,7 @@ part_image() { tests/debian/image.sh; }
 # ---- all of them ----------------------------------------------------------------
 
 list_parts() {
-	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length minimise/{python,gallery} macos first-run
+	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length dead minimise/{python,gallery} macos first-run
 	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
