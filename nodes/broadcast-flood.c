@@ -189,7 +189,6 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .core = "one",
     .survives = "one,survivors",
-    .survives_with = "--topology total",
     .always = true,
     .rounds = 2,
     .swarm = "--rate 5 --message-budget 1000",

@@ -14,6 +14,13 @@ struct asking {
 	struct op_template next; /* the last one */
 };
 
+/* Call it again after a change of the options. */
+static void
+begin(struct asking *a)
+{
+	a->workload->generator.begin(a->state, &a->arena, &a->options);
+}
+
 static void
 start(struct asking *a, int concurrency, uint64_t seed)
 {
@@ -23,6 +30,7 @@ start(struct asking *a, int concurrency, uint64_t seed)
 	};
 	a->state = calloc(1, a->workload->generator.state_size);
 	random_seed(&a->random, seed, "workload", 0);
+	begin(a);
 }
 
 static void
@@ -167,6 +175,7 @@ test_assign_takes_the_next_key(void **state)
 	(void)state;
 	start(&a, 1, 6);
 	a.options.key_count = 40;
+	begin(&a);
 	while (sends < 40) {
 		const struct value *keys;
 
@@ -248,6 +257,7 @@ test_unseen_key_that_comes_next(void **state)
 	start(&a, 3, 8);
 	a.options.key_count = 1;
 	a.options.max_writes_per_key = INT64_MAX;
+	begin(&a);
 	ask(&a);
 	complete(&a, 0, OP_OK, "send", "[[:send \"0\" [0 1]]]");
 	while (!single) {

@@ -123,8 +123,8 @@ test_survivors_follow_promises(void **state)
 {
 	(void)state;
 	assert_in_range(count_lasting("-w kafka --node kafka-isr --swarm", true), 15, 60);
-	assert_in_range(count_lasting("-w broadcast --node broadcast-flood --swarm", true), 25, 60);
-	assert_int_equal(count_lasting("-w broadcast --node broadcast-flood --swarm --topology line", true), 0);
+	assert_in_range(count_lasting("-w broadcast --node broadcast-plumtree --swarm", true), 25, 60);
+	assert_int_equal(count_lasting("-w broadcast --node broadcast-plumtree --swarm --topology line", true), 0);
 	assert_int_equal(count_lasting("-w broadcast --node broadcast --swarm --core one", true), 0);
 	assert_int_equal(count_lasting("-w kafka --node kafka-isr --swarm --nemesis partition", true), 0);
 	assert_int_equal(count_lasting("-w lin-kv --node lin-kv-paxos --swarm -- --quorums n,1", true), 0);

@@ -16,11 +16,11 @@
 #define CRASH_NS      (60 * S) /* at most, divided by the workers: from a crash to when the next is due */
 #define S             INT64_C(1000000000)
 
-static void
-begin(struct kafka_state *state, struct arena *arena, const struct test_options *options)
+void
+kafka_begin(void *arg, struct arena *arena, const struct test_options *options)
 {
-	if (state->finals != NULL)
-		return;
+	struct kafka_state *state = arg;
+
 	key_pool_init(&state->keys, arena, options->key_count, options->max_writes_per_key);
 	state->keys.scrambles = has_client_pattern(options, CLIENT_PATTERN_SCRAMBLE);
 	state->audits = (options->schedule.patterns & CLIENT_PATTERN_BIT(CLIENT_PATTERN_AUDIT)) != 0 &&
@@ -109,7 +109,6 @@ kafka_generate(
 {
 	struct kafka_state *state = arg;
 
-	begin(state, arena, options);
 	if (is_crash(state, random, options, next->now)) {
 		next->f = "crash";
 		return true;
@@ -132,7 +131,8 @@ kafka_skip(void *arg, struct arena *arena, const struct test_options *options, c
 	struct kafka_state *state = arg;
 	int64_t key;
 
-	begin(state, arena, options);
+	(void)arena;
+	(void)options;
 	if (strcmp(f, "send") != 0)
 		return;
 	for (size_t i = 0; i < value->count; i++)

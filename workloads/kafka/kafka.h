@@ -58,6 +58,8 @@ bool kafka_poll_commits(const struct op *);
 
 /* ---- generate.c --------------------------------------------------------------- */
 
+/* The functions of the generator (struct workload_generator). */
+void kafka_begin(void *state, struct arena *, const struct test_options *);
 bool kafka_generate(void *state, struct random *, struct arena *, const struct test_options *, struct op_template *);
 void kafka_skip(void *state, struct arena *, const struct test_options *, const char *f, const struct value *);
 /* Returns the value of a send if the draw writes, and otherwise that of a poll. */

@@ -403,6 +403,7 @@ const struct workload kafka_workload = {
     .refuse = refuse,
 
     .generator.state_size = sizeof(struct kafka_state),
+    .generator.begin = kafka_begin,
     .generator.generate = kafka_generate,
     .generator.opening = opening,
     .generator.skip = kafka_skip,
