@@ -117,7 +117,7 @@ const struct flag flags[] = {
 	.offset = AT(test.schedule.liveness_s), .max = SECONDS_MAX, .initial = "0",
 	.help = "after the faults end, every node must complete every kind of operation within this time; 0 turns "
 		"the check off"},
-    {"core", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_core, .metavar = "SIZE[,WORD...]", .initial = "all",
+    {"core", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_core, .metavar = "SIZE[,WORDS]", .initial = "all",
 	.help =
 	    "also check --liveness while faults last, at the nodes that can all talk to each other, if they are "
 	    "so many: one, majority, two-thirds or all-but-one; with clean, only if they are cut off from all "

@@ -85,7 +85,7 @@ order_fault(struct generator *g, const struct lasting_pace *pace)
 
 	lasting_draw(&g->nemesis.ordered, &draw, &outage, g->lasting.kind, time);
 	g->lasting.left--;
-	g->due = loop_now(g->loop) + pace->rest_ns + 1;
+	g->due = loop_now(g->loop) + pace->rest_ns + MS_NS;
 	g->gap_ns = pace->gap_ns;
 	end_after_fault(g, time);
 	if (loop_is_virtual(g->loop) && g->nemesis.ordered.count == first + 1 && last_ordered(g)->kind == FAULT_KILL &&
