@@ -15,7 +15,8 @@
  * over a link that has been idle for three seconds. A peer is suspected while it
  * is silent or its heartbeat is overdue. A node that suspects a peer asks the
  * other nodes in turn for what it lacks. Thus nodes that can talk to each other
- * agree within seconds, even if the fault never ends.
+ * agree within seconds, even if the fault never ends. All this applies only to a
+ * star and to `copies`. Other programs keep to their links, and fall silent.
  *
  * apply() gets the entries of a peer's log in order and without gaps, so a
  * change never arrives before one that its sender had seen. Several ways lead

@@ -10,15 +10,13 @@
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
  *	topology	from a client: the neighbours of each node
- *	log		between neighbours: new values, acknowledgements and heartbeats
+ *	log		between neighbours: new values, and acknowledgements
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
  * reaches every node that a path of neighbours leads to, though messages are
  * lost, repeated or reordered and partitions come and go. A value lost on a link
  * is sent again within four seconds of the link's return. Values are any JSON,
  * and equal values are one. Each value crosses each link once or twice.
- * A dead neighbour or a cut link may split the graph. So a node that misses a
- * neighbour's heartbeats also asks the nodes that are not its neighbours, in turn.
  *
  * Kills: with --data-dir the promises hold through kills of any nodes. Without,
  * a killed node forgets, and its neighbours tell it again what they have. An
@@ -189,6 +187,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .core = "one",
     .survives = "one,survivors",
+    .survives_with = "--topology total",
     .always = true,
     .rounds = 2,
     .swarm = "--rate 5 --message-budget 1000",

@@ -71,13 +71,20 @@ due_of(struct node *n, int peer)
 	return due;
 }
 
+/* Other programs choose their own links, and pass on every entry over all of them. A suspicion would change nothing. */
+static bool
+has_fallback(const struct replication *r)
+{
+	return r->hub != -1 || r->program->copies;
+}
+
 /* Returns when a peer gets its next heartbeat. The hub needs none, as it has nobody else to ask. */
 static int64_t
 heartbeat_at(const struct replication *r, int peer)
 {
 	const struct replication_link *link = r->links[peer];
 
-	if (!link->linked || peer == r->hub || is_unanswered(link))
+	if (!has_fallback(r) || !link->linked || peer == r->hub || is_unanswered(link))
 		return NEVER;
 	return link->last_sent + REPLICATION_HEARTBEAT_MS;
 }
@@ -88,7 +95,7 @@ suspected_at(const struct replication *r, int peer)
 {
 	const struct replication_link *link = r->links[peer];
 
-	if (link == NULL || !link->linked || (r->hub != -1 && peer != r->hub))
+	if (!has_fallback(r) || link == NULL || !link->linked || (r->hub != -1 && peer != r->hub))
 		return NEVER;
 	return link->last_heard + (link->silent ? 0 : REPLICATION_HEARTBEAT_MS + REPLICATION_GRACE_MS);
 }

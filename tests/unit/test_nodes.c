@@ -71,11 +71,10 @@ static uint64_t
 heartbeat_links(const struct world *w)
 {
 	const struct program *p = w->options.program;
-	int senders = strcmp(p->name, "broadcast-flood") == 0 ? w->count : 1;
 
 	for (const struct route *route = p->routes; route->type != NULL; route++)
-		if (strcmp(route->type, "log") == 0)
-			return (uint64_t)(senders * (w->count - 1));
+		if (strcmp(route->type, "log") == 0 && strcmp(p->name, "broadcast-flood") != 0)
+			return (uint64_t)w->count - 1;
 	return 0;
 }
 

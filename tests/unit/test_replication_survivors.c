@@ -27,24 +27,19 @@ static const struct subject subjects[] = {
     {"causal-vector", "post", "post", "posts", 0},
     {"kafka", "send", "msg", "msgs", 0},
 };
-static const struct subject *const flood = &subjects[2], *const kafka = &subjects[6];
+static const struct subject *const kafka = &subjects[6];
 
 enum fault { DEAD, DEAF, MUTE, CUT_FROM, CUT_TO, PARTITION, FAULTS };
 
 static char name[] = "node", data_dir[] = "--data-dir", where[] = "disk";
 static char *const disk[] = {name, data_dir, where, NULL};
 
-/* A flood gets a line as its topology, so that any fault splits it. */
 static void
 begin(struct world *w, const struct subject *s, int count, uint64_t seed, int64_t latency_ms)
 {
 	world_new(w, registry_find(s->name), count, seed, disk);
 	w->latency_min_ms = latency_ms / 2;
 	w->latency_max_ms = latency_ms;
-	for (int i = 0; i < count && s == flood; i++)
-		world_ask(w, i,
-		    json_pack("{s:s, s:{s:[s, s]}}", "type", "topology", "topology", w->ids[i],
-			w->ids[i > 0 ? i - 1 : i], w->ids[i + 1 < count ? i + 1 : i]));
 	world_run(w, 5000);
 }
 
@@ -164,34 +159,12 @@ test_two_survivors_of_many(void **state)
 	world_free(&w);
 }
 
-/* The ends of the line talk to each other only while the middle is cut off, however busy they are. */
-static void
-test_flood_returns_to_its_topology(void **state)
-{
-	struct world w;
-
-	(void)state;
-	begin(&w, flood, 3, 1, 20);
-	for (int step = 0; step < 1500; step++) {
-		world_partition(&w, step < 500 ? 1 << 1 : 0);
-		write_at(&w, flood, step % 2 * 2, step);
-		world_run(&w, 10);
-		for (size_t place = 0; step > 1000 && place < w.arrival_count; place++) {
-			struct envelope message = net_held_at(w.net, place);
-
-			assert_true(strcmp(message.src, "n1") == 0 || strcmp(message.dest, "n1") == 0);
-		}
-	}
-	world_free(&w);
-}
-
 int
 main(void)
 {
 	static const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_survivors_agree),
 	    cmocka_unit_test(test_two_survivors_of_many),
-	    cmocka_unit_test(test_flood_returns_to_its_topology),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
