@@ -135,6 +135,16 @@ test_failover_is_demanded(void **state)
 	assert_int_equal(run_lasting("-w kafka --node kafka-plain", "majority,death,read-only", HUB_DIES), 0);
 }
 
+/* n0 is no survivor, but n1 can still forward sends to it. */
+static void
+test_a_read_only_key_may_work_at_a_node_with_more_links(void **state)
+{
+	(void)state;
+	assert_int_equal(run_lasting("-w kafka --node kafka", "majority,survivors,read-only",
+			     "fault 5 cut n0 n2\nfault 5 cut n0 n3\n"),
+	    0);
+}
+
 /* This node tells only its own writes. A later write to the key would hide the difference. */
 static void
 test_a_lost_nodes_write_reaches_all_or_none(void **state)
@@ -157,6 +167,7 @@ main(void)
 	    cmocka_unit_test(test_a_promise_covers_what_is_drawn_for_it),
 	    cmocka_unit_test(test_only_covered_faults_are_judged),
 	    cmocka_unit_test(test_failover_is_demanded),
+	    cmocka_unit_test(test_a_read_only_key_may_work_at_a_node_with_more_links),
 	    cmocka_unit_test(test_a_lost_nodes_write_reaches_all_or_none),
 	};
 

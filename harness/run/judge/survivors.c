@@ -161,11 +161,13 @@ begin_writing(struct survivor_check *s)
 	begin_round(s, generator_elapsed(s->generator));
 }
 
+/* Returns whether a node can talk with every running node that another one can talk with. */
 static bool
-reaches_all_survivors(const struct effects *e, int node)
+reaches_as_far(const struct outage *outage, int node, int other)
 {
-	for (int other = 0; other < e->outage.node_count; other++)
-		if (e->survivors[other] && !outage_can_talk(&e->outage, node, other))
+	for (int peer = 0; peer < outage->node_count; peer++)
+		if (outage_runs(outage, peer) && outage_can_talk(outage, other, peer) &&
+		    !outage_can_talk(outage, node, peer))
 			return false;
 	return true;
 }
@@ -181,7 +183,8 @@ insist_on_writes(struct survivor_check *s)
 		for (int node = 0; node < node_count_of(s); node++) {
 			struct key_view *view = &e->keys[key].views[node];
 
-			if (!view->has_refused || !e->keys[key].is_writable || !reaches_all_survivors(e, node))
+			if (!view->has_refused || e->keys[key].writer == -1 ||
+			    !reaches_as_far(&e->outage, node, e->keys[key].writer))
 				continue;
 			view->has_refused = false;
 			view->ask = ASK_WRITE;
@@ -337,7 +340,7 @@ survivors_learn(struct survivor_check *s, int node)
 	if (view->ask == ASK_READ)
 		survivors_note_read(e, asker->key, node);
 	else if (is_answer)
-		e->keys[asker->key].is_writable = true;
+		e->keys[asker->key].writer = node;
 	else
 		view->has_refused = true;
 	if (view->offset == offset || asker->pages++ > s->pages_max)

@@ -41,6 +41,7 @@ effects_key(struct effects *e, const struct key_kind *kind, const struct value *
 		e->key = value_table_add(&e->names, value_copy(effects_arena(e), &name));
 		e->keys[e->key] = (struct checked_key){.kind = kind,
 		    .key = key,
+		    .writer = -1,
 		    .views = memory_zero((size_t)e->outage.node_count * sizeof(struct key_view))};
 	}
 	if (e->op != NULL && e->view == NULL)

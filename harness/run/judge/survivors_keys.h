@@ -22,7 +22,7 @@ struct checked_key {
 	const struct value *key; /* NULL: its kind has none */
 	struct key_view *views;  /* by node */
 	bool is_settled;         /* the survivors agree, and no other operation has named it since */
-	bool is_writable;        /* a write of the check has succeeded */
+	int writer;              /* the last node at which a write of the check has succeeded, or -1 */
 
 	struct value_table items; /* all survivors must show these */
 	struct item_origin {
