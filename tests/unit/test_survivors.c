@@ -143,6 +143,9 @@ test_a_read_only_key_may_work_at_a_node_with_more_links(void **state)
 	assert_int_equal(run_lasting("-w kafka --node kafka", "majority,survivors,read-only",
 			     "fault 5 cut n0 n2\nfault 5 cut n0 n3\n"),
 	    0);
+	assert_int_equal(run_lasting("-w kafka --node kafka", "majority,survivors,read-only",
+			     "fault 5 start partition - {\"n0\" #{\"n2\" \"n3\"}, \"n1\" #{\"n0\"}}\n"),
+	    0);
 }
 
 /* This node tells only its own writes. A later write to the key would hide the difference. */

@@ -143,8 +143,8 @@ outage_runs(const struct outage *outage, int node)
 	return !outage->killed[node] && !outage->paused[node];
 }
 
-static bool
-hears(const struct outage *outage, int dest, int src)
+bool
+outage_hears(const struct outage *outage, int dest, int src)
 {
 	return outage->flaky || !outage->deaf[dest * outage->node_count + src];
 }
@@ -152,7 +152,7 @@ hears(const struct outage *outage, int dest, int src)
 bool
 outage_can_talk(const struct outage *outage, int a, int b)
 {
-	return hears(outage, a, b) && hears(outage, b, a);
+	return outage_hears(outage, a, b) && outage_hears(outage, b, a);
 }
 
 /* ---- cores --------------------------------------------------------------- */
@@ -223,7 +223,7 @@ is_cleanly_cut(const struct outage *outage, const bool *members)
 	for (int in = 0; in < outage->node_count; in++)
 		for (int out = 0; members[in] && out < outage->node_count; out++)
 			if (!members[out] && outage_runs(outage, out) &&
-			    (hears(outage, in, out) || hears(outage, out, in)))
+			    (outage_hears(outage, in, out) || outage_hears(outage, out, in)))
 				return false;
 	return true;
 }

@@ -56,7 +56,9 @@ bool outage_is_eased_by(const struct outage *, const struct fault_event *);
 unsigned outage_lasting(const struct outage *);
 /* Returns whether a node is neither killed nor paused. */
 bool outage_runs(const struct outage *, int node);
-/* Returns whether no lasting partition separates two nodes, in either direction. */
+/* Returns whether no lasting partition keeps the messages of `src` from `dest`. */
+bool outage_hears(const struct outage *, int dest, int src);
+/* The same in both directions. */
 bool outage_can_talk(const struct outage *, int a, int b);
 
 /*

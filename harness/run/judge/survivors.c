@@ -161,14 +161,17 @@ begin_writing(struct survivor_check *s)
 	begin_round(s, generator_elapsed(s->generator));
 }
 
-/* Returns whether a node can talk with every running node that another one can talk with. */
+/* Returns whether a node has every link to and from a running node that another one has. */
 static bool
 reaches_as_far(const struct outage *outage, int node, int other)
 {
-	for (int peer = 0; peer < outage->node_count; peer++)
-		if (outage_runs(outage, peer) && outage_can_talk(outage, other, peer) &&
-		    !outage_can_talk(outage, node, peer))
+	for (int peer = 0; peer < outage->node_count; peer++) {
+		const bool hears_less = outage_hears(outage, other, peer) && !outage_hears(outage, node, peer);
+		const bool is_heard_less = outage_hears(outage, peer, other) && !outage_hears(outage, peer, node);
+
+		if (outage_runs(outage, peer) && (hears_less || is_heard_less))
 			return false;
+	}
 	return true;
 }
 
