@@ -15,11 +15,14 @@
 #define QUORUM_STAND_IN_MS 1000 /* from then on stand-ins are asked, as many at a time as answers are missing */
 #define QUORUM_ANYBODY_MS  2000 /* then all that are left */
 #define QUORUM_GIVE_UP_MS  3000
+#define QUORUM_LINGER_MS   500 /* late answers are awaited for at least so long */
 
 /* Returns a node's answer to a question (borrowed) as a new body, or NULL if the question is malformed. */
 typedef json_t *quorum_answer_fn(struct node *, json_t *question);
 /* Gets {node id: its answer, ...}, or NULL if too few came in time. Errors do not count. Both values are borrowed. */
 typedef void quorum_done_fn(struct node *, struct request *, json_t *question, json_t *answers);
+/* Gets all answers so far, after one that came too late for done(). Both values are borrowed. */
+typedef void quorum_late_fn(struct node *, json_t *question, json_t *answers);
 
 struct quorum {
 	const int *nodes;         /* indexes: `count` members, then the stand-ins. NULL: all nodes are members */
@@ -31,6 +34,9 @@ struct quorum {
 
 /* Steals the question, which is a body, and copies the quorum. The request is only passed on, and may be NULL. */
 void quorum_ask(struct node *, const struct quorum *, struct request *, json_t *question);
+/* The same, but after a success it waits for the other nodes that it has asked, and calls late() for each answer. */
+void quorum_ask_and_linger(
+    struct node *, const struct quorum *, struct request *, json_t *question, quorum_late_fn *late);
 /* For the handler of a question: replies with the answer, or with error 12 if it is malformed or not from a node. */
 void quorum_serve(struct node *, const struct message *, quorum_answer_fn *);
 

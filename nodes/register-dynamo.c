@@ -8,8 +8,8 @@
  * replaces only the versions that its client knew of, its context, and a version vector
  * records these. So sets merge to the same result in any order (siblings.h). The writer's
  * node and each stand-in keep a hint, and repeat the write until all homes have it. A
- * read repairs the replicas that it finds behind. In the end all homes have the same
- * siblings, and a read returns the one with the latest time.
+ * read repairs the replicas that it finds behind, even if they answer after its quorum.
+ * In the end all homes have the same siblings, and a read returns the latest one.
  *
  *	read, write	from a client
  *	merge		a key, and for a write or a repair its versions; the answer has the receiver's
@@ -21,13 +21,15 @@
  *
  * Promises: any two nodes that reach each other go on. In the end all nodes read one
  * value, which no client has read and then overwritten. Reads may be stale until then.
+ * While a fault lasts, that holds for the nodes that reach a common home of the key.
+ * Homes never change, so a key's value is gone for as long as all three are.
  *
  * Kills: with --data-dir the promises hold. Without, nodes must not be started again.
  *
  * Assumes: the same list of nodes everywhere; clients stay with their node.
  *
- * Source: DeCandia et al., Dynamo (SOSP 2007), sections 4.2 to 4.6. Its vectors have
- * an entry for each node, ours for each context (siblings.h says why).
+ * Source: DeCandia et al., Dynamo (SOSP 2007), sections 4.2 to 4.6, and 5. Its vectors
+ * have an entry for each node, ours for each context (siblings.h says why).
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -384,9 +386,10 @@ new_version(struct node *n, const char *client, const char *key, json_t *value)
 
 /* ---- reads and writes (section 4.5) ------------------------------------------------- */
 
-/* Sends a merge (stolen) to the key's homes, and to stand-ins for silent ones. `done` gets the answers, or NULL. */
+/* Sends a merge (stolen) to the key's homes, and to stand-ins for silent ones. quorum.h has the callbacks. */
 static void
-ask_sloppy_quorum(struct node *n, struct request *request, const char *key, json_t *merge, quorum_done_fn *done)
+ask_sloppy_quorum(
+    struct node *n, struct request *request, const char *key, json_t *merge, quorum_done_fn *done, quorum_late_fn *late)
 {
 	const struct quorum sloppy = {
 	    .nodes = preference_list(n, key),
@@ -396,7 +399,7 @@ ask_sloppy_quorum(struct node *n, struct request *request, const char *key, json
 	    .done = done,
 	};
 
-	quorum_ask(n, &sloppy, request, merge);
+	quorum_ask_and_linger(n, &sloppy, request, merge, late);
 }
 
 /* Returns the siblings of all answers together, as a new array. */
@@ -424,6 +427,15 @@ read_repair(struct node *n, const char *key, json_t *answers, json_t *siblings)
 			continue;
 		node_send(n, id, json_pack("{s:s, s:s, s:O}", "type", "merge", "key", key, "versions", siblings));
 	}
+}
+
+/* The slowest home needs repairs, too (section 5). If the writer cannot reach it, no hint brings it the versions. */
+static void
+repair_late(struct node *n, json_t *merge, json_t *answers)
+{
+	json_auto_t *siblings = reconcile(answers);
+
+	read_repair(n, json_string_value(json_object_get(merge, "key")), answers, siblings);
 }
 
 static void
@@ -454,7 +466,7 @@ handle_read(struct node *n, const struct message *m)
 		return;
 	key = canonical_text(name);
 	merge = json_pack("{s:s, s:s, s:s}", "type", "merge", "key", key, "client", m->src);
-	ask_sloppy_quorum(n, node_defer(n, m), key, merge, finish_read);
+	ask_sloppy_quorum(n, node_defer(n, m), key, merge, finish_read, repair_late);
 	free(key);
 }
 
@@ -488,7 +500,7 @@ handle_write(struct node *n, const struct message *m)
 	keep_with_hint(n, key, news);
 	versions = stored_versions(n, key);
 	merge = json_pack("{s:s, s:s, s:O, s:s}", "type", "merge", "key", key, "versions", versions, "client", m->src);
-	ask_sloppy_quorum(n, node_defer(n, m), key, merge, finish_write);
+	ask_sloppy_quorum(n, node_defer(n, m), key, merge, finish_write, NULL);
 	free(key);
 }
 
@@ -646,7 +658,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "eventual",
     .core = "majority",
-    .survives = "majority,survivors",
+    .survives = "majority,second-death,isolation,cut-link,deaf-node",
 
     .title = "Dynamo",
     .topic = "Quorums and chains",

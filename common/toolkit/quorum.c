@@ -16,13 +16,15 @@ struct candidate {
 	uint64_t rpc; /* 0: it was not asked, or it is this node */
 };
 
-/* One question, from quorum_ask() until done() has returned. */
+/* One question, from quorum_ask() until no more answers are awaited. */
 struct round {
 	struct quorum quorum; /* with `count` and `needed` filled in */
+	quorum_late_fn *late; /* NULL: the round ends with done() */
 	struct request *request;
 	json_t *question;
 	json_t *answers; /* by the ids of their nodes */
 	int64_t began_ms;
+	int64_t linger_until_ms; /* 0 until done() is called */
 	uint64_t timer;
 	int asked;                     /* how many candidates were asked so far */
 	struct candidate candidates[]; /* in the order in which they are asked */
@@ -50,14 +52,29 @@ drop_round(void *arg)
 	free(r);
 }
 
-/* Hands done() the answers, or NULL if too few came, and frees the round. */
+static bool
+all_have_answered(const struct round *r)
+{
+	return (int)json_object_size(r->answers) == r->asked;
+}
+
+/* Stops asking, and frees the round. */
 static void
-finish(struct node *n, struct round *r, json_t *answers)
+end_round(struct node *n, struct round *r)
 {
 	for (int i = 0; i < r->asked; i++)
 		node_cancel(n, r->candidates[i].rpc);
-	r->quorum.done(n, r->request, r->question, answers);
 	node_cancel(n, r->timer);
+}
+
+/* Hands done() the answers, or NULL if too few came. The round ends unless it lingers. */
+static void
+finish(struct node *n, struct round *r, json_t *answers)
+{
+	r->linger_until_ms = node_now_ms(n) + QUORUM_LINGER_MS;
+	r->quorum.done(n, r->request, r->question, answers);
+	if (answers == NULL || r->late == NULL || all_have_answered(r))
+		end_round(n, r);
 }
 
 static void
@@ -72,9 +89,16 @@ answered(struct node *n, const struct message *reply, void *arg)
 {
 	struct round *r = arg;
 
-	if (message_error(reply) == -1)
-		json_object_set(r->answers, reply->src, reply->body);
-	finish_if_enough(n, r);
+	if (message_error(reply) != -1)
+		return;
+	json_object_set(r->answers, reply->src, reply->body);
+	if (r->linger_until_ms == 0) {
+		finish_if_enough(n, r);
+		return;
+	}
+	r->late(n, r->question, r->answers);
+	if (all_have_answered(r))
+		end_round(n, r);
 }
 
 static void
@@ -105,6 +129,11 @@ tick(struct node *n, void *arg)
 	struct round *r = arg;
 	int64_t waited_ms = node_now_ms(n) - r->began_ms;
 
+	if (r->linger_until_ms != 0) {
+		if (node_now_ms(n) >= r->linger_until_ms)
+			end_round(n, r);
+		return;
+	}
 	assert(missing_answers(r) > 0);
 	if (waited_ms >= QUORUM_GIVE_UP_MS)
 		finish(n, r, NULL);
@@ -130,11 +159,19 @@ with_defaults(const struct node *n, const struct quorum *given)
 void
 quorum_ask(struct node *n, const struct quorum *given, struct request *request, json_t *question)
 {
+	quorum_ask_and_linger(n, given, request, question, NULL);
+}
+
+void
+quorum_ask_and_linger(
+    struct node *n, const struct quorum *given, struct request *request, json_t *question, quorum_late_fn *late)
+{
 	struct quorum q = with_defaults(n, given);
 	struct round *r = memory_alloc(sizeof(*r) + (size_t)candidate_count(&q) * sizeof(struct candidate));
 
 	*r = (struct round){
 	    .quorum = q,
+	    .late = late,
 	    .request = request,
 	    .question = question,
 	    .answers = json_object(),

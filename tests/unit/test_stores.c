@@ -187,16 +187,24 @@ has(int i, const char *table)
 }
 
 static void
-a_stand_in_hands_off_for_a_dead_writer(void **state)
+find_preference_list(int order[5])
 {
-	int order[5], taken[5] = {0};
+	int taken[5] = {0};
 	struct ring ring;
 
-	(void)state;
 	ring_init(&ring, 5);
 	for (int i = 0; i < 5; i++)
 		order[i] = ring_place(&ring, "7", taken, 1);
 	ring_free(&ring);
+}
+
+static void
+a_stand_in_hands_off_for_a_dead_writer(void **state)
+{
+	int order[5];
+
+	(void)state;
+	find_preference_list(order);
 	begin(registry_find("register-dynamo"), 5);
 	world_partition(&w, 1U << order[3] | 1U << order[4]);
 	ask(order[4], "{'type':'write','key':7,'value':1}", 1500, "write_ok");
@@ -222,6 +230,25 @@ a_read_repairs(void **state)
 	ask(1, "{'type':'read','key':7}", 100, "'value':1");
 	assert_true(has(2, "versions"));
 	ask(1, "{'type':'write','key':7}", 0, "'code':12");
+}
+
+/* The writer dies with its hint. The lagging home answers a read only after the client has its reply. */
+static void
+a_read_repairs_the_home_that_answers_last(void **state)
+{
+	int order[5];
+
+	(void)state;
+	find_preference_list(order);
+	begin(registry_find("register-dynamo"), 5);
+	world_partition(&w, 1U << order[0]);
+	ask(order[4], "{'type':'write','key':7,'value':1}", 100, "write_ok");
+	world_kill(&w, order[4]);
+	ask(order[3], "{'type':'read','key':7}", 100, "'value':1");
+	assert_false(has(order[0], "versions"));
+	world_partition(&w, 0);
+	world_run(&w, 1000);
+	assert_true(has(order[0], "versions"));
 }
 
 static size_t
@@ -444,6 +471,7 @@ main(void)
 	    cmocka_unit_test_teardown(channels_keep_order_through_losses_and_kills, end),
 	    cmocka_unit_test_teardown(a_stand_in_hands_off_for_a_dead_writer, end),
 	    cmocka_unit_test_teardown(a_read_repairs, end),
+	    cmocka_unit_test_teardown(a_read_repairs_the_home_that_answers_last, end),
 	    cmocka_unit_test_teardown(a_write_replaces_only_what_its_client_saw, end),
 	    cmocka_unit_test_teardown(clients_that_have_left_take_no_room, end),
 	    cmocka_unit_test_teardown(hints_for_a_silent_home_wait, end),
