@@ -17,8 +17,8 @@
  * nodes/chord/chord_internal.h lists the messages between nodes, and the state.
  *
  * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
- * until then. Each side of a partition goes on as a ring of its own, even a single node. A write is acknowledged when
- * one node has stored it; the copies follow at once.
+ * until then. Each side of a partition goes on as a ring of its own, even a single node. In a repaired ring, whatever
+ * a node has acknowledged or returned outlasts the death of any one other node.
  *
  * Kills: with --data-dir the promises hold. A node that is started again joins, and gives its clients error 11 for up
  * to 4 s until it has. Without, it takes its place in the initial ring, and its neighbours send it its keys again. A
@@ -183,7 +183,7 @@ static const struct node_about about = {
     .core = "one,clean",
     .survives = "one,second-death,isolation",
     .reach = {.random_ms = 200,
-	.because = "among 25 nodes a lookup can take five messages in a row, and must end within 4 s"},
+	.because = "among 25 nodes a write can take six messages in a row, and must end within 4 s"},
     .rounds = 2,
 
     .title = "Chord",

@@ -35,7 +35,7 @@ void chord_receive(struct chord *, const struct message *);
 /* clang-format off */
 #define CHORD_ROUTES(handler)                                                                                  \
 	{"query", handler}, {"notify", handler}, {"find_predecessor", handler}, {"get", handler}, {"put", handler}, \
-	{"found", handler}, {"transfer", handler}
+	{"copy", handler}, {"found", handler}, {"transfer", handler}
 /* clang-format on */
 
 /* Must answer the request. `version` is borrowed. It is NULL after a put, and for a key that was not found. */

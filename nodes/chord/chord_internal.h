@@ -5,6 +5,7 @@
  *	notify			I may be your predecessor
  *	find_predecessor	a lookup for a finger or a join; it ends at the last node before the id	lookup.c
  *	get, put		lookups that end at the key's successor
+ *	copy			one more hop of a get or put, if its version may be at only one node
  *	found			from the end of a lookup straight to its origin
  *	transfer		keys for a neighbour; transfer_ok says that they are stored		keys.c
  *
@@ -38,16 +39,16 @@ struct node_list {
 	int nodes[SUCCESSORS];
 };
 
-enum chord_type { GET, PUT, FIND_PREDECESSOR, FOUND, QUERY, NOTIFY, TRANSFER };
+enum chord_type { GET, PUT, COPY, FIND_PREDECESSOR, FOUND, QUERY, NOTIFY, TRANSFER };
 
 struct lookup {
-	enum chord_type kind; /* GET, PUT or FIND_PREDECESSOR */
+	enum chord_type kind; /* GET, PUT, COPY or FIND_PREDECESSOR */
 	int origin;
 	int64_t serial;  /* random, so that no answer to an earlier incarnation fits */
 	int64_t attempt; /* how often the origin has sent it before */
 	uint64_t id;
-	json_t *key;     /* GET and PUT: a string; `id` is its hash */
-	json_t *version; /* PUT */
+	json_t *key;     /* a string, or NULL for FIND_PREDECESSOR; the `id` of GET and PUT is its hash */
+	json_t *version; /* PUT and COPY */
 	bool last;       /* the sender takes the receiver for the key's successor */
 };
 
@@ -187,6 +188,8 @@ void chord_keep(struct chord *, const char *key, json_t *version, int from);
 chord_handler_fn chord_on_transfer;
 /* Sends the neighbours what they lack. */
 void chord_transfer(struct chord *);
+/* Returns whether the successor has yet to acknowledge this node's version of a key. */
+bool chord_awaits_copy(const struct chord *, const char *key);
 /* Call these when the successor or the predecessor has told its epoch, and when either has been replaced. */
 void chord_set_neighbour(struct neighbour *, int node, int64_t epoch);
 /* Call it when the list of predecessors has changed: other keys belong here now. */

@@ -205,6 +205,12 @@ chord_transfer(struct chord *c)
 	transfer(&c->next);
 }
 
+bool
+chord_awaits_copy(const struct chord *c, const char *key)
+{
+	return json_object_get(c->next.lacks, key) != NULL || json_object_get(c->next.sent, key) != NULL;
+}
+
 void
 chord_on_transfer(struct chord *c, const struct chord_message *m)
 {

@@ -67,21 +67,42 @@ ends_here(const struct chord *c, const struct lookup *lookup)
 	return c->predecessors.count > 0 && chord_up_to(chord_id(c, chord_predecessor(c)), lookup->id, self);
 }
 
+static void route(struct chord *, const struct lookup *, int tries);
+
+/*
+ * Lets the next living node store this node's version, and answer in its place. Otherwise the origin could tell its
+ * client of a version that is then lost with this node.
+ */
+static void
+answer_through_successor(struct chord *c, const struct lookup *lookup, json_t *version)
+{
+	struct lookup copy = *lookup;
+
+	copy.kind = COPY;
+	copy.id = (chord_id(c, c->self) + 1) % ID_SPACE;
+	copy.version = version;
+	copy.last = false;
+	route(c, &copy, 0);
+}
+
 static void
 serve(struct chord *c, const struct lookup *lookup)
 {
 	struct chord_message answer = {.from = c->self, .serial = lookup->serial, .successors.count = -1};
+	const char *key = json_string_value(lookup->key);
 
-	if (lookup->kind == FIND_PREDECESSOR) {
-		answer.successors = c->successors;
-	} else if (lookup->kind == GET) {
-		answer.version = chord_version(c, json_string_value(lookup->key));
-	} else {
-		chord_keep(c, json_string_value(lookup->key), lookup->version, c->self);
+	if (lookup->version != NULL) {
+		chord_keep(c, key, lookup->version, c->self);
 		chord_transfer(c);
 	}
+	if (lookup->kind == FIND_PREDECESSOR)
+		answer.successors = c->successors;
+	else
+		answer.version = chord_version(c, key);
 	if (lookup->origin == c->self)
 		chord_on_found(c, &answer);
+	else if (lookup->kind != COPY && answer.version != NULL && chord_awaits_copy(c, key))
+		answer_through_successor(c, lookup, answer.version);
 	else
 		node_send(c->node, node_peer(c->node, lookup->origin), chord_encode(c, FOUND, &answer));
 }
@@ -212,7 +233,7 @@ finish(struct pending *pending, const struct chord_message *answer)
 	if (ended.found != NULL)
 		ended.found(c, answer);
 	else if (answer != NULL)
-		ended.done(c->node, ended.request, answer->version);
+		ended.done(c->node, ended.request, ended.lookup.kind == GET ? answer->version : NULL);
 	else
 		request_error(ended.request, ERROR_TIMEOUT, "the key's successor does not answer");
 }

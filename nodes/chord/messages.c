@@ -114,6 +114,7 @@ static const struct type {
 } types[] = {
     [GET] = {{"get", get}, chord_on_lookup},
     [PUT] = {{"put", put}, chord_on_lookup},
+    [COPY] = {{"copy", put}, chord_on_lookup},
     [FIND_PREDECESSOR] = {{"find_predecessor", find_predecessor}, chord_on_lookup},
     [FOUND] = {{"found", found}, chord_on_found},
     [QUERY] = {{"query", NULL}, chord_on_query},
