@@ -3,7 +3,8 @@
  *
  * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
  * 500 ms. A node that is the only survivor keeps this time in clusters of up to 50. Each node sends about twenty short
- * messages a second, however many nodes there are.
+ * messages a second, however many nodes there are. One cut link makes no suspect if messages take up to 200 ms, since
+ * a probe through a helper takes four of them.
  *
  * Source: Das, Gupta and Motivala, SWIM (DSN 2002).
  */
@@ -70,7 +71,7 @@ static const struct node_about about = {
     .workload = "members",
     .faults = NODE_ALL_FAULTS,
     .core = "one",
-    .survives = "one,clean,survivors",
+    .survives = "one,second-death,isolation,cut-link,deaf-node",
     .always = true,
 
     .title = "SWIM",

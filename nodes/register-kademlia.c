@@ -4,7 +4,8 @@
  * have.
  *
  * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
- * until then. Every node answers, even if it is cut off. A write is acknowledged when one node has stored it.
+ * until then. Every node answers, even if it is cut off. A write is acknowledged when one node has stored it. A key's
+ * value is gone for as long as all k nodes with a copy are.
  *
  * Kills: with --data-dir the promises hold. Without, a write may be lost if the nodes closest to its key are all
  * killed before the next read of it. And where wall clocks disagree, a write may then lose to a value that its client
@@ -129,7 +130,7 @@ static const struct node_about about = {
     .faults = NODE_ALL_FAULTS,
     .model = "eventual",
     .core = "one",
-    .survives = "one,survivors",
+    .survives = "one,second-death,isolation,cut-link,deaf-node",
     .always = true,
     .reach = {.latency_ms = 200,
 	.random_ms = 100,

@@ -410,7 +410,7 @@ static const struct route routes[] = {
 static const struct node_about about = {
     .workload = "register",
     .faults = "partition,pause,loss,clock",
-    .survives = "all-but-one,death,isolation,spare-first",
+    .survives = "all-but-one,death,isolation,cut-link,deaf-node,spare-first",
     .reach = {.latency_ms = 100,
 	.random_ms = 100,
 	.path_ms = 400,

@@ -102,7 +102,7 @@ static const struct node_about about = {
     .workload = "txn-list-append",
     /* It has no core: the one node that is missing may be the only up-to-date replica of a partition. */
     .faults = NODE_ALL_FAULTS,
-    .survives = "all-but-one,death",
+    .survives = "all-but-one,death,isolation,cut-link,deaf-node",
     .variants = {{.args = ""}, {.args = "--replicas 1", .core = "all"}, {.args = "--replicas 3"}},
 
     .title = "Calvin",
