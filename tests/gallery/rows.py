@@ -50,9 +50,14 @@ def shows(text, value):
     if not all(key in text for key in getattr(value, "fields", ())):
         return False
     pieces, whole = squeezed(text).split("..."), squeezed(written(value))
-    if len(pieces) == 1:  # compiling a pattern for each row would take most of the time
+    if len(pieces) == 1:
         return pieces[0] == whole
-    return re.fullmatch(".+?".join(map(re.escape, pieces)), whole)
+    end = len(pieces[0])  # a pattern would backtrack for hours on a text with many dots
+    for piece in pieces[1:-1]:
+        if (found := whole.find(piece, end + 1)) < 0:
+            return False
+        end = found + len(piece)
+    return whole.startswith(pieces[0]) and whole.endswith(pieces[-1]) and end < len(whole) - len(pieces[-1])
 
 
 def words(text):

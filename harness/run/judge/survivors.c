@@ -161,15 +161,17 @@ begin_writing(struct survivor_check *s)
 	begin_round(s, generator_elapsed(s->generator));
 }
 
-/* Returns whether a node has every link to and from a running node that another one has. */
+/*
+ * Returns whether a node can talk with every running node that may have helped the writer. A link in only one direction
+ * may have done so by luck.
+ */
 static bool
-reaches_as_far(const struct outage *outage, int node, int other)
+reaches_as_far(const struct outage *outage, int node, int writer)
 {
 	for (int peer = 0; peer < outage->node_count; peer++) {
-		const bool hears_less = outage_hears(outage, other, peer) && !outage_hears(outage, node, peer);
-		const bool is_heard_less = outage_hears(outage, peer, other) && !outage_hears(outage, peer, node);
+		const bool is_linked = outage_hears(outage, writer, peer) || outage_hears(outage, peer, writer);
 
-		if (outage_runs(outage, peer) && (hears_less || is_heard_less))
+		if (outage_runs(outage, peer) && is_linked && !outage_can_talk(outage, node, peer))
 			return false;
 	}
 	return true;

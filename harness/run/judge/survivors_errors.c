@@ -42,10 +42,8 @@ survivors_tell_stuck(struct review *r, const struct checked_key *key, size_t fir
 	if (!review_error(r, &stuck, key->key, NULL))
 		return;
 	review_title(r, "every %s for %s fails at the survivor %s", op->f, name_of(r, key), op->node);
-	review_witness(r, op_at(r, first), "The first of %d tries failed at %s", tries,
-	    words_time(&r->arena, op_at(r, first)->time));
-	review_witness(
-	    r, op, "The last one %s at %s", op->timed_out ? "timed out" : "failed", words_time(&r->arena, op->time));
+	review_witness(r, op_at(r, first), "The first try failed at %s", words_time(&r->arena, op_at(r, first)->time));
+	review_witness(r, op, "All %d tries failed, the last one at %s", tries, words_time(&r->arena, op->time));
 }
 
 /* ---- one survivor ---------------------------------------------------------- */
