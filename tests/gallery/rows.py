@@ -49,7 +49,7 @@ def shows(text, value):
     """Whether the text is the value or the message. `...` stands for anything but a whole field of a message."""
     if not all(key in text for key in getattr(value, "fields", ())):
         return False
-    pieces, whole = squeezed(text).split("..."), squeezed(written(value))
+    pieces, whole = re.split(r"\.{3,}", squeezed(text)), squeezed(written(value))  # the data may have dots, too
     if len(pieces) == 1:
         return pieces[0] == whole
     end = len(pieces[0])  # a pattern would backtrack for hours on a text with many dots
