@@ -9,8 +9,12 @@
 uint64_t
 champ_rank(int64_t index)
 {
-	uint32_t hash = clojure_hash_long((uint64_t)index);
+	return champ_rank_of_hash(clojure_hash_long((uint64_t)index));
+}
 
+uint64_t
+champ_rank_of_hash(uint32_t hash)
+{
 	/* Java widens the hash to 64 bits with its sign, and bifurcan folds it to 32 bits again. */
 	if (hash >> 31 != 0)
 		hash = ~hash;

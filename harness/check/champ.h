@@ -17,6 +17,8 @@
  * the first level are the highest.
  */
 uint64_t champ_rank(int64_t index);
+/* The same for any other item of a map or set, given its hashCode(). */
+uint64_t champ_rank_of_hash(uint32_t hash);
 /*
  * Sorts items, ranked by champ_rank(), into the tree's order: in each node the entries come first,
  * then the children.

@@ -95,6 +95,14 @@ clojure_hash(const struct value *value)
 	}
 }
 
+uint32_t
+clojure_java_hash(const struct value *value)
+{
+	if (value->type == VALUE_INT)
+		return (uint32_t)((uint64_t)value->integer ^ (uint64_t)value->integer >> 32);
+	return value->type == VALUE_STRING ? java_hash(value->text, value->length) : clojure_hash(value);
+}
+
 /* ---- order ------------------------------------------------------------------------ */
 
 uint64_t

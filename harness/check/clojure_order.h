@@ -32,6 +32,8 @@ uint64_t clojure_rank(const struct value *);
 uint64_t clojure_trie_rank(uint32_t hash);
 /* The Murmur3 hash that Clojure gives to a long. */
 uint32_t clojure_hash_long(uint64_t);
+/* Java's hashCode() of a value. It is exact for nil, booleans, integers that fit 64 bits, and strings. */
+uint32_t clojure_java_hash(const struct value *);
 /* Sorts by rank, and items of equal rank by number. */
 void clojure_sort(struct clojure_ranked *, size_t count);
 

@@ -62,6 +62,7 @@ list_version(const struct elle *elle, const struct elle_mop *mop)
 struct list_key {
 	size_t first;
 	uint32_t count;
+	bool is_tied;                   /* a read of another list is as long as `longest` */
 	const struct elle_mop *longest; /* the read that shows the order; NULL: no read returned an element */
 	uint32_t appends;               /* how many there were */
 	uint32_t single;                /* if there was only one append, its version */
@@ -74,7 +75,9 @@ struct list_orders {
 	uint32_t *position; /* the place of each version in its key's order; ELLE_NONE: no read returned it */
 };
 
-/* Finds them from LIST_POSSIBLE. */
+/* Returns whether the list that `a` has read is a beginning of the list that `b` has read, or equal to it. */
+bool list_is_prefix(const struct elle *, const struct elle_mop *a, const struct elle_mop *b);
+/* Finds the orders from LIST_POSSIBLE. */
 void list_orders_find(struct list_orders *, const struct elle *, const struct list_index *);
 /* Finds them from all sources, given those from LIST_POSSIBLE. */
 void list_orders_widen(
@@ -90,6 +93,9 @@ uint32_t list_previous(const struct list_orders *, const struct elle *, uint32_t
  * read is a beginning of its key's order, so that none has an element twice.
  */
 bool list_find_incompatible_orders(struct elle *, const struct list_index *, const struct list_orders *);
+
+/* list_ties.c: sets `longest` of each tied key to Elle's choice among the reads of the sources up to `last`. */
+void list_break_ties(struct list_key *keys, const struct elle *, const struct list_index *, enum list_source last);
 
 /* ---- list_append.c: dependencies -------------------------------------------------------------------- */
 

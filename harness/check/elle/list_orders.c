@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "harness/check/clojure_order.h"
 #include "list_append.h"
 #include "memory.h"
 
@@ -16,26 +15,12 @@ list_value(const struct elle *elle, const struct elle_mop *mop, struct arena *ar
 	return list;
 }
 
-static bool
-is_prefix(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
+bool
+list_is_prefix(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
 {
 	return a->count <= b->count &&
 	       (a->first == b->first || memcmp(&elle->elements[a->first], &elle->elements[b->first],
 					    a->count * sizeof(*elle->elements)) == 0);
-}
-
-/*
- * If there are several longest lists, something is wrong, and Elle takes the one that comes last in
- * its sets. This tells whether `a` comes after `b`.
- */
-static bool
-comes_later(const struct elle *elle, const struct elle_mop *a, const struct elle_mop *b)
-{
-	struct arena arena = {0};
-	bool later = clojure_rank(list_value(elle, a, &arena)) > clojure_rank(list_value(elle, b, &arena));
-
-	arena_free(&arena);
-	return later;
 }
 
 /* ---- longest reads ---------------------------------------------------------------------------------- */
@@ -47,10 +32,12 @@ note_read(const struct elle *elle, struct list_key *key, const struct elle_mop *
 
 	if (mop->count == 0 || (longest != NULL && mop->count < longest->count))
 		return;
-	if (longest != NULL && mop->count == longest->count &&
-	    (is_prefix(elle, mop, longest) || !comes_later(elle, mop, longest)))
+	if (longest != NULL && mop->count == longest->count) {
+		key->is_tied |= !list_is_prefix(elle, mop, longest);
 		return;
+	}
 	key->longest = mop;
+	key->is_tied = false;
 }
 
 static void
@@ -106,6 +93,7 @@ list_orders_find(struct list_orders *orders, const struct elle *elle, const stru
 {
 	orders->keys = memory_zero(elle->key_count * sizeof(*orders->keys));
 	note_source(orders->keys, elle, index, LIST_POSSIBLE);
+	list_break_ties(orders->keys, elle, index, LIST_POSSIBLE);
 	place_all(orders, elle);
 }
 
@@ -118,6 +106,7 @@ list_orders_widen(struct list_orders *orders, const struct elle *elle, const str
 	orders->keys = memcpy(memory_alloc(size), possible->keys, size);
 	note_source(orders->keys, elle, index, LIST_FAILED);
 	note_source(orders->keys, elle, index, LIST_ASKED);
+	list_break_ties(orders->keys, elle, index, LIST_ASKED);
 	place_all(orders, elle);
 }
 
@@ -169,7 +158,7 @@ list_find_incompatible_orders(struct elle *elle, const struct list_index *index,
 	LIST_EACH (read, index->reads[LIST_POSSIBLE]) {
 		const struct elle_mop *mop = &elle->mops[read->mop];
 
-		if (mop->count == 0 || is_prefix(elle, mop, orders->keys[mop->key].longest))
+		if (mop->count == 0 || list_is_prefix(elle, mop, orders->keys[mop->key].longest))
 			continue;
 		if (shortest[mop->key] == NULL || mop->count < shortest[mop->key]->count)
 			shortest[mop->key] = mop;
