@@ -188,7 +188,8 @@ static const struct option_spec options[] = {
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct kafka, options.unclean_leader_election)},
     {.name = "replica-lag-ms",
-	.help = "how long a follower may lag and stay in sync; a leader is replaced after twice as long a silence",
+	.help = "how long a follower may lag and stay in sync (longer in a slow network); a leader is replaced after "
+		"twice as long a silence",
 	.type = OPTION_INT,
 	.offset = offsetof(struct kafka, options.replica_lag_ms),
 	.initial = 1000,

@@ -15,7 +15,7 @@
 #include "isr_internal.h"
 #include "task.h"
 
-/* In units of replica_lag_ms. A leader removes a follower that is cut off before this one can depose it. */
+/* In units of isr_lag_ms(). A leader removes a follower that is cut off before this one can depose it. */
 #define ELECTION_LAGS         2
 #define UNCLEAN_ELECTION_LAGS 4
 
@@ -99,7 +99,7 @@ adopt(struct isr_partition *p, int64_t won_epoch)
 static bool
 is_leader_silent(const struct isr_partition *p, int lags)
 {
-	return node_now_ms(p->broker->node) - p->heard_ms >= lags * p->broker->options.replica_lag_ms;
+	return node_now_ms(p->broker->node) - p->heard_ms >= lags * isr_lag_ms(p);
 }
 
 static bool

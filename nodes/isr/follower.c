@@ -12,8 +12,9 @@ isr_follows(const struct isr_partition *p)
 	return p->own_replica != -1 && p->state.leader_epoch > 0 && p->state.leader != node_index(p->broker->node);
 }
 
+/* `answered_ms` comes from the answer that has just arrived, and is 0 for any other fetch. */
 static void
-fetch(struct isr_partition *p)
+fetch(struct isr_partition *p, int64_t answered_ms)
 {
 	struct isr_message request = {
 	    .type = ISR_FETCH,
@@ -21,6 +22,7 @@ fetch(struct isr_partition *p)
 	    .last_fetched_epoch = isr_log_epoch_before(&p->log, p->log.end_offset),
 	    .incarnation = p->broker->incarnation,
 	    .process = p->broker->process,
+	    .answered_ms = answered_ms,
 	};
 
 	p->fetched_ms = node_now_ms(p->broker->node);
@@ -34,7 +36,7 @@ fetch(struct isr_partition *p)
 void
 isr_become_follower(struct isr_partition *p)
 {
-	fetch(p);
+	fetch(p, 0);
 }
 
 /* An answer that is late or repeated may be about a log that this follower no longer has. */
@@ -56,7 +58,8 @@ isr_on_fetched(struct isr_partition *p, const struct isr_message *m)
 	isr_log_commit(p, m->high_watermark);
 	if (m->verified == p->broker->process)
 		p->is_unverified = false;
-	fetch(p);
+	p->network_lag_ms = m->network_lag_ms;
+	fetch(p, m->answered_ms);
 }
 
 /*
@@ -78,12 +81,12 @@ isr_on_diverging(struct isr_partition *p, const struct isr_message *m)
 	}
 	p->heard_ms = node_now_ms(p->broker->node);
 	isr_storage_truncate(p, offset);
-	fetch(p);
+	fetch(p, 0);
 }
 
 void
 isr_follower_tick(struct isr_partition *p)
 {
 	if (node_now_ms(p->broker->node) - p->fetched_ms >= isr_retry_ms(p->broker))
-		fetch(p);
+		fetch(p, 0);
 }

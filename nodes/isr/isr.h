@@ -16,7 +16,7 @@ struct isr_options {
 	int64_t partitions;           /* up to ISR_PARTITIONS_MAX; 0: one for each node */
 	int64_t replication_factor;   /* from 1 to ISR_REPLICAS_MAX; in a smaller cluster, all nodes are replicas */
 	int64_t min_insync_replicas;  /* from 1 on; if a partition has fewer replicas, it needs all of them */
-	int64_t replica_lag_ms;       /* a follower that lags so long leaves the ISR. Other time-outs follow from it */
+	int64_t replica_lag_ms;       /* the least lag for which a follower leaves the ISR. Time-outs follow from it */
 	bool acks_all;                /* an entry is acknowledged when it is committed; false: when it is appended */
 	bool unclean_leader_election; /* a replica outside the ISR may become the leader */
 };

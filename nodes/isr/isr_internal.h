@@ -14,6 +14,7 @@
 
 #include "isr.h"
 #include "kv_cell.h"
+#include "rtt.h"
 #include "wire.h"
 
 #define ISR_NEVER      (INT64_MIN / 2)     /* a time before all others */
@@ -104,6 +105,10 @@ struct isr_partition {
 	int64_t heard_ms;   /* when the leader last answered, or its epoch began */
 	int64_t fetched_ms; /* when the last fetch was sent */
 
+	/* lag.c */
+	int64_t network_lag_ms; /* the lag that the network explains, as a leader has last measured it */
+	struct rtt round_trips[ISR_REPLICAS_MAX]; /* to each follower, while this node was the leader */
+
 	/* producer.c */
 	struct isr_parts parts; /* that wait for the leader, the oldest first */
 };
@@ -155,6 +160,8 @@ struct isr_message {
 	int64_t verified; /* the follower's process if that has all committed entries, and otherwise 0 */
 	json_t *entries;
 	int64_t high_watermark;
+	int64_t answered_ms; /* the leader's clock in ISR_FETCHED, and in the fetch that follows at once; otherwise 0 */
+	int64_t network_lag_ms; /* in ISR_FETCHED */
 	struct isr_epoch_end diverging;
 };
 
@@ -223,6 +230,13 @@ void isr_on_fetched(struct isr_partition *, const struct isr_message *);
 void isr_on_diverging(struct isr_partition *, const struct isr_message *);
 /* Repeats a fetch that has no answer. */
 void isr_follower_tick(struct isr_partition *);
+
+/* ---- lag.c --------------------------------------------------------------- */
+
+/* Returns how long a follower may lag and stay in sync: replica_lag_ms, or longer in a slow network. */
+int64_t isr_lag_ms(const struct isr_partition *);
+/* Measures a round trip at the leader, if this replica's fetch has ended one. */
+void isr_lag_measure(struct isr_partition *, int replica, const struct isr_message *fetch);
 
 /* ---- controller.c -------------------------------------------------------- */
 

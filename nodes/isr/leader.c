@@ -89,7 +89,7 @@ is_whole_log_committed(const struct isr_partition *p, int previous_leader)
 	       isr_log_epoch_before(&p->log, p->log.end_offset) == p->state.leader_epoch - 1;
 }
 
-/* The previous leader counts as lagging. The other members of the ISR have one replica_lag_ms to find the new one. */
+/* The previous leader counts as lagging. The other members of the ISR have one isr_lag_ms() to find the new one. */
 void
 isr_on_elected(struct isr_partition *p, int previous_leader)
 {
@@ -118,7 +118,7 @@ isr_on_elected(struct isr_partition *p, int previous_leader)
 static bool
 keeps_up(const struct isr_partition *p, const struct isr_follower *f)
 {
-	return node_now_ms(p->broker->node) - f->caught_up_ms <= p->broker->options.replica_lag_ms;
+	return node_now_ms(p->broker->node) - f->caught_up_ms <= isr_lag_ms(p);
 }
 
 /*
@@ -228,6 +228,8 @@ answer_fetch(struct isr_partition *p, int replica)
 	    .entries = entries,
 	    .high_watermark = p->log.high_watermark,
 	    .verified = has_all_committed(p, f) ? f->process : 0,
+	    .answered_ms = node_now_ms(p->broker->node),
+	    .network_lag_ms = p->network_lag_ms,
 	};
 
 	f->waits = false;
@@ -305,6 +307,7 @@ isr_on_fetch(struct isr_partition *p, const struct isr_message *m)
 		*f = (struct isr_follower){
 		    .incarnation = m->incarnation, .caught_up_ms = ISR_NEVER, .target_ms = ISR_NEVER};
 	f->process = m->process;
+	isr_lag_measure(p, replica, m);
 	if (m->fetch_offset < f->end_offset)
 		return; /* a later fetch has overtaken it */
 	note_progress(p, f, m);

@@ -67,6 +67,7 @@ static const struct wire_member fetch[] = {
     {WIRE_ALSO(position)},
     {WIRE_NUMBER(M, incarnation), .min = 1},
     {WIRE_NUMBER(M, process), .min = 1},
+    {WIRE_NUMBER(M, answered_ms), .optional = true},
     {0},
 };
 static const struct wire_member fetched[] = {
@@ -74,6 +75,8 @@ static const struct wire_member fetched[] = {
     {WIRE_ARRAY(M, entries)},
     {WIRE_ALSO(position)},
     {WIRE_NUMBER(M, verified)},
+    {WIRE_NUMBER(M, answered_ms), .optional = true},
+    {WIRE_NUMBER(M, network_lag_ms), .optional = true},
     {0},
 };
 static const struct wire_member diverging[] = {{WIRE_INLINE(M, diverging, epoch_end)}, {WIRE_ALSO(position)}, {0}};

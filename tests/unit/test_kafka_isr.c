@@ -166,7 +166,7 @@ send_without_the_service(int latency_ms, char *const args[])
 
 	begin(&w, 5, args);
 	w.latency_min_ms = w.latency_max_ms = latency_ms;
-	world_run(&w, SETTLE_MS);
+	world_run(&w, SETTLE_MS + 20 * latency_ms); /* the leaders notice the new latency */
 	for (int i = 0; i < 500; i++) {
 		send(&w, i % 5, (char[]){(char)('a' + i % KEYS), '\0'}, i);
 		for (int ms = 0; ms < 10; ms++) {
@@ -187,6 +187,8 @@ a_send_does_not_ask_the_service(void **state)
 	(void)state;
 	send_without_the_service(1, NULL);
 	send_without_the_service(150, NULL);
+	send_without_the_service(250, NULL);
+	send_without_the_service(500, NULL);
 	send_without_the_service(500, (char *const[]){name, lag, NULL});
 }
 
