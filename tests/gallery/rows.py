@@ -133,6 +133,9 @@ class Explanation:
             log = (self.run.folder / "node-logs" / f"{first.dest}.log").read_text(encoding="utf-8")
             assert any(shows(said[1], line) for line in log.splitlines()), "the node did not log that"
             notes.pop()
+        if "inspection" in notes:
+            assert op.get("inspection?") or op.get("survivors?"), "the note 'inspection' is false"
+            notes.remove("inspection")
         for note in self.due_notes(group):
             assert note in notes, f"the note '{note}' is missing"
             notes.remove(note)
