@@ -319,9 +319,9 @@ transact(struct node *n, struct percolator *p, struct work *work)
 	for (uint64_t pause = PAUSE_MS; !attempt(n, &t) && !request_closed(t.work->request); pause *= 2)
 		if (task_sleep(n, (int64_t)node_random(n, pause)) == TASK_CANCELLED)
 			break;
-	work_ready(n, t.work);
 	if (t.commit != 0)
 		each_row(n, &t, end_row);
+	work_ready(n, t.work); /* only now, since Maelstrom may crash if a run ends with a request in flight */
 	LIST_REMOVE(&open, entry);
 	for (size_t i = 0; i < t.count; i++)
 		kv_cell_free(&t.rows[i].cell);
