@@ -150,6 +150,9 @@ void endpoint_suspend(struct endpoint *, bool suspended);
 /* Says that a revived node has answered init. It gets the messages that were kept for it. */
 void endpoint_ready(struct endpoint *);
 
+/* Finds a message in flight to a service, and returns whether there is one. The ids live as long as the network. */
+bool net_find_service_request(struct net *, const char **src, const char **service);
+
 const char *endpoint_id(const struct endpoint *);
 /* How often this id had been registered before: 0 the first time. */
 uint64_t endpoint_incarnation(const struct endpoint *);

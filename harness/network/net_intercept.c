@@ -287,6 +287,19 @@ net_intercept_one(struct net *net, const char *src, const char *dest, size_t num
 
 /* ---- watching ------------------------------------------------------------ */
 
+/* A reader takes a message as soon as its queue has one. */
+bool
+net_find_service_request(struct net *net, const char **src, const char **service)
+{
+	for (struct endpoint *dest = NULL; (dest = net_next_endpoint(net, dest)) != NULL;)
+		if (!dest->is_client && !dest->is_node && (dest->taken != NULL || dest->late.count > 0)) {
+			*src = (dest->taken != NULL ? dest->taken : dest->late.heap[0].packet)->src->id;
+			*service = dest->id;
+			return true;
+		}
+	return false;
+}
+
 void
 net_watch(struct net *net, const struct net_watcher *watcher)
 {
