@@ -79,8 +79,10 @@ print_outcome(struct maelstrom_run *m, const struct comparison *c)
 		print_line(m, SCREEN_DOUBTFUL, "NO RESULTS", verdicts);
 	else if (c->worst == DIFFERENCE_REAL)
 		print_line(m, SCREEN_BAD, "DISAGREE", verdicts);
-	else if (verdict_of(value_get(m->theirs, "workload")) != verdict_of(workload))
-		print_line(m, SCREEN_DOUBTFUL, "MAELSTROM GAVE UP", verdicts);
+	else if (verdict_of(value_get(m->theirs, "workload")) != verdict_of(workload) ||
+		 (c->gave_up != NULL && c->further_cycles == NULL))
+		print_line(m, SCREEN_DOUBTFUL, "MAELSTROM GAVE UP",
+		    c->gave_up != NULL ? words_join(&m->run.history.arena, verdicts, "; ", c->gave_up) : verdicts);
 	else if (c->further_cycles != NULL)
 		print_line(m, SCREEN_DOUBTFUL, "EDDY FINDS MORE",
 		    words_join(&m->run.history.arena, verdicts, "; Elle has not confirmed ", c->further_cycles));

@@ -22,6 +22,9 @@ static const struct advice {
 	"In a lab, or with --no-files, a node cannot write files. A lab's TASKS.md shows how to store a record, and "
 	"how to print."},
     {FACT, .key = "too-short", "Run it again with a higher --time-limit or --rate."},
+    {FACT, .key = "late-service",
+	"This is a race in Maelstrom, so run the test again. A node avoids it if it has no request to a service in "
+	"flight once its clients are answered."},
 
     {PRINTED, .key = "fatal error: concurrent map",
 	"Two goroutines used one map at the same time. Hold a sync.Mutex around every read and write of it, also while "

@@ -45,11 +45,15 @@ are_cycles(const struct value *examples)
 	       value_get(evidence_item(examples, 0), "scc") != NULL;
 }
 
-/* Knossos races two searches. Elle reports the first cycle that it meets, and the first two lists that clash. */
+/*
+ * Knossos races two searches. Elle reports the first cycle that it meets, and the first two lists that clash. Any poll
+ * that has reached a key's last offset may be the :max-read.
+ */
 static bool
 is_example(const char *key, const struct value *theirs, const struct value *ours)
 {
-	if (recognition_lists(FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "model", "values"), key))
+	if (recognition_lists(
+		FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "max-read", "model", "values"), key))
 		return true;
 	return are_cycles(theirs) && are_cycles(ours);
 }
@@ -64,11 +68,21 @@ hides_time_out(const struct value *result)
 	       anomalies->count == 0;
 }
 
-/* Elle limits its search by the clock. */
+/* Elle limits its search by the clock. The kafka checker has Elle's anomalies among its own fields. */
 static bool
 has_timed_out(const struct value *result)
 {
-	return value_get(value_get(result, "anomalies"), TIME_OUT) != NULL || hides_time_out(result);
+	return value_get(value_get(result, "anomalies"), TIME_OUT) != NULL || value_get(result, TIME_OUT) != NULL ||
+	       hides_time_out(result);
+}
+
+/* The kafka checker counts a time-out as an error, so it may reject a correct history. */
+static bool
+fails_only_by_time_out(const struct value *result)
+{
+	const struct value *errors = value_get(result, "bad-error-types");
+
+	return evidence_length(errors) == 1 && value_is_keyword(evidence_item(errors, 0), TIME_OUT);
 }
 
 /*
@@ -125,6 +139,17 @@ is_undecided(const struct value *result)
 	return has_given_up(result) || has_timed_out(result);
 }
 
+/* Some of Elle's exceptions take the results of all checkers with them. */
+static const char *
+how_it_gave_up(const struct value *results)
+{
+	const struct value *result = has_given_up(results) ? results : value_get(results, "workload");
+
+	if (has_given_up(result) && value_get(result, "error") != NULL)
+		return "Maelstrom's checker threw an exception";
+	return value_get(result, TIME_OUT) != NULL ? "Maelstrom's search for cycles timed out" : NULL;
+}
+
 /* Returns whether eddy has all that Maelstrom has found. */
 static bool
 includes(const struct value *ours, const struct value *theirs)
@@ -142,19 +167,23 @@ is_excused(struct spot at, const struct value *map, const struct value *theirs, 
 {
 	if (strcmp(at.key, "valid?") == 0 && verdict_of(map) == VERDICT_VALID)
 		return hides_time_out(map) || hides_time_out(value_get(map, "workload"));
+	if (strcmp(at.key, "valid?") == 0 && verdict_of(map) == VERDICT_INVALID)
+		return fails_only_by_time_out(map) || fails_only_by_time_out(value_get(map, "workload"));
 	if (strcmp(at.key, "valid?") == 0)
 		return value_is_keyword(theirs, "unknown") && is_undecided(map);
 	if (strcmp(at.key, "failures") == 0)
 		return is_undecided(map) && includes(ours, theirs);
 	if (!at.has_searched_less)
 		return false;
-	if (strcmp(at.key, "anomaly-types") == 0)
+	if (recognition_lists(FUNCTIONS("anomaly-types", "error-types", "bad-error-types"), at.key))
 		return includes(ours, theirs);
 	if (strcmp(at.key, "anomalies") == 0)
 		return ours == NULL || ours->type != VALUE_MAP;
 	if (recognition_lists(FUNCTIONS("not", "also-not"), at.key))
 		return at.rules_out_all;
-	return is_sign_of_time_out(at.key) || (theirs == NULL && are_cycles(ours));
+	return is_sign_of_time_out(at.key) || (theirs == NULL && are_cycles(ours)) ||
+	       (are_cycles(value_get(ours, "errs")) &&
+		   evidence_number(ours, "count") > evidence_number(theirs, "count"));
 }
 
 /* ---- the walk ---------------------------------------------------------------------------- */
@@ -180,7 +209,7 @@ compare_field(struct spot at, const struct value *their_map, const struct value 
 	at.path = words_join(at.arena, at.path, " ", check_text(at.arena, key));
 	if (is_example(at.key, theirs, ours))
 		at.kind = DIFFERENCE_EXAMPLE;
-	else if (has_given_up(theirs) || is_excused(at, their_map, theirs, ours))
+	else if (has_given_up(theirs) || has_given_up(their_map) || is_excused(at, their_map, theirs, ours))
 		at.kind = DIFFERENCE_UNDECIDED;
 	compare(at, theirs, ours);
 }
@@ -330,7 +359,7 @@ as_written(struct arena *arena, const struct value *value)
 struct comparison
 comparison_of(struct maelstrom_run *m)
 {
-	struct comparison c = {.theirs = m->theirs, .ours = m->ours};
+	struct comparison c = {.theirs = m->theirs, .ours = m->ours, .gave_up = how_it_gave_up(m->theirs)};
 	struct arena *arena = &m->run.history.arena;
 
 	if (value_get(c.ours, "net") == NULL) {

@@ -23,6 +23,7 @@ struct comparison {
 	const struct value *theirs, *ours; /* the results, as they were compared */
 	const char *net_caveat;            /* why the counts of messages were not compared; NULL: they were */
 	const char *further_cycles;        /* the kinds of cycle that only eddy has in an invalid run; NULL: none */
+	const char *gave_up; /* a clause about an exception, or a time-out of the kafka checker; NULL: neither */
 	size_t field_count;
 	struct difference *differences;
 	size_t count, capacity;

@@ -19,6 +19,8 @@
 #define SIGNAL_BASE 128       /* Java adds the number of a fatal signal to this, as a shell does */
 #define SIGNALS     32
 
+#define INVALID_DEST "Assert failed: Invalid dest for message "
+
 /* Returns what follows some words in the first line of a text, or NULL. */
 static const char *
 after(const char *text, const char *words)
@@ -80,14 +82,22 @@ malformed_message(struct arena *arena, struct buffer *cause, const struct value 
 	return breach;
 }
 
+static bool
+is_node(const struct maelstrom_run *m, const char *id)
+{
+	for (int i = 0; i < m->options.test.cluster.node_count; i++)
+		if (strcmp(m->options.test.cluster.nodes[i], id) == 0)
+			return true;
+	return false;
+}
+
 static enum bad_address
 kind_of_dest(const struct maelstrom_run *m, const char *dest)
 {
 	const bool is_known = survey_endpoint(&m->survey, dest) != NULL;
 
-	for (int i = 0; i < m->options.test.cluster.node_count; i++)
-		if (strcmp(m->options.test.cluster.nodes[i], dest) == 0)
-			return BAD_EARLY;
+	if (is_node(m, dest))
+		return BAD_EARLY;
 	if (dest[0] == 'c' && (is_known || !m->survey.has_journal || m->survey.damage != NULL))
 		return BAD_LATE;
 	return services_include(dest) ? BAD_EARLY : BAD_DEST;
@@ -124,7 +134,7 @@ breach_of(struct maelstrom_run *m, struct buffer *cause, const char *exception)
 		return malformed_message(arena, cause, printed_message(arena, rest));
 	if ((rest = after(exception, "Assert failed: Invalid source for message ")) != NULL)
 		return misaddressed(m, cause, printed_message(arena, rest), "src");
-	if ((rest = after(exception, "Assert failed: Invalid dest for message ")) != NULL)
+	if ((rest = after(exception, INVALID_DEST)) != NULL)
 		return misaddressed(m, cause, printed_message(arena, rest), "dest");
 	if ((rest = after(exception, "No such node in network: ")) != NULL) {
 		value_put_keyword(arena, message, "dest", printed_message(arena, rest));
@@ -179,6 +189,16 @@ find_death(struct arena *arena, struct mishap *mishap, const char *exception)
 	else
 		mishap->ending = (struct ending){.kind = ENDING_EXITED, .number = status};
 	return true;
+}
+
+/* A node leaves Maelstrom's network in the teardown. A service that answers it then throws, and that ends the test. */
+static const struct value *
+find_late_reply(struct maelstrom_run *m)
+{
+	const char *rest = m->log.crash != NULL && m->log.is_tearing_down ? after(m->log.crash, INVALID_DEST) : NULL;
+	const struct value *reply = rest != NULL ? printed_message(&m->run.history.arena, rest) : NULL;
+
+	return services_include(evidence_text(reply, "src")) && is_node(m, evidence_text(reply, "dest")) ? reply : NULL;
 }
 
 static void
@@ -317,6 +337,7 @@ incidents_add_crash(struct maelstrom_run *m)
 		for (size_t i = 0; i < m->survey.thread_count && mishap->node == NULL; i++)
 			if (m->survey.threads[i].count > 0)
 				judge_setup(m, &m->survey.threads[i]);
+	m->late_reply = find_late_reply(m);
 	m->run.crashed = mishap->node != NULL;
 	if (mishap->node != NULL)
 		mishap->remains = remains_of(m, mishap->node, read_stderr(m, arena, mishap->node));

@@ -104,13 +104,19 @@ static void
 read_results(struct maelstrom_run *m)
 {
 	struct arena *arena = &m->run.history.arena;
-	const char *text = read_text(arena, m->folder, "results.edn", HISTORY_SIZE_MAX), *at = text, *why = NULL;
-	const struct value *results = edn_read(arena, &at, at + strlen(at), &why);
+	const char *path = find(arena, m->folder, "results.edn", S_IFREG), *at, *why = NULL;
+	const struct value *results;
+	struct buffer text = {0}; /* Clojure prints a zero byte in a string as it is */
 
+	if (path != NULL)
+		file_read(&text, path, HISTORY_SIZE_MAX);
+	at = buffer_string(&text);
+	results = edn_read(arena, &at, at + text.length, &why);
 	if (results != NULL && results->type == VALUE_MAP)
 		m->theirs = results;
-	else if (*text != '\0')
+	else if (text.length > 0)
 		add_warning(&m->run.history, "results.edn cannot be read: %s", why != NULL ? why : "it is no map");
+	buffer_free(&text);
 }
 
 /* ---- the test ---------------------------------------------------------------------------- */
@@ -178,6 +184,10 @@ find_final_phase(const struct history *history, const struct test_options *test)
 static const char *
 crash_words(struct maelstrom_run *m)
 {
+	if (m->late_reply != NULL)
+		return arena_printf(&m->run.history.arena,
+		    HISTORY_UNFINISHED "Maelstrom crashed when %s answered %s, which Maelstrom had already stopped",
+		    evidence_text(m->late_reply, "src"), evidence_text(m->late_reply, "dest"));
 	return arena_printf(&m->run.history.arena, HISTORY_UNFINISHED "Maelstrom crashed with %.*s",
 	    (int)MIN(strcspn(m->log.crash, "\n"), 2 * PROTOCOL_LINE_MAX), m->log.crash);
 }

@@ -22,7 +22,8 @@ struct maelstrom_run {
 	struct options options;
 	struct maelstrom_log log;
 	struct survey survey;
-	int64_t origin; /* time 0 of the history, on the clock of the journal */
+	int64_t origin;                 /* time 0 of the history, on the clock of the journal */
+	const struct value *late_reply; /* a service's message to a stopped node, if that has crashed Maelstrom */
 
 	/* What could not be read is among the warnings of its history. Its remarks have no times. */
 	struct run run;
@@ -57,7 +58,7 @@ const struct value *maelstrom_run_complete(struct maelstrom_run *, const struct 
 
 /* Adds a violation of the protocol for each line after which Maelstrom has ignored a node. */
 void incidents_add_cutoffs(struct maelstrom_run *);
-/* Reads the ends of the nodes' logs, and sets the run's mishap if a node has made the test crash. */
+/* Reads the ends of the nodes' logs, and sets the run's mishap or `late_reply` if they explain a crash. */
 void incidents_add_crash(struct maelstrom_run *);
 
 #endif

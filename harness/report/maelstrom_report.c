@@ -81,6 +81,40 @@ find_crash(struct finding *finding, const struct run *run)
 	}
 }
 
+/* Returns the request that a service's last reply answers, or NULL. The journal lacks the reply itself. */
+static const struct trace_message *
+request_of(const struct trace *trace, const struct value *reply)
+{
+	const int service = trace_endpoint(trace, evidence_text(reply, "src"));
+	const int node = trace_endpoint(trace, evidence_text(reply, "dest"));
+	const struct value *id = evidence_field(value_get(reply, "body"), "in_reply_to");
+
+	for (size_t i = trace->event_count; i-- > 0;) {
+		const struct trace_message *m = &trace->messages[trace->events[i].message];
+
+		if (trace->events[i].what == TRACE_RECEIVE && m->src == node && m->dest == service &&
+		    value_equal(evidence_field(m->body, "msg_id"), id))
+			return m;
+	}
+	return NULL;
+}
+
+static void
+tell_late_reply(struct finding *finding, const struct value *reply)
+{
+	const struct transcript *t = finding->transcript;
+	const struct trace_message *request = request_of(t->trace, reply);
+
+	finding->fact = "late-service";
+	if (request == NULL || transcript_entry(t, request)->row == 0)
+		return;
+	finding_message(finding, request);
+	finding->seen = words_join(finding->arena,
+	    arena_printf(finding->arena, "%s sent that request in row %zu.", trace_name(t->trace, request->src),
+		transcript_entry(t, request)->row),
+	    " ", finding->seen != NULL ? finding->seen : "");
+}
+
 bool
 maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, const struct evidence *evidence)
 {
@@ -93,6 +127,8 @@ maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, co
 		finding->seen = history_has_clients(evidence->history)
 				    ? "eddy finds no mistake in the operations up to then."
 				    : NULL;
+		if (m->late_reply != NULL)
+			tell_late_reply(finding, m->late_reply);
 	} else if (!finding_of_run(finding, evidence)) {
 		return false;
 	}
@@ -131,9 +167,10 @@ void
 maelstrom_report_add_next(struct screen *screen, const struct maelstrom_run *m)
 {
 	const bool has_not_started = m->log.crash != NULL && strstr(m->log.crash, "Cannot run program") != NULL;
+	const bool is_only_late = m->late_reply != NULL && m->run.verdict != VERDICT_INVALID;
 	struct arena arena = {0};
 
-	if (m->flags.bin != NULL && !has_not_started)
+	if (m->flags.bin != NULL && !has_not_started && !is_only_late)
 		screen_add(screen, SCREEN_NEXT, next_command_simulate(&arena, m->folder, m->flags.bin));
 	arena_free(&arena);
 }

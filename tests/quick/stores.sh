@@ -50,6 +50,15 @@ sed '/interpreter: Waiting for recovery/q' "$runs/kafka-offsets/jepsen.log" >bar
 check 'a clash of offsets is proven' tells 1 ':inconsistent-offsets' check bare
 check 'unseen messages are not' lacks ':unseen|:lost-write'
 
+check "a service's late reply" tells 0 'lin-kv answered n0, which .* stopped .* > 671 [^>]* n0 -> lin-kv read .* again' \
+	why "$runs/late-service"
+check 'needs no simulation' lacks 'java|Next:'
+copy late-service
+rm -r run/net-journal
+check 'nor a journal' tells 0 'lin-kv answered n0' why run
+edit jepsen.log 's/:dest "n0"/:dest "c9"/'
+check 'a reply to a client is another crash' tells 0 'crashed with java' why run
+
 # ---- compare ----------------------------------------------------------------------
 
 check 'no store' tells 254 'store: No such file' compare
@@ -78,6 +87,19 @@ copy kafka-offsets
 edit history.edn '/seek-to-beginning/s/"//g'
 check 'the final keys of an early release are numbers' tells 1 inconsistent-offsets check run
 check 'which is no fault of the node' lacks 'not asked for|does not fit'
+
+for name in tie-kinds tie-valid tie-invalid zero-byte max-read; do
+	check "$name" tells 0 ': AGREE ' compare "$runs/$name"
+done
+check 'an exception in place of all results' tells 0 'GAVE UP .unknown for both; .* exception' compare "$runs/string-keys"
+rm -rf run && tar xzf "$runs/kafka-timeout.tar.gz" && mv kafka-timeout run
+check 'a time-out in the kafka checker' tells 0 'GAVE UP .invalid for both; .* timed out' compare run
+edit results.edn 's/:error-types (/&:nonsense /'
+check 'excuses no other error' tells 1 'DISAGREE .* only Maelstrom .:nonsense' compare run
+rm -rf run && cp -R "$golden/kafka/ok" run
+edit results.edn 's/:bad-error-types ()/:bad-error-types (:cycle-search-timeout) :cycle-search-timeout {:count 1}/
+	/^ :valid/s/true/false/; /^ :workload/,/^ :valid/s/:valid? true/:valid? false/'
+check 'a time-out as its only error' tells 0 'GAVE UP .invalid for Maelstrom, valid for eddy' compare run
 
 # ---- damage -----------------------------------------------------------------------
 
