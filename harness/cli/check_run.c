@@ -153,7 +153,7 @@ draw_swarm(struct shell_words *words)
 	struct swarm swarm = {0};
 	struct buffer text = {0};
 	bool drawn = words->count > 2 &&
-		     options_parse(&given, COMMAND_SIM, words->count - 2, words->items + 2, &text) == PARSE_OK &&
+		     options_parse_stored(&given, COMMAND_SIM, words->count - 2, words->items + 2, &text) == PARSE_OK &&
 		     given.replay == NULL && swarm_draw(&swarm, &given, given.test.seed);
 
 	if (drawn) {
@@ -213,7 +213,7 @@ take_flags(struct check_run *run, const struct shell_words *command, const struc
 	taken = joined(&run->arena, names_subject(user) ? NULL : workload, &words);
 	add_flags(&words, user->given, IN_CHECK);
 	shell_words_add(&words, "-");
-	if (options_parse(&both, COMMAND_CHECK, words.count, words.items, &error) == PARSE_OK) {
+	if (options_parse_stored(&both, COMMAND_CHECK, words.count, words.items, &error) == PARSE_OK) {
 		both.model = user->model;
 		both.test.workload = names_subject(user) ? user->test.workload : workload;
 		both.test.check.context = user->test.check.context;

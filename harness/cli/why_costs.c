@@ -35,7 +35,7 @@ build(struct arena *arena, struct options *options, const char *path, const stru
 	return status == 0;
 }
 
-/* A folder that has come from elsewhere may name any command, so only one that was made in this place is replayed. */
+/* A folder that has come from elsewhere may name any command, so only a run that this user made is replayed. */
 static void
 find_places(struct arena *arena, struct costs *costs, const struct stored_run *run, const char *directory)
 {
@@ -43,7 +43,7 @@ find_places(struct arena *arena, struct costs *costs, const struct stored_run *r
 	struct buffer error = {0};
 	char path[PATH_MAX];
 
-	if (stored_run_is_original(run, directory) && realpath(directory, path) != NULL &&
+	if (stored_run_is_own(run, directory) && realpath(directory, path) != NULL &&
 	    stored_test_read(&test, run->replay, &error) && build(arena, &test.options, path, run->workload))
 		source_place_costs(arena, costs, &test.options.test);
 	scenario_free(&test);

@@ -50,7 +50,7 @@ maelstrom_flags_parse(const struct maelstrom_flags *f, struct options *options, 
 
 	name_workload(&line);
 	shell_words_add_flag(&line, "--bin", f->bin != NULL && *f->bin != '\0' ? f->bin : "./the program");
-	return options_parse(options, COMMAND_TEST, line.count, line.items, error) == PARSE_OK;
+	return options_parse_stored(options, COMMAND_TEST, line.count, line.items, error) == PARSE_OK;
 }
 
 static void

@@ -14,6 +14,7 @@ struct parsing {
 	struct options *options;
 	struct buffer *text;
 	const char *workload; /* the folder of -w, which is loaded when all flags are known; NULL: it names none */
+	bool starts_nothing;  /* such a folder is refused */
 	const char *concurrency;
 	int64_t node_count;
 	struct names hosts, list, file; /* --node, --nodes, --nodes-file */

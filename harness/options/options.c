@@ -447,6 +447,8 @@ finish_workload(struct parsing *p)
 
 	if (p->workload == NULL)
 		return true;
+	if (p->starts_nothing)
+		return flag_bad(p, "the workload %s is a program: name it yourself with -w", p->workload);
 	p->text->length = 0;
 	o->test.workload = outside_load(p->workload, o->workload_limit_s, p->text);
 	o->test.check.context = o->test.workload;
@@ -482,11 +484,11 @@ finish(struct parsing *p)
 	       finish_core(p) && finish_adversary(p) && finish_liars(p);
 }
 
-enum parse
-options_parse(struct options *o, enum command command, int argc, char *argv[], struct buffer *text)
+static enum parse
+parse(struct options *o, enum command command, int argc, char *argv[], struct buffer *text, bool starts_nothing)
 {
 	const char *const *models;
-	struct parsing p = {.options = o, .text = text};
+	struct parsing p = {.options = o, .text = text, .starts_nothing = starts_nothing};
 	enum help help = HELP_NONE;
 
 	*o = (struct options){.command = command, .test.repeat = {.options = o, .write = options_repeat}};
@@ -502,6 +504,18 @@ options_parse(struct options *o, enum command command, int argc, char *argv[], s
 	if (o->test.check.anomalies != NULL && o->test.check.consistency_models == models)
 		o->test.check.consistency_models = models + 1; /* none */
 	return finish(&p) ? PARSE_OK : PARSE_BAD;
+}
+
+enum parse
+options_parse(struct options *o, enum command command, int argc, char *argv[], struct buffer *text)
+{
+	return parse(o, command, argc, argv, text, false);
+}
+
+enum parse
+options_parse_stored(struct options *o, enum command command, int argc, char *argv[], struct buffer *text)
+{
+	return parse(o, command, argc, argv, text, true);
 }
 
 /* Parsing does not look at the folder, since a stored run can be checked without it. */

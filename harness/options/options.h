@@ -101,6 +101,9 @@ enum parse { PARSE_OK, PARSE_HELP, PARSE_BAD };
  * node, as is everything after "--". Call options_free() in any case.
  */
 enum parse options_parse(struct options *, enum command, int argc, char *argv[], struct buffer *text);
+/* The same for words from a run's folder. It refuses a workload outside the tree, since loading one starts a program.
+ */
+enum parse options_parse_stored(struct options *, enum command, int argc, char *argv[], struct buffer *text);
 void options_free(struct options *);
 
 /*

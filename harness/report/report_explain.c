@@ -305,8 +305,9 @@ store_replay(const struct run *run, const struct test_options *options, const ch
 	if (test_has_crashes(options) && options->cluster.node.disk_model == DISK_ORDERED)
 		value_put_string(&arena, map, "disk-model", value_string(&arena, "ordered"));
 	value_put_string(&arena, map, "linking", value_string(&arena, "safe")); /* unless the command says otherwise */
-	value_put_string(&arena, map, "inode", value_string(&arena, stored_run_inode(&arena, directory)));
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
+	if (run_exit_status(run) == 0) /* a failure has its source lines already */
+		stored_run_note_own(map, directory);
 	stored =
 	    output_json(directory, STORED_REPLAY, map, error) && output_json(directory, SOURCE_FILE, r->source, error);
 	arena_free(&arena);

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/cluster/compile/build_cache.h"
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/outside/outside.h"
@@ -172,22 +173,50 @@ stored_run_free(struct stored_run *run)
 	*run = (struct stored_run){0};
 }
 
-const char *
-stored_run_inode(struct arena *arena, const char *directory)
+/* Returns where the cache has its copy of a folder's STORED_REPLAY, or NULL if the folder is not this user's. */
+static const char *
+proof_path(struct arena *arena, const char *directory)
 {
 	struct stat status;
 
-	return stat(directory, &status) == 0 ? arena_printf(arena, "%" PRIuMAX, (uintmax_t)status.st_ino) : "unknown";
+	if (stat(directory, &status) == -1 || status.st_uid != geteuid())
+		return NULL;
+	return build_cache_path(arena, "runs", arena_printf(arena, "/%" PRIuMAX, (uintmax_t)status.st_ino));
+}
+
+void
+stored_run_note_own(const struct value *replay, const char *directory)
+{
+	struct arena arena = {0};
+	struct buffer text = {0};
+	const char *path = proof_path(&arena, directory);
+	FILE *out;
+
+	if (path != NULL && build_cache_make_parents(&arena, path) && (out = fopen(path, "we")) != NULL) {
+		json_write(&text, replay);
+		fputs(buffer_string(&text), out);
+		fclose(out);
+	}
+	buffer_free(&text);
+	arena_free(&arena);
 }
 
 bool
-stored_run_is_original(const struct stored_run *run, const char *directory)
+stored_run_is_own(const struct stored_run *run, const char *directory)
 {
 	struct arena arena = {0};
-	const bool is_original = strcmp(evidence_text(run->replay, "inode"), stored_run_inode(&arena, directory)) == 0;
+	struct buffer noted = {0}, found = {0};
+	const char *path = proof_path(&arena, directory);
+	bool is_own = false;
 
+	if (run->replay != NULL && path != NULL && file_read(&noted, path, FILE_READ_ALL)) {
+		json_write(&found, run->replay);
+		is_own = strcmp(buffer_string(&noted), buffer_string(&found)) == 0;
+	}
+	buffer_free(&noted);
+	buffer_free(&found);
 	arena_free(&arena);
-	return is_original;
+	return is_own;
 }
 
 struct evidence

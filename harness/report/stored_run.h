@@ -29,10 +29,11 @@ struct stored_run {
  */
 bool stored_run_read(struct stored_run *, const char *directory, const struct workload *, struct buffer *error);
 void stored_run_free(struct stored_run *);
-/* Returns whether a simulation is still in the very folder that eddy has made for it, and not in a copy. */
-bool stored_run_is_original(const struct stored_run *, const char *directory);
-/* Returns a text that tells a folder from its copies, for the member "inode" of STORED_REPLAY. */
-const char *stored_run_inode(struct arena *, const char *directory);
+/* Notes in the user's cache that eddy wrote this STORED_REPLAY into the folder. It ignores a cache that it cannot
+ * write. */
+void stored_run_note_own(const struct value *replay, const char *directory);
+/* Returns whether the cache has that note for the run, so that its command is one that this user gave. */
+bool stored_run_is_own(const struct stored_run *, const char *directory);
 /* Returns what an explanation needs. It points into the run. */
 struct evidence stored_run_evidence(const struct stored_run *);
 
