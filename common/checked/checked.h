@@ -7,8 +7,8 @@
 #define CHECKED_H
 
 #include "checked_types.h"
-#include "memory.h"
-#include "node.h"
+#include "common/memory.h"
+#include "common/node.h"
 
 /* A site is the text "FILE:LINE:FUNCTION", with the function that is called there. */
 #define CHECKED_QUOTE(line)     #line

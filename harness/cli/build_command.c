@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/options/command_flags.h"
@@ -58,11 +59,11 @@ build(struct arena *arena, char *const *words, enum node_product product, const 
 	int count = 0;
 
 	for (; words[count] != NULL; count++)
-		if (!c_program_is_source(words[count]))
+		if (!c_program_is_source(words[1] == NULL ? bin_source_expand(arena, words[0]) : words[count]))
 			return bad("expected a C file, such as my-node.c, in place of ", words[count]);
 	if (output != NULL && (output[0] == '\0' || c_program_is_source(output)))
 		return bad("-o names the program to make, and no C file: ", output);
-	source = c_program_join(arena, words, &count);
+	source = bin_source_expand(arena, c_program_join(arena, words, &count));
 	name = basename(arena_printf(arena, "%s", c_program_split(arena, source).items[0]));
 	if (output == NULL)
 		output = arena_printf(

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/c_program.h"
 #include "harness/os/file_read.h"
 #include "harness/os/home.h"
@@ -63,7 +64,8 @@ struct bare_program
 bare_word_program(struct arena *arena, const char *word)
 {
 	const bool is_ours = registry_find(word) != NULL && !c_program_is_source(word);
-	const bool is_in_c = c_program_is_source(word) && !c_program_is_script(word);
+	const char *files = bin_source_expand(arena, word);
+	const bool is_in_c = c_program_is_source(files) && !c_program_is_script(files);
 
 	if (is_ours && access(word, F_OK) == -1)
 		return bare_word_node(arena, word);
@@ -73,7 +75,7 @@ bare_word_program(struct arena *arena, const char *word)
 		if (fnmatch(i->files, word, 0) == 0 && file_is_regular(word) &&
 		    (!os_is_program(word) || strcmp(text_of(arena, word, 2), "#!") != 0))
 			return (struct bare_program){.bin = i->name, .arguments = i->arguments};
-	return (struct bare_program){.node = is_in_c ? word : NULL, .bin = word};
+	return (struct bare_program){.node = is_in_c ? files : NULL, .bin = files};
 }
 
 const char *

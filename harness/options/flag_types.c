@@ -11,6 +11,7 @@
 #include "bare_word.h"
 #include "checked_options.h"
 #include "harness/check/elle/consistency.h"
+#include "harness/cluster/compile/bin_source.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/faults/lasting.h"
 #include "harness/run/outside/outside.h"
@@ -533,6 +534,8 @@ parse_program(struct parsing *p, const struct flag *flag, const char *value)
 		node->env = NULL;
 		node->node_files = NULL;
 	}
+	if (registry_find(value) == NULL)
+		value = bin_source_expand(&p->options->arena, value);
 	p->options->node = value;
 	p->options->in_c = bare_word_in_c(&p->options->arena, value);
 	if (checked_options_unlink(p->options))
@@ -561,8 +564,8 @@ parse_bin(struct parsing *p, const struct flag *flag, const char *value)
 	forget_checks(&p->options->test.cluster.node);
 	p->options->test.cluster.node.program = NULL;
 	p->options->source = p->options->node = NULL;
-	p->options->in_c = value;
-	return parse_text(p, flag, value);
+	p->options->in_c = bin_source_expand(&p->options->arena, value);
+	return parse_text(p, flag, p->options->in_c);
 }
 
 static void

@@ -20,6 +20,7 @@
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/value/digest.h"
+#include "harness/value/listing.h"
 #include "node_source.h"
 #include "recipe.h"
 #include "watched.h"
@@ -123,6 +124,27 @@ bool
 bin_source_is(const char *path)
 {
 	return recipe_for(path) != NULL;
+}
+
+const char *
+bin_source_expand(struct arena *arena, const char *word)
+{
+	struct c_list files = {0};
+	char **paths;
+
+	if (!file_is_folder(word) || recipe_for(word) != NULL || why_not_built(word) != NULL ||
+	    *listing_paths(arena, word, "/Makefile") != NULL || *listing_paths(arena, word, "/CMakeLists.txt") != NULL)
+		return word;
+	paths = listing_paths(arena, word, matches("*/", word) ? "*" : "/*");
+	for (char **path = paths; *path != NULL; path++)
+		if (c_program_is_source(*path) && c_program_has_entry(*path))
+			c_list_add(arena, &files, *path);
+	if (files.count == 0)
+		return word;
+	for (char **path = paths; *path != NULL; path++)
+		if (c_program_is_source(*path) && file_is_regular(*path))
+			c_list_add(arena, &files, *path);
+	return c_list_join(arena, &files, ",") + 1;
 }
 
 bool

@@ -7,6 +7,8 @@
 
 #include <stdbool.h>
 
+#include "harness/value/arena.h"
+
 #define BIN_SOURCE_SLOW_S        10                /* of processor time */
 #define BIN_SOURCE_SLOW_VARIABLE "EDDY_SLOW_AFTER" /* sets another number */
 
@@ -37,6 +39,11 @@ void bin_source_advise(void);
 
 /* Returns whether a file or folder is source for which eddy has a recipe. */
 bool bin_source_is(const char *path);
+/*
+ * Returns one word for all C files in a folder (c_program.h), beginning with the entry's file. Any other word stays
+ * as it is, and so does a project of Go, Cargo, make or CMake.
+ */
+const char *bin_source_expand(struct arena *, const char *word);
 /* Returns whether eddy can build `bin` with a race detector. For C that is only known after the plain build. */
 bool bin_source_has_race_detector(const char *bin);
 

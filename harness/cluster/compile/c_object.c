@@ -159,14 +159,15 @@ add_programs(const struct c_object *o, const char *source, struct c_list *names)
 	return 0;
 }
 
+/* Makes the struct program the entry. */
 static int
-find_entry(struct c_object *o)
+find_program(struct c_object *o)
 {
 	const struct c_program *p = o->program;
 	struct c_list names = {0};
 	int status = 0;
 
-	o->entry = o->has_main ? "main" : name_after_file(p);
+	o->entry = name_after_file(p);
 	if (c_list_has(&o->exports, o->entry))
 		return 0;
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++)
@@ -174,8 +175,8 @@ find_entry(struct c_object *o)
 	if (status != 0)
 		return status;
 	if (names.count == 0)
-		return tool_fail(EXIT_CRASH, "%s must define main(), or 'const struct program %s' without 'static'. %s",
-		    p->name, o->entry, TOOL_CC_MORE_FILES);
+		return tool_fail(EXIT_CRASH, "%s must define %s'const struct program %s' without 'static'. %s", p->name,
+		    o->has_main ? "" : "main(), or ", o->entry, TOOL_CC_MORE_FILES);
 	if (names.count > 1)
 		return tool_fail(EXIT_CRASH, "%s defines several programs:%s. Keep one, or call one %s", p->name,
 		    c_list_join(p->arena, &names, " "), o->entry);
@@ -200,18 +201,18 @@ c_object_hide(struct c_object *o)
 
 /* ---- compiling ------------------------------------------------------------- */
 
-/* Other programs must not find eddy's headers in place of their own. nm(1) could not read an object for LTO. */
+/* No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. */
 const char *
 c_object_compiler(const struct c_program *p)
 {
 	if (!p->uses_runtime)
 		return "$CC " DEBUG " -pthread $CFLAGS -fno-lto";
-	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu11 " DEBUG " -Wall -Wextra -Wno-unused-parameter " TOOLCHAIN_CFLAGS
-	       " $CFLAGS -fno-lto";
+	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu11 " DEBUG
+	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
-int
-c_object_compile(struct c_object *o, const char *flags)
+static int
+compile_sources(struct c_object *o, const char *flags, const char *macro)
 {
 	const struct c_program *p = o->program;
 	const char *parts = "";
@@ -223,8 +224,8 @@ c_object_compile(struct c_object *o, const char *flags)
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];
 
 		status = tool_run(&o->tool,
-		    c_program_command(
-			p, "%s %s -c -o %s %s", c_object_compiler(p), flags, part, c_program_input(p, source)),
+		    c_program_command(p, "%s %s %s -c -o %s %s", c_object_compiler(p), flags, macro, part,
+			c_program_input(p, source)),
 		    "does not compile");
 		parts = arena_printf(p->arena, "%s %s", parts, part);
 	}
@@ -234,9 +235,23 @@ c_object_compile(struct c_object *o, const char *flags)
 		    c_program_command(p, "$CC -r -nostdlib -o %s%s%s", quoted(o, o->path), parts, p->objects),
 		    "does not link");
 	}
-	if (status == 0)
-		status = read_symbols(o);
-	return status != 0 ? status : find_entry(o);
+	return status != 0 ? status : read_symbols(o);
+}
+
+/* A runtime with its own main(), like that of the tutorial's chapter 8, expects the program's name in PROGRAM. */
+int
+c_object_compile(struct c_object *o, const char *flags)
+{
+	int status = compile_sources(o, flags, "");
+
+	if (status != 0)
+		return status;
+	if (!o->has_main)
+		return find_program(o);
+	if (o->program->uses_runtime && c_list_has(&o->imports, "PROGRAM") && (status = find_program(o)) == 0)
+		status = compile_sources(o, flags, arena_printf(o->program->arena, "-w -DPROGRAM=%s", o->entry));
+	o->entry = "main";
+	return status;
 }
 
 /* ---- linking --------------------------------------------------------------- */

@@ -156,6 +156,13 @@ c_program_mentions(const char *word, const char *text)
 	return is_found;
 }
 
+bool
+c_program_has_entry(const char *word)
+{
+	return c_program_mentions(word, "main(") || c_program_mentions(word, "main (") ||
+	       c_program_mentions(word, "struct program ");
+}
+
 /* ---- sources and flags ------------------------------------------------------- */
 
 const char *
@@ -210,6 +217,21 @@ has_cxx(struct arena *arena, const char *word)
 	return false;
 }
 
+/* Returns the flag for the usual layout, with headers in include/ beside src/; or "". The shell splits flags at spaces.
+ */
+static const char *
+include_flag(struct arena *arena, const char *word)
+{
+	const struct c_list files = c_program_split(arena, word);
+	const char *folder = dirname(arena_printf(arena, "%s", files.items != NULL ? files.items[0] : word));
+	const char *real = real_path(arena, folder), *flag = arena_printf(arena, " -I%s/../include", folder);
+
+	return real != NULL && fnmatch("*/src", real, 0) == 0 && strpbrk(folder, " \t\n") == NULL &&
+		       file_is_folder(flag + strlen(" -I"))
+		   ? flag
+		   : "";
+}
+
 /* A source among the flags of the compiler joins those in LDFLAGS. */
 static struct c_request
 request_of_user(struct arena *arena, const char *word)
@@ -228,6 +250,7 @@ request_of_user(struct arena *arena, const char *word)
 		r.cc = *setting("CXX") != '\0' ? setting("CXX") : "c++";
 		r.cflags = arena_printf(arena, "-std=gnu++20 %s %s", r.cflags, setting("CXXFLAGS"));
 	}
+	r.cflags = arena_printf(arena, "%s%s", r.cflags, include_flag(arena, word));
 	return r;
 }
 

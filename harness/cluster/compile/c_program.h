@@ -52,6 +52,8 @@ const char *c_program_join(struct arena *, char *const *words, int *count);
 const char *c_program_real_name(struct arena *, const char *word);
 /* Returns whether one of the C files in a word has this text. */
 bool c_program_mentions(const char *word, const char *text);
+/* Returns whether its text mentions main() or a struct program. */
+bool c_program_has_entry(const char *word);
 
 /*
  * Finds out what a word names, and adds its files to watched.h. The sources need not compile. Returns an exit status:
@@ -74,6 +76,7 @@ enum c_fact {
 	C_HAS_MAIN = 1 << 4,      /* of its own */
 	C_HAS_THREADS = 1 << 5,
 	C_READS_CLOCK = 1 << 6, /* that of the system */
+	C_LACKS_BUILD = 1 << 7, /* it is a binary whose sources do not compile here */
 };
 
 /* Keeps the facts for the rest of this command, and for the eddys that it starts. */

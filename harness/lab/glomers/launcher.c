@@ -34,8 +34,7 @@ static bool
 is_program(const char *path)
 {
 	if (c_program_is_source(path))
-		return c_program_mentions(path, "main(") || c_program_mentions(path, "main (") ||
-		       c_program_mentions(path, "struct program ");
+		return c_program_has_entry(path);
 	return bin_source_is(path) || os_is_program(path) || bare_word_script_pattern(path) != NULL;
 }
 
@@ -49,9 +48,12 @@ refuse_folder(struct arena *arena, const char *stage, const char *folder)
 	const bool is_project = unbuilt_advise(folder, &advice);
 
 	for (int level = 0; level < LEVELS_MAX && count == 0; level++) {
-		for (char **path = listing_paths(arena, folder, pattern); *path != NULL; path++)
-			if (is_program(*path) && !(is_project && c_program_is_source(*path)) && count++ < PROPOSALS_MAX)
+		for (char **path = listing_paths(arena, folder, pattern); *path != NULL; path++) {
+			const char *word = bin_source_expand(arena, *path);
+
+			if (is_program(word) && !(is_project && c_program_is_source(word)) && count++ < PROPOSALS_MAX)
 				propose(&text, stage, *path);
+		}
 		pattern = arena_printf(arena, "%s/*", pattern);
 	}
 	if (count > PROPOSALS_MAX)
@@ -119,6 +121,7 @@ launcher_prepare(struct entrant *e, const char *stage)
 	struct shell_words *words = shell_words_new(arena);
 	bool is_for_launcher = program_is_in_path(e->bin) && !program_runs_local_module(e->bin, e->arguments);
 
+	e->bin = bin_source_expand(arena, e->bin);
 	if (!program_is_in_path(e->bin) && file_is_folder(e->bin) && !bin_source_is(e->bin))
 		refuse_folder(arena, stage, e->bin);
 	refuse_run(e, stage);

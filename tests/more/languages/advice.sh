@@ -24,9 +24,9 @@ mkdir 'my project' && printf 'node:\n\tcc -g -o node ../deep.c -ljansson\n' >'my
 check 'a Makefile' says 254 'make -C .* -g ' "$eddy" glomers 1 'my project'
 check 'the advice builds it' follow
 check 'and the program passes' passes 'my project/node'
-mkdir sources && cp other.c deep.c sources
-check 'a folder' says 254 'glomers 1 sources/deep.c' "$eddy" glomers 1 sources
-check 'proposes no file that is no program' lacks other.c
+mkdir -p above/sources && cp other.c deep.c above/sources && cp other.c above
+check 'a folder of C files is proposed whole' says 254 'glomers 1 above/sources$' "$eddy" glomers 1 above
+check 'a file that is no program is not' lacks other.c
 
 echo 'const a = 1;' | tee node.ts node.zig >node.lisp
 check 'Zig' says 254 'zig build-exe node.zig' "$eddy" glomers 1 node.zig
