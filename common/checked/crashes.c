@@ -65,6 +65,9 @@ tell_heap_caller(void *block, bool of_free)
 	    checked_site_of(callers.frames, HEAP_CALLERS), "it was %s here", of_free ? "freed" : "allocated");
 }
 
+/* The sanitizer prefers a live block to a freed one. A block that begins further behind an address may be unrelated. */
+#define NEAR_BYTES 8
+
 void
 checked_on_bad_access(const char *kind, void *address)
 {
@@ -79,7 +82,10 @@ checked_on_bad_access(const char *kind, void *address)
 	check_beyond_state(address);
 	if (address != NULL)
 		region = checked_process.sanitizer->locate(address, name, sizeof(name), &start, &size);
-	if (strcmp(region, "heap") == 0) {
+	if (strcmp(region, "heap") == 0 && (char *)start - (char *)address > NEAR_BYTES) {
+		checked_error(title_of(kind), "The address is in no allocation. Check the index, and whether the "
+					      "pointer is from before a realloc() or free().");
+	} else if (strcmp(region, "heap") == 0) {
 		checked_error(title_of(kind), "The address is at byte %td of an allocation of %zu bytes.",
 		    (char *)address - (char *)start, size);
 		tell_heap_caller(start, false);
