@@ -296,6 +296,7 @@ present_run(struct shown_run *shown, struct screen *screen)
 		report_explain(&shown->run, &shown->options->test, &shown->context, NULL);
 	fflush(stdout);
 	scenario_settle_copy(shown->path, &shown->older);
+	present_ask_valgrind(shown);
 	if (screen != NULL) {
 		screen_free(screen);
 		screen_add_all(screen, presented == PRESENTED_NOTHING ? &shown->offer : &shown->screen);

@@ -42,4 +42,7 @@ void present_print(struct shown_run *, enum rendered);
 /* Prints the summary of a run of this process that has passed, for a terminal. */
 void present_passed_run(const struct shown_run *);
 
+/* After the failure of a program in C, it warns on stderr if Valgrind finds a use of memory that was never set. */
+void present_ask_valgrind(struct shown_run *);
+
 #endif
