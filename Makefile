@@ -211,6 +211,11 @@ origin_of = harness/make/origin.sh $(1).c $(BUILD)/obj/$(1).d '$(NODE_CC)' \
 link_with_origin = $(if $(filter $(1).c,$(edited)), \
 	$(origin_of) | harness/make/embed.sh eddy_origin | $(link) -x c -,$(link)) $(node_linker)
 $(call object,$(edited)): savings += $(if $(filter yes,$(SAVINGS)),-Og -fno-optimize-sibling-calls)
+# Its origin and its debug information have the path of the checkout, which may be moved.
+$(call object,$(edited)): $(BUILD)/gen/checkout
+$(BUILD)/gen/checkout: FORCE
+	$(mkdir)
+	@pwd -P | cmp -s - $@ || pwd -P >$@
 define link_node
 $(mkdir)
 $(quiet)if [ ! -e $(word 2,$^) ]; then $(forgive); elif ! { $(call short,LD,$@); $(call link_with_origin,$(1)/$*); }; then \

@@ -3,10 +3,15 @@
 
 #include <err.h>
 #include <signal.h>
+#include <string.h>
 
+#include "bare_word.h"
 #include "harness/cluster/compile/bin_source.h"
+#include "harness/cluster/compile/c_origin.h"
 #include "harness/cluster/compile/checked_build.h"
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
+#include "harness/run/workload/registry.h"
 #include "harness/vtime/vtime.h"
 
 /* A node on the runtime can cooperate, as in a lab. That needs no tracer, but leaves it the real system. */
@@ -41,7 +46,7 @@ build_asked(struct options *o)
 
 	if ((facts & C_IS_COMPILED) != 0)
 		return bin_source_build(o->in_c, BIN_CHECKED, false);
-	if ((facts & C_IS_STALE) != 0)
+	if ((facts & (C_IS_STALE | C_LACKS_BUILD)) != 0)
 		return tool_fail(EXIT_ARGUMENTS,
 		    "this run needs the checks of %s: build it again, or name its sources with --bin", o->in_c);
 	if (checked_build_kind(o->in_c) != CHECKED_KIND_UNKNOWN)
@@ -52,15 +57,18 @@ build_asked(struct options *o)
 	return 0;
 }
 
-/*
- * A run in real time cannot be repeated, so it has only the checked build. But where eddy stands in for Maelstrom, a
- * binary runs as it is.
- */
+/* Where eddy stands in for Maelstrom, it only runs the binary. */
+static bool
+is_only_run(const struct options *o)
+{
+	return o->command == COMMAND_TEST && (o->test.as_maelstrom || o->test.called_maelstrom) &&
+	       !c_program_is_source(o->in_c);
+}
+
 int
 checked_options_build(struct options *o)
 {
-	struct node_options *node = &o->test.cluster.node;
-	const bool is_real = o->command == COMMAND_TEST;
+	const struct node_options *node = &o->test.cluster.node;
 	int status;
 
 	if (node->cooperative && (c_program_facts(o->in_c) & C_READS_CLOCK) != 0)
@@ -69,17 +77,53 @@ checked_options_build(struct options *o)
 		    o->in_c);
 	if (node->checked)
 		return build_asked(o);
-	if (!checked_options_wanted(o->in_c) ||
-	    (is_real && (o->test.as_maelstrom || o->test.called_maelstrom) && !c_program_is_source(o->in_c)))
+	if (!checked_options_wanted(o->in_c) || is_only_run(o))
 		return 0;
-	if ((status = bin_source_build(o->in_c, BIN_CHECKED, false)) != 0)
-		return status == 128 + SIGINT ? status : 0;
-	node->checked = is_real;
-	if (is_real && !o->test.quiet)
-		warnx("this tests the checked build of %s, which is slower. To measure speed, "
-		      "set " NODE_SOURCE_CHECKED_VARIABLE "=off",
-		    o->in_c);
-	return 0;
+	status = bin_source_build(o->in_c, BIN_CHECKED, false);
+	return status == 128 + SIGINT ? status : 0;
+}
+
+static bool
+is_built_in(struct arena *arena, const char *binary)
+{
+	const char *path = c_program_real_name(arena, binary), *name = path != NULL ? strrchr(path, '/') + 1 : "";
+	const char *const nodes[] = {name, arena_printf(arena, "broken:%s", name), NULL};
+
+	for (const char *const *node = nodes; path != NULL && *node != NULL; node++) {
+		const char *ours = c_program_real_name(arena, bare_word_node(arena, *node).bin);
+
+		if (registry_find(*node) != NULL && ours != NULL && strcmp(ours, path) == 0)
+			return true;
+	}
+	return false;
+}
+
+const char *
+checked_options_advice(struct arena *arena, const char *word)
+{
+	const unsigned facts = c_program_facts(word);
+	const char *source = arena_printf(arena, "%s.c", word);
+
+	if ((facts & C_IS_COMPILED) != 0 && !node_source_is_checked())
+		return "Unset " NODE_SOURCE_CHECKED_VARIABLE " to get the checks";
+	if (facts != 0 || !c_origin_may_be_c(word) || is_built_in(arena, word) ||
+	    checked_build_kind(word) != CHECKED_KIND_UNKNOWN)
+		return NULL;
+	return arena_printf(arena,
+	    "If %s is written in C, name its source files in its place (--bin %s), or build it with `eddy build`", word,
+	    file_is_regular(source) ? tool_quote(arena, source) : "node.c,other.c");
+}
+
+const char *
+checked_options_advice_for(struct arena *arena, const struct options *o)
+{
+	if (o->in_c == NULL || o->test.called_maelstrom)
+		return NULL;
+	if (checked_options_wanted(o->in_c) && is_only_run(o))
+		return "Leave out --as-maelstrom to get the checks";
+	if (checked_options_wanted(o->in_c) && o->race_detector && bin_source_has_race_detector(o->in_c))
+		return "Leave out --race-detector to get the checks";
+	return checked_options_advice(arena, o->in_c);
 }
 
 const char *

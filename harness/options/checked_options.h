@@ -1,4 +1,7 @@
-/* Puts into the options how a program in C runs: linked or as processes, plain or checked. */
+/*
+ * Puts into the options how a program in C runs. The program that the user named always runs, as processes unless its
+ * sources prove that linking is safe. Its checked build can only add a finding, unless --checked asks for that alone.
+ */
 #ifndef CHECKED_OPTIONS_H
 #define CHECKED_OPTIONS_H
 
@@ -11,6 +14,15 @@ bool checked_options_unlink(struct options *);
 bool checked_options_wanted(const char *word);
 /* Makes that build if it is wanted or asked for. Returns an exit status. It is a part of options_build(). */
 int checked_options_build(struct options *);
+
+/*
+ * Returns a sentence on how to get the checks, for a program without a checked build. Returns NULL for a built-in node,
+ * for another language, and if a warning has given the reason already.
+ */
+const char *checked_options_advice(struct arena *, const char *word);
+/* The same for the program of these options, whose flags may be the reason. */
+const char *checked_options_advice_for(struct arena *, const struct options *);
+#define CHECKED_OPTIONS_UNCHECKED "this test did not look for memory errors. " /* comes before such a sentence */
 
 /* Returns the path of the checked build that belongs to the plain node of these options, or NULL. */
 const char *checked_options_program(const struct options *);

@@ -136,18 +136,24 @@ checked_run_has_error(const struct options *o, enum checked_extent extent)
 	return trial == TRIAL_ERROR_IN_C;
 }
 
-/* In real time no plain run has shown yet whether only the checks have filled the stack. */
 bool
-checked_run_give_up(struct options *o, struct run *run)
+checked_run_give_up(struct options *o, const struct run *run)
 {
-	const enum trial trial = trial_of(run);
-	const bool is_deep = trial == TRIAL_STACK_IS_FULL && o->command == COMMAND_TEST;
-
-	if ((trial != TRIAL_NOT_STARTED && !is_deep) || !checked_options_leave(o) ||
-	    (is_deep && try_run(o, CHECK_ALL) != TRIAL_PASSED))
+	if (!has_not_started(run) || !checked_options_leave(o))
 		return false;
-	count_trial(trial);
+	count_trial(TRIAL_NOT_STARTED);
 	return true;
+}
+
+bool
+checked_run_adds_finding(struct run *checked, const struct run *plain)
+{
+	const enum trial trial = trial_of(checked);
+
+	if (trial == TRIAL_ERROR_IN_C || (trial == TRIAL_STACK_IS_FULL && plain->crashed))
+		return true;
+	count_trial(trial);
+	return false;
 }
 
 /* The two builds of one run. */
@@ -293,7 +299,7 @@ extent_words(struct arena *arena, const struct options *o)
 		    "%" PRIu64 " of %" PRIu64 " seeds were checked for errors in C%s; --checked checks all", checked,
 		    tally->runs, tally->partly > 0 ? ", long runs only in part" : "");
 	if (checked == 0)
-		return "no run was checked for errors in C; --checked shows why";
+		return "no run was checked for errors in C; `eddy sim --checked` shows why";
 	if (o->explore.wanted)
 		return "only one run before the search was checked for errors in C; --checked checks all";
 	return "only the beginning of this long run was checked for errors in C; --checked checks all";
@@ -304,16 +310,21 @@ checked_run_end(const struct options *o, int status)
 {
 	const bool has_failed = status == verdict_exit_status(VERDICT_INVALID) || status == EXIT_CRASH;
 	const bool asks_compiler = !o->test.quiet && o->in_c != NULL && checked_options_wanted(o->in_c);
-	const bool lacks_verdict = status == 0 && tally != NULL && tally->not_started > 0;
+	const bool lacks_verdict =
+	    status == 0 && tally != NULL && tally->not_started > 0 && o->test.cluster.node.checked;
 	struct arena arena = {0};
+	const char *advice;
 
 	fflush(stdout);
+	if ((status == 0 || has_failed) && tally == NULL && !o->test.quiet &&
+	    (advice = checked_options_advice_for(&arena, o)) != NULL)
+		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
 	if (status == 0 && tally != NULL && !lacks_verdict && !o->test.quiet)
 		warnx("%s", extent_words(&arena, o));
 	fputs(checked_run_warnings(&arena, "eddy: warning: ", asks_compiler ? o->in_c : NULL, has_failed), stderr);
 	if (lacks_verdict)
 		warnx("the verdict is UNKNOWN, since the checks could not run. That is no fault of the program. Try "
-		      "another compiler with CC, or do without them: " NODE_SOURCE_CHECKED_VARIABLE "=off");
+		      "another compiler with CC, or leave out --checked");
 	arena_free(&arena);
 	return lacks_verdict ? verdict_exit_status(VERDICT_UNKNOWN) : status;
 }

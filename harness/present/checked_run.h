@@ -29,8 +29,10 @@ enum checked_outcome checked_run_choose(struct options *, enum checked_extent);
 /* Returns whether a run of options that have a checked build already ends with an error in C. */
 bool checked_run_has_error(const struct options *, enum checked_extent);
 
-/* Returns whether the checks themselves may have ended this run. Only then the options are of use: they are plain. */
-bool checked_run_give_up(struct options *, struct run *);
+/* Returns whether a run with --checked has died at its start. Only then the options are of use: they are plain. */
+bool checked_run_give_up(struct options *, const struct run *);
+/* Returns whether a checked run in real time has proven a fault of the program. Otherwise it counts the run. */
+bool checked_run_adds_finding(struct run *checked, const struct run *plain);
 
 /* Call it before all runs of a command. With NULL, they are known to have a checked build. */
 void checked_run_begin(const struct options *);
@@ -40,7 +42,7 @@ void checked_run_set_count(uint64_t runs);
 const char *checked_run_count_words(struct arena *);
 /*
  * Call it after them, with the exit status. It prints their warnings on stderr, and how much of a pass was checked.
- * Returns the status, which is no longer that of a pass if the checked build could not start.
+ * Returns the status, which is no longer that of a pass if the build of --checked could not start.
  */
 int checked_run_end(const struct options *, int status);
 /* Or call this, which only returns the warnings. A failure also gets the compiler's, unless `word` is NULL. */

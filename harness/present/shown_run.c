@@ -1,10 +1,15 @@
 /* Draws the options of a seed, and runs and records it. */
 #include "present.h"
 
+#include <err.h>
+#include <sys/param.h>
 #include <unistd.h>
 
+#include "harness/options/checked_options.h"
 #include "harness/os/trouble.h"
 #include "harness/scenario/scenario.h"
+
+#define BEYOND_CRASH_S 10 /* how much longer than a crashed run its checked run in real time may be */
 
 bool
 shown_run_is_drawn(const struct shown_run *shown)
@@ -69,13 +74,58 @@ change_build(struct shown_run *shown, enum checked_outcome outcome)
 	return true;
 }
 
+/*
+ * It follows the plain run, so it cannot disturb that or leave files to it. A finding is repeated for the store, but
+ * it also counts if it does not recur.
+ */
+static void
+check_in_real_time(struct shown_run *shown)
+{
+	struct test_options *test = &shown->checked.test, silent;
+	struct run run;
+
+	if (checked_options_program(shown->options) == NULL || shown->run.signal != 0 || shown->run.workload_failed)
+		return;
+	shown->checked = *shown->options;
+	checked_options_use(&shown->checked);
+	if (!test->quiet)
+		warnx("%s has run. Now its checked build gets the same test; " NODE_SOURCE_CHECKED_VARIABLE
+		      "=off skips that",
+		    shown->options->in_c);
+	if (shown->run.crashed)
+		test->schedule.time_limit_s =
+		    MIN(test->schedule.time_limit_s, shown->run.duration_ns / 1000000000 + BEYOND_CRASH_S);
+	silent = *test;
+	test_silence(&silent, TEST_NEEDS_REPORT);
+	run_test(&run, &silent);
+	if (run.signal == 0 && checked_run_adds_finding(&run, &shown->run)) {
+		shown->options = &shown->checked;
+		run_replace(&shown->run, &run);
+		run_test(&run, test);
+		if (run.mishap.ending.is_error_in_c) {
+			run_replace(&shown->run, &run);
+			return;
+		}
+	}
+	run_free(&run);
+}
+
 void
 shown_run_do_checked(struct shown_run *shown, enum checked_extent extent)
 {
-	const enum checked_outcome outcome = shown_run_check(shown, extent);
+	const struct options *named = shown->options;
+	enum checked_outcome outcome;
 
+	if (named->command == COMMAND_TEST) {
+		shown_run_do(shown);
+		check_in_real_time(shown);
+		return;
+	}
+	outcome = shown_run_check(shown, extent);
 	shown_run_do(shown);
-	if (!change_build(shown, outcome))
+	if (outcome == CHECKED_FAILS && run_exit_status(&shown->run) == 0) /* only the named program can pass */
+		shown->options = named;
+	else if (!change_build(shown, outcome))
 		return;
 	if (shown->recording != NULL &&
 	    (fseek(shown->recording, 0, SEEK_SET) == -1 || ftruncate(fileno(shown->recording), 0) == -1))

@@ -1013,6 +1013,14 @@ run_test(struct run *run, const struct test_options *options)
 }
 
 void
+run_replace(struct run *run, const struct run *other)
+{
+	run_free(run);
+	*run = *other;
+	run->protocol.arena = &run->history.arena;
+}
+
+void
 run_free(struct run *run)
 {
 	history_free(&run->history);

@@ -70,6 +70,8 @@ struct run {
  */
 void run_test(struct run *, const struct test_options *);
 void run_free(struct run *);
+/* Frees a run, and moves another one into its place. A run points into itself, so an assignment would not do. */
+void run_replace(struct run *, const struct run *other);
 
 /* Returns 0 (valid), 1 (invalid), 2 (unknown), 255 (crashed), or 128 + the signal that interrupted the run. */
 int run_exit_status(const struct run *);

@@ -9,6 +9,7 @@
 
 #include "common/toolkit/array.h"
 #include "fnv.h"
+#include "harness/cluster/compile/c_program.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/value/digest.h"
@@ -234,6 +235,8 @@ image_of(struct execution *x, const struct thread *t)
 	if (image->path == NULL) {
 		*image = (struct image){
 		    .execution = x, .path = arena_printf(&x->arena, "%s", path), .built = status.st_mtime};
+		if ((c_program_facts(path) & C_IS_STALE) != 0) /* a copy has a new time, but the old checksums */
+			image->newer = "a source file";
 		if (!is_installed(path)) /* a user's own program may be called bin/node, too */
 			load(image, t->tid);
 		if (image->count == 0)

@@ -49,20 +49,45 @@ c_origin_text(const struct c_program *p)
 	return sums != NULL ? arena_printf(p->arena, "%s%s", text, sums) : NULL;
 }
 
-char *
-c_origin_find(struct arena *arena, const char *binary, const char *beginning)
+/* A large file counts as empty. */
+static struct buffer
+read_binary(const char *path)
 {
 	struct buffer bytes = {0};
 	struct stat status;
-	char *rest = NULL;
-	const char *at;
 
-	if (stat(binary, &status) == 0 && S_ISREG(status.st_mode) && status.st_size <= BINARY_MAX &&
-	    file_read(&bytes, binary, BINARY_MAX) &&
-	    (at = memmem(buffer_string(&bytes), bytes.length, beginning, strlen(beginning))) != NULL)
-		rest = arena_printf(arena, "%s", at + strlen(beginning));
+	if (stat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size <= BINARY_MAX)
+		file_read(&bytes, path, BINARY_MAX);
+	return bytes;
+}
+
+static const char *
+find(struct buffer *bytes, const char *text)
+{
+	return memmem(buffer_string(bytes), bytes->length, text, strlen(text));
+}
+
+char *
+c_origin_find(struct arena *arena, const char *binary, const char *beginning)
+{
+	struct buffer bytes = read_binary(binary);
+	const char *at = find(&bytes, beginning);
+	char *rest = at != NULL ? arena_printf(arena, "%s", at + strlen(beginning)) : NULL;
+
 	buffer_free(&bytes);
 	return rest;
+}
+
+bool
+c_origin_may_be_c(const char *binary)
+{
+	struct buffer bytes = read_binary(binary);
+	const bool has_c = find(&bytes, "GCC: (") || find(&bytes, "clang version") || find(&bytes, "libjansson");
+	const bool may_be =
+	    has_c && !find(&bytes, "/rustc") && !find(&bytes, "Go buildinf") && !find(&bytes, "Py_BytesMain");
+
+	buffer_free(&bytes);
+	return may_be && !c_program_is_script(binary);
 }
 
 bool

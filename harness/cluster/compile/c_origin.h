@@ -21,5 +21,7 @@ const char *c_origin_change(const struct c_origin *, struct arena *);
 
 /* Returns the rest of a string in a binary, behind its beginning, or NULL. Large files are not searched. */
 char *c_origin_find(struct arena *, const char *binary, const char *beginning);
+/* Returns whether a binary has the marks of a C compiler, and none of Rust, Go or Python. Use it only for advice. */
+bool c_origin_may_be_c(const char *binary);
 
 #endif

@@ -27,6 +27,8 @@
 	"const char *__tsan_default_suppressions(void) { return " \
 	"\"race:json_incref\\nrace:json_decref\\nrace:json_delete\\n\"; }\n"
 
+#define UNPROVEN (C_NEEDS_PROCESS | C_NEEDS_TRACER) /* the facts of a program that eddy has not examined */
+
 struct build {
 	struct arena arena;
 	const char *word;
@@ -232,7 +234,7 @@ leave_unless_node(struct build *b)
 {
 	if (b->program.uses_runtime)
 		return 0;
-	c_program_set_facts(b->word, C_HAS_MAIN | C_NEEDS_PROCESS | C_NEEDS_TRACER);
+	c_program_set_facts(b->word, C_HAS_MAIN | UNPROVEN);
 	return start_again(b);
 }
 
@@ -322,7 +324,10 @@ node_source_build(const char *word, enum node_product product, const char *outpu
 	return take_steps(&(struct build){.word = word, .output = output, .quiet = quiet}, steps[product]);
 }
 
-/* Takes the steps for the sources of a binary, once in a command. The binary can be tested even if they fail. */
+/*
+ * Takes the steps for the sources of a binary, once in a command. If they fail, nothing is proven of the binary, so it
+ * runs as it is.
+ */
 static int
 follow_origin(const char *binary, enum node_linking linking, step_fn *const *steps)
 {
@@ -341,7 +346,7 @@ follow_origin(const char *binary, enum node_linking linking, step_fn *const *ste
 	else if (status != 0 && status != 128 + SIGINT)
 		warnx("warning: %s is not checked for errors in C, since its sources do not compile here", binary);
 	if (change != NULL || status != 0)
-		c_program_set_facts(binary, C_IS_STALE);
+		c_program_set_facts(binary, UNPROVEN | (change != NULL ? C_IS_STALE : C_LACKS_BUILD));
 	arena_free(&arena);
 	return status == 128 + SIGINT ? status : 0;
 }
@@ -352,15 +357,29 @@ node_source_examine(const char *binary)
 	return follow_origin(binary, LINKING_SAFE, (step_fn *const[]){compile, set_facts, NULL});
 }
 
+/* This eddy has the node linked in, but may only use that copy if the binary's sources prove it safe. */
+static int
+simulate_binary(const char *binary, enum node_linking linking)
+{
+	static step_fn *const steps[] = {compile, link_as_legacy, set_facts, leave_unless_linked, NULL};
+	const int status = follow_origin(binary, linking, steps);
+
+	if (status != 0 || (c_program_facts(binary) & C_IS_COMPILED) != 0)
+		return status;
+	warnx(
+	    "warning: without its sources, %s runs as a process for each node, and no node_claim() is checked", binary);
+	c_program_set_facts(binary, c_program_facts(binary) | UNPROVEN);
+	return start_again(&(struct build){0});
+}
+
 int
 node_source_simulate(const char *word, enum node_linking linking)
 {
-	static step_fn *const of_binary[] = {compile, link_as_legacy, set_facts, leave_unless_linked, NULL};
 	static step_fn *const of_source[] = {leave_unless_node, compile, link_as_legacy, set_facts, leave_unless_linked,
 	    hide_names, link_simulator, NULL};
 
 	if (!c_program_is_source(word))
-		return follow_origin(word, linking, of_binary);
+		return simulate_binary(word, linking);
 	if (node_source_path != NULL)
 		return tool_fail(
 		    EXIT_ARGUMENTS, "this eddy was built for --node %s, not for %s", node_source_path, word);

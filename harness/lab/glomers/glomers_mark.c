@@ -613,6 +613,7 @@ glomers_mark(const struct entrant *e, const char *stage)
 	struct marking m = {.entrant = e, .arena = e->submission->arena, .warnings = ""};
 	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
 	const struct glomers *glomers = glomers_load(m.arena);
+	const char *advice;
 	bool passed = false;
 	int status;
 
@@ -621,6 +622,7 @@ glomers_mark(const struct entrant *e, const char *stage)
 		choose_named(m.arena, glomers, stage, chosen);
 	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
 		return status;
+	advice = checked_options_advice(m.arena, e->bin);
 	m.is_checked = build_checked(e);
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
@@ -638,6 +640,9 @@ glomers_mark(const struct entrant *e, const char *stage)
 	}
 	if (*m.warnings != '\0')
 		printf("\n%s", m.warnings);
+	fflush(stdout);
+	if (advice != NULL)
+		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
 	for (int i = 0; passed && stage == NULL && i < glomers->count; i++)
 		if (m.locked[i])
 			glomers_trim(

@@ -91,7 +91,7 @@ fi
 check 'a sweep' says 0 ' 3 of 9 seeds were checked' simulate echo.c --seeds 9
 check 'all of it' says 0 'all runs were checked' simulate echo.c --seeds 2 --checked
 check 'a challenge' says 0 '^1 run was checked for errors in C\.$' "$eddy" glomers 1 echo.c --search 0
-check 'real time' says 0 'checked build .* slower' "$eddy" test echo echo.c --node-count 1 --time-limit 1 --rate 50
+check 'real time' says 0 'the run was checked' "$eddy" test echo echo.c --node-count 1 --time-limit 1 --rate 50
 printf 'run -w echo --node echo.c\nop 0 0 echo "a"\nop 1 0 echo "\\":7319428650174600003"\n' >digits
 check 'a text that looks like a freed value' says 0 '^Valid' "$eddy" sim digits
 
@@ -101,11 +101,13 @@ cat >dies.h <<'END'
 #include <signal.h>
 __attribute__((constructor)) static void die(void) { if (MEMORY_WATCHED) raise(SIGKILL); }
 END
-for command in sim 'sim --checked' 'sim --seeds 2' test; do
+for command in sim 'sim --seeds 2' test; do
 	# shellcheck disable=SC2086 # words
-	check "$command: a checked build that cannot run" says 2 'UNKNOWN.*no fault of the program' \
+	check "$command: a checked build that cannot run" says 0 'checked build died at its start' \
 		env CFLAGS='-include dies.h' "$eddy" $command echo echo.c --node-count 1 --time-limit 1 --rate 50
 done
+check 'with --checked that leaves no verdict' says 2 'UNKNOWN.*no fault of the program' \
+	env CFLAGS='-include dies.h' "$eddy" sim echo echo.c --checked
 echo 'static int deep(int n) { volatile char a[2] = {0}; return n == 0 ? 0 : deep(n - 1) + a[n % 2]; }' >deep.h
 with_code 'if (deep(100000) != 0) return;'
 # On a busy machine, the report may take longer than a client waits.

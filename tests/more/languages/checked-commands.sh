@@ -41,7 +41,7 @@ debugs() { echo backtrace | "$eddy" debug; }
 check 'its scenario' says 255 "$named" "$eddy" sim store/scenario-echo-1
 check 'takes another node' says 0 '^Valid' "$eddy" sim store/scenario-echo-1 --node echo
 check 'a swarm' says 255 "$named" simulate --swarm --seeds 5..9 --minimise=false
-check 'real time' says 255 "$named" "$eddy" test echo node.c --node-count 1 --rate 100 --time-limit 600
+check 'real time' says 255 "$named" "$eddy" test echo node.c --node-count 1 --rate 100 --time-limit 10
 check 'a challenge is passed' says 0 PASSED "$eddy" glomers 1 node.c
 check 'with the error beside it' has_line "$named"
 "$eddy" lab start echo --lang c --out lab >/dev/null && cp node.c lab

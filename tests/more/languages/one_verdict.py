@@ -72,6 +72,7 @@ PROGRAMS = {
     "overrun": Program(NODE, "work.c", OVERRUN, ERROR, "memory outside of"),
     "freed": Program(MAIN, "node.c", FREED, ERROR, "used after it was freed"),
     "thread": Program(THREAD, "work.c", OVERRUN, ERROR, "memory outside of"),
+    "optimised": Program(NODE, "node.c", "#ifdef __OPTIMIZE__\nreturn json_null();\n#endif", INVALID),
 }
 LINE = HEAD.count("\n") + 3
 FLAGS = ["--node-count", "2", "--rate", "20", "--time-limit", "2"]
@@ -110,6 +111,11 @@ def built(files):
     return ["./node"]
 
 
+def make():
+    run("make", "build/bin/node", BUILD="build", MAKEFLAGS="", MAKELEVEL="0")
+    return ["build/bin/node"]
+
+
 def made(files):
     """A copy of the tree has the runtime's objects already."""
     for folder in "nodes", "harness", "tests/broken", "build/obj":
@@ -119,17 +125,49 @@ def made(files):
     run("cp", "-a", BUILD / "config.mk", BUILD / "gen", "build")
     run("cp", "-a", BUILD / "obj/common", "build/obj")
     shutil.move(files[0], "nodes")
-    run("make", "build/bin/node", BUILD="build", MAKEFLAGS="", MAKELEVEL="0")
-    return ["build/bin/node"]
+    return make()
+
+
+def optimised(files):
+    eddy("build", *files, CFLAGS="-O2")
+    return ["./node"]
+
+
+def stale(files):
+    """A build of the edited source would crash."""
+    words = built(files)
+    Path(files[-1]).write_text(Path(files[-1]).read_text().replace("return echo;", "abort();"))
+    return words
+
+
+def moved(files):
+    os.mkdir("before")
+    shutil.move(files[0], "before")
+    os.chdir("before")
+    made(files)
+    os.chdir("..")
+    os.rename("before", "after")
+    os.chdir("after")
+    return make()
+
+
+def in_folder(files):
+    os.mkdir("src")
+    run("mv", *files, "src")
+    return ["./src"]
 
 
 WAYS = {
     "files": list,
+    "folder": in_folder,
     "--bin": lambda files: ["--bin", ",".join(files)],
     "--node": lambda files: ["--node", ",".join(files)],
     "LDFLAGS": in_ldflags,
     "built": built,
     "made": made,
+    "-O2": optimised,
+    "stale": stale,
+    "moved": moved,
 }
 
 
@@ -141,8 +179,8 @@ def sim(p, words, *flags):
 
 
 def real(p, words):
-    """An error ends the run, so the test can wait for it."""
-    return eddy("test", "-w", "echo", *words, *FLAGS, "--time-limit", "500" if p.status == ERROR else "3", status=p.status)
+    """An error needs a second request, even on a busy machine."""
+    return eddy("test", "-w", "echo", *words, *FLAGS, "--time-limit", "10" if p.status == ERROR else "3", status=p.status)
 
 
 def sim_of_run(p, words):
@@ -191,13 +229,15 @@ COMMANDS = {
 
 
 def exists(name, way, command):
-    """A lab takes the files of a cooperative node, the Makefile one such file, and `eddy debug` a failure."""
+    """A lab takes the files of a cooperative node, the Makefile one such file, and `eddy debug` a failure with its
+    variables. Only the checks make an error certain, and a stale binary has none."""
     p = PROGRAMS[name]
     is_node = p.rest in (NODE, RENAMED)
     return (
         (command != "lab" or (way == "files" and is_node and name != "clock"))
-        and (command != "debug" or p.status != VALID)
-        and (way != "made" or (is_node and p.file == "node.c"))
+        and (command != "debug" or (p.status != VALID and p.finding and way not in ("-O2", "stale")))
+        and (way != "stale" or p.status != ERROR)
+        and (way not in ("made", "moved") or (is_node and p.file == "node.c"))
         and (way != "LDFLAGS" or p.file != "node.c")
         and (way != "--node" or command in ("sim", "sweep", "play", "debug"))
     )
@@ -207,10 +247,12 @@ def check(name, way, command):
     p = PROGRAMS[name]
     os.environ.pop("LDFLAGS", None)
     printed = COMMANDS[command](p, WAYS[way](write(p)))
-    if p.finding:
+    if way == "stale":
+        assert command == "play" or "only that binary" in printed, printed
+    elif p.finding:
         contains(printed, p.finding)
         contains(printed, f"{p.file}:{LINE}: ")
-    else:
+    elif p.status == VALID:
         assert not re.search(r"error in C|not checked|\.c:\d+: [a-z]", printed), printed
 
 
@@ -223,7 +265,7 @@ def seeded_part(cells):
         if len(pairs - met) >= least:
             met |= pairs
             chosen.append(cell)
-    return chosen
+    return [*chosen, ("optimised", "-O2", "test")]
 
 
 table = [cell for cell in product(PROGRAMS, WAYS, COMMANDS) if exists(*cell)]

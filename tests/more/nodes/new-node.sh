@@ -77,4 +77,6 @@ cp nodes/echo.c .
 check 'an edited node is checked' says 255 'echo\.c:12: json_pack' edited 'json_decref(json_pack("i", m->msg_id));'
 check 'and gets processes if it needs them' says 0 'global variables' \
 	edited 'static struct node *one; assert(one == NULL || one == n); one = n;'
+cp echo.c nodes/echo.c
+check 'also after an edit without make' says 0 'runs as a process for each node' "$eddy" sim echo
 finish
