@@ -45,12 +45,13 @@ chmod +x "$scratch/tools/logging-cc" script.c
 
 same_path_again() { before=$(programs) && forget && ids "$@" && [ "$(programs)" = "$before" ]; }
 
-# builds_once STATUS ARGUMENT...: the plain build and the checked one.
+# builds_once STATUS ARGUMENT...: the plain build, the checked one, and at most one for Valgrind.
 builds_once() {
 	: >"$scratch/calls"
 	ending=$1 && shift
 	expect "$ending" env CC="$scratch/tools/logging-cc" "$eddy" "$@" &&
-		[ "$(grep -v -e -fsanitize "$scratch/calls" | grep -c -e ' -c ')" = 1 ] &&
+		[ "$(grep -v -e -fsanitize -e -gdwarf-4 "$scratch/calls" | grep -c -e ' -c ')" = 1 ] &&
+		[ "$(grep -c -e '-gdwarf-4.* -c ' "$scratch/calls")" -le 1 ] &&
 		[ "$(grep -c -e '-fsanitize.* -c ' "$scratch/calls")" = 1 ]
 }
 
