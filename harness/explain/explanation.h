@@ -38,11 +38,11 @@ struct explanation {
 	/* The caller sets these, between explanation_begin() and explanation_finish(). */
 	struct finding finding;
 	const struct cause *cause; /* NULL: there were no experiments */
-	const char *caveat;  /* the test went beyond what the node claims, or the machine stalled; NULL: neither */
-	const char *advice;  /* beside that of advice.c; may be NULL */
-	bool is_whole;       /* show all rows, and elide much less */
-	const char *failure; /* its signature (harness/run/judge/failure.h); NULL: it has none */
-	bool has_hung;       /* a node was stopped in an endless turn, at a point that depends on the machine */
+	const char *caveat;        /* the test exceeded the promises, the machine stalled, or nodes warned; or NULL */
+	const char *advice;        /* beside that of advice.c; may be NULL */
+	bool is_whole;             /* show all rows, and elide much less */
+	const char *failure;       /* its signature (harness/run/judge/failure.h); NULL: it has none */
+	bool has_hung;             /* a node was stopped in an endless turn, at a point that depends on the machine */
 
 	struct costs *costs; /* of explanation_add_costs(); NULL: there are none */
 	struct trail trail;

@@ -396,6 +396,8 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
 	e->caveat = words_join(&e->arena, e->caveat, "\n", stalls_beside(&e->arena, run));
+	if (failed)
+		e->caveat = words_join(&e->arena, e->caveat, "\n", run->warnings.lines);
 	screen_add_all(screen, context->footer);
 	failure_of_run(failure, run);
 	e->failure = failure;

@@ -331,11 +331,20 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 	}
 }
 
+static bool
+takes_remarks(const struct test *test)
+{
+	return test->store != NULL || test->options->keeps_remarks || test->options->spectator != NULL;
+}
+
 static void
 on_print(void *arg, struct server *server, const char *line, size_t length)
 {
 	struct test *test = arg;
 
+	node_warnings_take(&test->run->warnings, &test->run->history.arena, server_id(server), line, length);
+	if (!takes_remarks(test))
+		return;
 	keep_remark(test, REMARK_PRINT, server, line, length);
 	if (test->options->cluster.node.log_stderr)
 		jepsen_log_stderr(test->log, server_id(server), line, length);
@@ -790,7 +799,6 @@ static void
 run_phases(struct test *test)
 {
 	const struct test_options *o = test->options;
-	const bool takes_remarks = test->store != NULL || o->keeps_remarks || o->spectator != NULL;
 	struct cluster_setup setup = {0};
 	const struct cluster_events events = {
 	    .ready = on_ready,
@@ -802,11 +810,11 @@ run_phases(struct test *test)
 		.died = on_died,
 		.arg = test,
 		.late = judge_may_stall(o) && !test->judging.only_checkers ? on_late : NULL,
-		.state = takes_remarks ? on_state : NULL,
+		.state = takes_remarks(test) ? on_state : NULL,
 		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
 		.mark = test->store != NULL ? on_mark : NULL,
 		.timer = o->spectator != NULL ? on_node_timer : NULL,
-		.print = takes_remarks ? on_print : NULL,
+		.print = on_print,
 		.claim = on_claim,
 		.leak = on_leak,
 		.aftermath = on_aftermath,

@@ -13,6 +13,7 @@
 #include "harness/run/store/remarks.h"
 #include "harness/value/history.h"
 #include "machine_stalls.h"
+#include "node_warnings.h"
 #include "test.h"
 
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
@@ -36,17 +37,18 @@ struct run {
 	const struct workload *workload; /* whose checker has judged it; NULL: none has */
 	struct judging judging;
 	enum verdict verdict;
-	bool crashed;              /* Maelstrom would exit with status 255 here, without results */
-	bool workload_failed;      /* it has crashed since the workload broke down: no node is to blame */
-	const char *leak;          /* one line on data that an earlier run has left to this one; NULL: there is none */
-	int signal;                /* the signal that interrupted the run; 0: none */
-	struct buffer report;      /* text for people: why the run crashed, and which nodes never answered */
-	struct mishap mishap;      /* in the history's arena */
-	struct protocol protocol;  /* the nodes' violations of the protocol */
-	struct claims claims;      /* a broken one has ended the run: the results have nothing else */
-	const struct value *storm; /* a message storm has ended the run: the same holds; NULL: none has */
-	enum run_cut cut;          /* the same again, and the verdict is unknown */
-	uint64_t late;             /* replies to closed clients that were excused, since faults may stall nodes */
+	bool crashed;         /* Maelstrom would exit with status 255 here, without results */
+	bool workload_failed; /* it has crashed since the workload broke down: no node is to blame */
+	const char *leak;     /* one line on data that an earlier run has left to this one; NULL: there is none */
+	int signal;           /* the signal that interrupted the run; 0: none */
+	struct buffer report; /* text for people: why the run crashed, and which nodes never answered */
+	struct node_warnings warnings; /* in the history's arena */
+	struct mishap mishap;          /* in the history's arena */
+	struct protocol protocol;      /* the nodes' violations of the protocol */
+	struct claims claims;          /* a broken one has ended the run: the results have nothing else */
+	const struct value *storm;     /* a message storm has ended the run: the same holds; NULL: none has */
+	enum run_cut cut;              /* the same again, and the verdict is unknown */
+	uint64_t late;                 /* replies to closed clients that were excused, since faults may stall nodes */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */

@@ -184,12 +184,6 @@ def test_an_exception_has_its_line():
         ("helper.reply(src, { type: 'echo_ok' }, body);", "the client's request second"),
         ("helper.send(helper.nodes, body);", "but got (an array, {"),
         ("helper.rpc('n0', body, 500, () => {});", "helper.rpc takes"),
-        ("helper.reply(src, body, { echo: helper.sleep(1) });", '"echo" is a promise'),
-        ("helper.reply(src, body, { echo: { all: new Set([1]) } });", '"all" is a Set'),
-        ("helper.send(src, { echo: [new Map()] });", '"echo[0]" is a Map'),
-        ("helper.rpc('lin-kv', { type: 'write', value: body.no + 1 });", '"value" is NaN'),
-        ("helper.rpc('lin-kv', { type: 'read' }).type;", "a promise, which has no .type"),
-        ("for (const node in helper.nodes) helper.send(node, body);", 'no node, client or service called "0"'),
         ("setInterval(undefined, 5);", "setInterval takes a function first"),
         ("[1].forEach(async () => body.no.such);", "TypeError"),  # nothing waits for this promise
         ("const [first] = null;", "TypeError"),
@@ -199,12 +193,22 @@ def test_an_exception_has_its_line():
         names_line(statement, "failed", words)
 
 
-def test_the_helper_names_what_it_cannot_know_or_send():
-    early = outcome('const helper = require("./helper.js");\nconst others = helper.nodes;\nhelper.run({});')["printed"]
+def test_a_failure_has_the_warnings_of_the_helper():
+    for statement, words in (
+        ("helper.reply(src, body, { echo: helper.sleep(1) });", '"echo" is a promise'),
+        ("helper.reply(src, body, { echo: { all: new Set([1]) } });", '"all" is a Set'),
+        ("helper.send(src, { echo: [new Map()] });", '"echo[0]" is a Map'),
+        ("helper.rpc('lin-kv', { type: 'write', value: body.no + 1 });", '"value" is NaN'),
+        ("helper.rpc('lin-kv', { type: 'read' }).type;", "a promise, which has no .type"),
+        ("for (const node in helper.nodes) helper.send(node, body);", 'no node, client or service called "0"'),
+    ):
+        caveat = outcome(echo_with(statement + " return;"))["caveat"]
+        assert words in caveat and "node.js:4: " in caveat, (statement, caveat)
+    early = outcome('const helper = require("./helper.js");\nconst others = helper.nodes;\nhelper.run({});')["caveat"]
     assert "helper.nodes was read before init" in early and "node.js:2" in early, early
     for kind in ("", "async "):
         code = 'require("./helper.js").run({ echo: ' + kind + '(src, body) => ({ ...body, type: "echo_ok" }) });'
-        assert "has returned a body, which is not sent" in outcome(code)["printed"], kind
+        assert "returned a body without replying" in outcome(code)["caveat"], kind
 
 
 def test_code_past_a_limit_is_stopped_at_its_line():

@@ -11,6 +11,7 @@ const timers = require("./helper_timers.js");
 const RPC_TIMEOUT_MS = 1000;
 const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 const KEYS_SHOWN = 6; // of an object, in an error
+const WARNINGS_MAX = 10;
 
 const simulated = Boolean(process.env.EDDY_SEED);
 const seed = Number(process.env.EDDY_SEED);
@@ -23,12 +24,14 @@ const requests = new Map();
 let latestTurn;
 /** @type {(() => unknown) | undefined} */
 let describe;
-/** @type {string[] | undefined} from init on */
-let nodes;
+/** @type {string[]} empty until init */
+let nodes = [];
 /** @type {Set<string> | undefined} the names of all nodes and services, whatever the program does to `nodes` */
 let servers;
-/** @type {WeakSet<Body>} the bodies that were sent, and the requests that have got a reply */
-const settled = new WeakSet();
+/** @type {Set<string>} the sender and msg_id of each request whose handler is running and has not replied */
+const unanswered = new Set();
+/** @type {Set<string>} the topics of the warnings so far */
+const warned = new Set();
 let records = /** @type {any[]} */ ([]), watched = false;
 let lastId = firstId, shown = "", allowance = 4 << 20; // how many bytes further states may take
 
@@ -71,36 +74,67 @@ function wrongCall(called, takes, given) {
   return error;
 }
 
-/**
- * Throws if JSON would silently turn a part of a message into {} or null.
- * @type {(value: any, name: string) => void}
- */
-function checkCarried(value, name) {
-  const fail = (/** @type {string} */ what, /** @type {string} */ remedy) => {
-    throw new TypeError(`"${name}" is ${what}, which no message can hold: ${remedy}`);
-  };
-  if (typeof value === "number" && !Number.isFinite(value)) fail(String(value), "check what it was computed from");
-  if (typeof value !== "object" || value === null || isFunction(value.toJSON)) return;
-  if (value instanceof Promise) fail("a promise", "await it");
-  if (value instanceof Set) fail("a Set", "send [...set]");
-  if (value instanceof Map) fail("a Map", "send Object.fromEntries(map)");
-  const isArray = Array.isArray(value);
-  for (const key of Object.keys(value)) checkCarried(value[key], isArray ? `${name}[${key}]` : key);
+// ---- warnings: a correct program may do each of these things, so none of them throws
+
+/** Returns "node.js:12: " for the program's innermost frame, or "" if the stack does not tell it from the helper's. */
+function callerPlace() {
+  const places = Array.from(String(new Error().stack).match(/[^\s(/]+\.[cm]?js:\d+/g) || []);
+  const index = places.findIndex((place) => !/^helper(_[a-z]+)?\.js:/.test(place));
+  return index > 0 ? `${places[index]}: ` : "";
 }
 
-/** The members of a reply, for the promise of one. */
+/**
+ * Logs one warning per topic. eddy shows it if the run fails.
+ * @type {(topic: string, text: string, place?: () => string) => void}
+ */
+function warn(topic, text, place = callerPlace) {
+  if (warned.has(topic) || warned.size === WARNINGS_MAX) return;
+  warned.add(topic);
+  console.error(`@warning ${place()}${text}`);
+}
+
+/**
+ * Warns if JSON turns a part of a message of this type into {} or null.
+ * @type {(type: unknown, value: any, name: string) => void}
+ */
+function checkCarried(type, value, name) {
+  const lose = (/** @type {string} */ what, /** @type {string} */ remedy) =>
+    warn(`${what} in ${kindOf(type)}`, `"${name}" is ${what}, which no message can hold: ${remedy}`);
+  if (typeof value === "number" && !Number.isFinite(value)) lose(String(value), "check what it was computed from");
+  if (typeof value !== "object" || value === null || isFunction(value.toJSON)) return;
+  if (value instanceof Promise) lose("a promise", "await it");
+  if (value instanceof Set) lose("a Set", "send [...set]");
+  if (value instanceof Map) lose("a Map", "send Object.fromEntries(map)");
+  const isArray = Array.isArray(value);
+  for (const key of Object.keys(value)) checkCarried(type, value[key], isArray ? `${name}[${key}]` : key);
+}
+
+/** The members of a reply, for the promise of one. The program may still set them. */
 const NOT_AWAITED = Object.fromEntries(["type", "code", "text", "value"].map((name) => [name, {
-  get() { throw new TypeError(`helper.rpc returns a promise, which has no .${name}: await it`); },
+  configurable: true,
+  get: () => warn("await", `helper.rpc returns a promise, which has no .${name}: await it`),
+  set(/** @type {unknown} */ value) {
+    Object.defineProperty(this, name, { value, writable: true, enumerable: true });
+  },
 }]));
 
 /**
- * Throws if a handler has returned the reply that it should have sent.
- * @type {(request: Body, result: any) => void}
+ * Calls a request's handler, and warns if it returns the reply in place of sending it.
+ * @type {(handlers: Handlers, src: string, request: Body) => void}
  */
-function checkReturned(request, result) {
-  if (!isObject(result) || result.type !== `${request.type}_ok` || settled.has(request) || settled.has(result)) return;
-  if (result.in_reply_to !== undefined) return; // it is the reply to an RPC of the handler
-  throw new TypeError(`the handler of "${request.type}" has returned a body, which is not sent: use helper.reply`);
+function handle(handlers, src, request) {
+  const { type } = request, key = `${src} ${request.msg_id}`;
+  const check = (/** @type {any} */ result) => {
+    if (!unanswered.delete(key) || !isObject(result) || result.type !== `${type}_ok`) return;
+    if (result.in_reply_to !== undefined) return; // it is the reply to an RPC of the handler
+    warn(`result of ${type}`, `the handler of "${type}" returned a body without replying: use helper.reply`, () => "");
+  };
+  // Any other promise may have a catch() of the program's, and then() would add a rejection that nothing catches.
+  const isAsync = handlers[type].constructor.name === "AsyncFunction";
+  unanswered.add(key);
+  const result = handlers[type](src, request);
+  if (isAsync && result instanceof Promise) result.then(check);
+  else check(result);
 }
 
 // ---- messages and turns
@@ -128,9 +162,7 @@ function deliver(handlers, src, body) {
     timers.remove(request.timer);
     request.callback(body);
   } else if (handlers[body.type]) {
-    const result = handlers[body.type](src, body);
-    if (result instanceof Promise) result.then((value) => checkReturned(body, value));
-    else checkReturned(body, result);
+    handle(handlers, src, body);
   } else if (body.in_reply_to !== undefined) { // perhaps for a request from before a kill
     console.log(`dropped a reply that nothing waits for: ${JSON.stringify(body)}`);
   } else {
@@ -195,7 +227,7 @@ const helper = {
 
   /** @type {string[]} */
   get nodes() {
-    if (!nodes) throw new TypeError("helper.nodes was read before init: read it in a handler, or in start()");
+    if (!servers) warn("nodes", "helper.nodes was read before init: read it in a handler, or in start()");
     return nodes;
   },
   set nodes(names) { nodes = names; },
@@ -206,11 +238,11 @@ const helper = {
       throw wrongCall(helper.send, "a node's name and a body", [dest, body]);
     }
     if (servers && !servers.has(dest) && !dest.startsWith("c")) {
-      throw new TypeError(`there is no node, client or service called ${kindOf(dest)}`);
+      warn("dest", `there is no node, client or service called ${kindOf(dest)}`);
     }
     const line = JSON.stringify({ src: helper.me, dest, body });
-    if (line.includes("null") || line.includes("{}")) checkCarried(body, "body");
-    settled.add(body);
+    if (line.includes("null") || line.includes("{}")) checkCarried(body.type, body, "body");
+    unanswered.delete(`${dest} ${body.in_reply_to}`);
     host.say(line);
   },
 
@@ -222,7 +254,6 @@ const helper = {
     if (request.msg_id === undefined && src.startsWith("c")) {
       throw wrongCall(helper.reply, "the client's request second, with its msg_id", [src, request, body]);
     }
-    settled.add(request);
     helper.send(src, { ...body, in_reply_to: request.msg_id });
   },
 
