@@ -136,9 +136,9 @@ check_head(const struct merge *m, const char *path, const struct part_head *head
 {
 	const struct part_head *model = m->model_path != NULL ? &m->model.head : head;
 
-	if (strcmp(head->version, version_of_eddy) != 0)
-		return refuse("%s is from eddy %s, but this is %s: use one version for all parts and for the merge",
-		    path, head->version, version_of_eddy);
+	if (strcmp(head->version, model->version) != 0)
+		return refuse("%s is from eddy %s, but %s is from %s: use one version for all parts", path,
+		    head->version, m->model_path, model->version);
 	if (strcmp(head->flags, model->flags) != 0)
 		return refuse("%s and %s do not belong together: their flags differ\n %s\n %s", m->model_path, path,
 		    model->flags, head->flags);
@@ -374,6 +374,9 @@ conclude(struct merge *m)
 {
 	struct totals *totals = &m->totals;
 
+	if (m->model_path != NULL && strcmp(m->model.head.version, version_of_eddy) != 0)
+		warnx("warning: these are the results of eddy %s. This version may give other runs for the same seeds",
+		    m->model.head.version);
 	totals_judge(totals, stdout);
 	if (totals->failed.count == 0 && (totals->outgrown.count > 0 || totals->in_vain.length > 0)) {
 		load_screen(m, totals_shown_seed(totals));

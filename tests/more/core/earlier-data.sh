@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# The stored parts of sweeps, links of the playground and code of its editor must still open (tests/data/README.md).
+# Stored runs, parts of sweeps, links of the playground and code of its editor must still open (tests/data/README.md).
 # The page's own scripts read them here, in Node.js, so this needs neither a browser nor emscripten.
 
 set -u
@@ -9,12 +9,7 @@ cd "$(dirname "$0")/../../.." || exit 1
 about='earlier data: '
 eddy=$build/bin/eddy stored=tests/data/playground page=harness/playground/page
 
-# A merge believes only the results of its own version, so the part gets that one.
-merge() {
-	version=$("$eddy" --version | awk 'NR == 1 { print $2 }')
-	sed "1s/\"version\":\"[^\"]*/\"version\":\"$version/" "tests/data/parts/$1.part" >"$scratch/part" &&
-		"$eddy" merge --seeds 2 "$scratch/part"
-}
+merge() { "$eddy" merge --seeds 2 "tests/data/parts/$1.part"; }
 
 unpack_link() {
 	node -e "$(cat $page/link.js)
@@ -40,7 +35,13 @@ run_draft() {
 }
 
 check 'a valid part' says 0 '^seeds 1\.\.2: 2 runs, 66 messages .*all valid$' merge valid
+check 'its version is named' has_line 'results of eddy 0\.2\+20270102'
 check 'a part with a failure' says 1 '^Value 1 was acknowledged, but is missing at n1$' merge invalid
+cp -R tests/data/runs "$scratch"
+run=$scratch/runs/broadcast/a9c820c5
+check 'a stored run is explained' says 0 'was acknowledged, but is missing at' "$eddy" why "$run"
+check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"
+check 'it is checked again' says 1 ':lost-count [1-9]' "$eddy" check "$run"
 check 'a played scenario' says 1 'Value 1 .* n2' "$eddy" sim $stored/played
 node -e DecompressionStream 2>/dev/null || skip_rest "the playground's links and saved code: no Node.js from 18 on"
 check 'its link' unpack_link
