@@ -113,7 +113,7 @@ need_nodes = missing=; for program in $(1); do [ -e $$program ] || missing="$$mi
 .PHONY: all test test-more fuzzers sanitize valgrind soak gallery renew specs coverage load bench bench-count tidy format \
 	rewrite install uninstall handout deb dist archive release arm64 test-arm check-macos clean help programs six FORCE
 ## builds eddy and all nodes, as `make` alone does
-all programs: $(programs) $(BUILD)/bin/eddy $(if $(libdw),$(BUILD)/eddy-symbols)
+all programs: $(programs) $(BUILD)/bin/eddy $(if $(libdw),$(BUILD)/eddy-symbols) $(BUILD)/compile_commands.json
 	@$(call need_nodes,$(programs))
 
 ## builds only the six plain nodes of the README, for Maelstrom
@@ -138,12 +138,12 @@ $(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -I$(1) $(public:%=-I$(1)/%) -D_GNU_SOURCE $(if $(portable),-I$(1)/$(compat) -ffp-contract=off) \
-	$(call on_target,$(pkg_cflags))
+node_cflags = -I$(1) $(public:%=-I$(1)/%) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
+	$(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
-toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program)
+toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o
 $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/gen/toolchain.h
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(wildcard nodes/*/*.h)
@@ -280,6 +280,9 @@ $(BUILD)/gen/version.c: FORCE
 	$(mkdir)
 	@version=$$(harness/make/version.sh) && line="const char *const version_of_eddy = \"$$version\";" && \
 	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
+# For clangd. It names the folder of the checkout, which may have moved.
+$(BUILD)/compile_commands.json: FORCE
+	@harness/make/compile_commands.sh $@ -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags)
 FORCE:
 
 # The benchmarks build earlier commits in baseline/. Their objects have the same names, but other headers.
@@ -486,6 +489,7 @@ commands = $(filter-out echo,$(nodes))
 # What harness/package/install.sh needs to know of the build.
 installing = VERSION='$(version)' COMMANDS='$(commands)' COMPAT_HEADERS='$(if $(portable),$(compat)/sys/tree.h)' \
 	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
+	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 
 ## installs under PREFIX (/usr/local), with DESTDIR before it
@@ -501,8 +505,8 @@ uninstall:
 solutions = broadcast-plain kafka-plain txn-rw-register-plain
 ## packs an installation for students, without the planted bugs
 handout: all
-	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) AR='$(AR)' PROGRAM_LIBS='$(program_libs)' \
-	    COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
+	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) PROGRAM_LIBS='$(program_libs)' \
+	    LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
 	    SOLUTIONS='$(solutions)' harness/package/handout.sh $(BUILD) \
 	    $(filter-out $(BUILD)/gen/registry.o $(BUILD)/obj/tests/broken/% $(solutions:%=$(BUILD)/obj/nodes/%.o), \
 	    $(harness_o) $(nodes_o))
@@ -520,7 +524,7 @@ processor = $(firstword $(subst -, ,$(shell $(CC) -dumpmachine)))
 ARCHIVES ?= $(BUILD)/release
 ## packs an installation for this processor into one download
 archive: all
-	@$(installing) CC='$(CC)' AR='$(AR)' harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
+	@$(installing) CC='$(CC)' harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
 
 ## packs such downloads for x86-64 and arm64
 release: archive

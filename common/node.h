@@ -336,4 +336,8 @@ void node_log(struct node *, enum log_level, const char *fmt, ...) __attribute__
 /* Returns whether lines of that level are shown, for when it costs something to make one up. */
 bool node_logs(const struct node *, enum log_level);
 
+#ifdef NODE_LIBRARY_MAIN /* one of pkg-config's flags */
+#include "common/runtime/library_main.h"
+#endif
+
 #endif

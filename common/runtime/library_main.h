@@ -1,7 +1,7 @@
 /*
- * `pkg-config --cflags eddy-node` puts this in front of each file of a node. The library's
- * main() cannot know what the node's struct program is called, since that is named after
- * its file. So each file tells its name when the process starts.
+ * With the flags of `pkg-config --cflags eddy-node`, node.h includes this. The library's main() cannot know what the
+ * node's struct program is called, since that is named after its file. So each file tells its name when the process
+ * starts. The flag -include would not do: clang's __BASE_FILE__ is then "<built-in>".
  */
 #ifndef LIBRARY_MAIN_H
 #define LIBRARY_MAIN_H

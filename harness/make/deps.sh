@@ -163,6 +163,11 @@ look_manual() {
 	have xmllint || need xmllint libxml2-utils libxml2 libxml2
 }
 
+look_c_tools() {
+	have cmake || need CMake cmake cmake cmake
+	have clangd || need clangd clangd clang-tools-extra llvm
+}
+
 look_archive() { have libdeflate-gzip || need 'libdeflate, which is optional' libdeflate-tools libdeflate-utils libdeflate; }
 
 look_deb() { have dh || need debhelper debhelper debhelper ''; }
@@ -204,11 +209,14 @@ look_more() {
 	! have dpkg || look_debuggers
 	look_fuzz
 	[ "$(uname)" != Linux ] || have bwrap || need bubblewrap bubblewrap bubblewrap ''
+	have curl || need curl curl curl curl
+	have git || need git git git git
 	have bsdtar || need bsdtar libarchive-tools bsdtar libarchive
 	look_gallery
 	look_lint
 	look_sweep
 	look_manual
+	look_c_tools
 	! have dpkg || look_awks
 	! have dpkg || look_servers
 	! have dpkg || look_packages

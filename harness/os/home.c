@@ -17,7 +17,7 @@ static const struct {
     [HOME_DOCS] = {"/share/eddy/docs", "/docs", NULL},
     [HOME_PROGRAMS] = {"/lib/eddy/bin", NULL, "/bin"},
     [HOME_HEADERS] = {"/include/eddy", "", NULL},
-    [HOME_NODE_LIBRARY] = {"/lib/libeddy-node.a", NULL, "/libcommon.a"},
+    [HOME_NODE_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libcommon.a"},
     [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libharness.a"},
     [HOME_SYMBOLS] = {"/lib/eddy/eddy-symbols", NULL, "/eddy-symbols"},
 };

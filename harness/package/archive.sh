@@ -2,7 +2,7 @@
 #
 # `make archive`: archive.sh BUILD FOLDER PROCESSOR packs a small installation of a finished build into
 # FOLDER/eddy-linux-PROCESSOR.tar.gz, and prints that path. It runs wherever it is unpacked, and needs no libraries.
-# The Makefile sets CC, AR, and what install.sh needs.
+# The Makefile sets CC, and what install.sh needs.
 
 set -eu
 umask 022

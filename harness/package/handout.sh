@@ -5,7 +5,7 @@
 # So eddy is linked anew, from the objects and a registry without those nodes. The Makefile sets what install.sh needs,
 # and:
 #
-#	COMPILE, LINK, AR	the commands, with their flags
+#	LINK			the command, with its flags
 #	PROGRAM_LIBS		the libraries that eddy needs
 #	SOLUTIONS		the nodes that solve what students are asked to solve
 #

@@ -9,6 +9,8 @@
 #	NODE_CFLAGS	the flags that compile a node; ${home} is the folder of the headers
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
+#	COMPILE, AR	the commands, with their flags
+#	OBJCOPY		the command that renames symbols; empty if the system has none
 #	STRIP		the command that takes symbols out of programs
 #	HOST_EDDY	an eddy that runs on this machine, which is asked for the flags in the manual
 #	SMALL		if "yes", the nodes are no programs of their own, but further names of eddy (harness/main.c)
@@ -73,10 +75,12 @@ install_programs() {
 	done
 }
 
+# eddy's own builds take libeddy-common.a, since the harness calls the runtime's private functions.
 install_libraries() {
-	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-node.a"
+	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-common.a"
 	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
-	strip_files -S "$to/lib/libeddy-node.a" "$to/lib/libeddy.a"
+	strip_files -S "$to/lib/libeddy-common.a" "$to/lib/libeddy.a"
+	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
@@ -106,6 +110,10 @@ install_manual() {
 	cat harness/package/eddy.bash >>"$to/$bash_completion"
 }
 
+# Prints NODE_CFLAGS with each of our folders as a system folder, which compilers search after the user's. They then
+# ignore its -I. That flag stays for tools that read no other, and because pkgconf does not quote two -isystem in a row.
+system_cflags() { printf '%s\n' "$NODE_CFLAGS" | sed -E 's,-(I|isystem )([$][{]home[^ ]*),-isystem\2 -I\2,g'; }
+
 # pkg-config needs an absolute prefix, with a backslash before each space.
 install_pkg_config() {
 	case $prefix in
@@ -120,7 +128,7 @@ install_pkg_config() {
 		Name: eddy-node
 		Version: $VERSION
 		Description: runtime for nodes that speak the protocol of Maelstrom
-		Cflags: $NODE_CFLAGS -include common/runtime/library_main.h
+		Cflags: $(system_cflags) -DNODE_LIBRARY_MAIN
 		Libs: $SANITIZERS -rdynamic -L\${prefix}/lib -leddy-node $NODE_LIBS
 	END
 }

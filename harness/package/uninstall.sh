@@ -8,7 +8,8 @@ set -eu
 from=$1
 shift
 
-files="bin/eddy bin/eddy-sweep lib/libeddy.a lib/libeddy-node.a $pkg_config_file $bash_completion $zsh_completion"
+files="bin/eddy bin/eddy-sweep lib/libeddy.a lib/libeddy-common.a lib/libeddy-node.a
+	$pkg_config_file $bash_completion $zsh_completion"
 for node; do
 	files="$files bin/$node"
 done

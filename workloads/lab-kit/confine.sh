@@ -121,7 +121,7 @@ if [ -n "$script" ]; then
 		--dir /eddy/include/eddy --dir /eddy/include/eddy/nodes \
 		--ro-bind "${script%/*}" /eddy/kit --ro-bind "$EDDY" /eddy/bin/eddy \
 		--ro-bind-try "$EDDY_HEADERS/common" /eddy/include/eddy/common --setenv EDDY /eddy/bin/eddy \
-		--ro-bind-try "$EDDY_LIBRARY" /eddy/lib/libeddy-node.a --symlink libeddy-node.a /eddy/lib/libeddy.a \
+		--ro-bind-try "$EDDY_LIBRARY" /eddy/lib/libeddy-common.a --symlink libeddy-common.a /eddy/lib/libeddy.a \
 		--setenv CCACHE_DISABLE 1 "$@"
 else
 	set -- --ro-bind "$folder" /work "$@"

@@ -2,6 +2,7 @@
 #include <err.h>
 #include <stdio.h>
 #include <string.h>
+#include <toolchain.h>
 
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
@@ -9,7 +10,8 @@
 #include "harness/shell/shell_words.h"
 #include "kit.h"
 
-#define NAIVE "naive" /* begins the names of the programs that a lab's page runs */
+#define NAIVE   "naive"     /* begins the names of the programs that a lab's page runs */
+#define HEADERS "\"$home\"" /* stands for the folder of the headers in TOOLCHAIN_CFLAGS */
 
 static const struct language *
 choose_language(struct arena *arena, const struct language *all, const char *name)
@@ -90,6 +92,27 @@ copy_material(const struct submission *s, const struct language *all)
 	copy(s, kit_path(s->arena, "."), "TASKS", ".md");
 }
 
+/* clangd reads this file. It names folders of this machine, so git ignores it. */
+static void
+write_compile_flags(const struct submission *s)
+{
+	const char *headers = folder_absolute(s->arena, home_path(HOME_HEADERS));
+	char *rest = arena_printf(s->arena, "%s", TOOLCHAIN_CFLAGS);
+	struct buffer lines = {0};
+
+	buffer_append_string(&lines, "-xc\n");
+	for (const char *flag; (flag = strsep(&rest, " ")) != NULL;) {
+		const char *at = strstr(flag, HEADERS);
+
+		if (at != NULL)
+			buffer_printf(&lines, "%.*s%s%s\n", (int)(at - flag), flag, headers, at + strlen(HEADERS));
+		else if (*flag != '\0')
+			buffer_printf(&lines, "%s\n", flag);
+	}
+	folder_write(s->arena, s->folder, "compile_flags.txt", buffer_string(&lines));
+	buffer_free(&lines);
+}
+
 void
 submission_start(struct submission *s, const char *name)
 {
@@ -101,7 +124,9 @@ submission_start(struct submission *s, const char *name)
 	folder_create(s->folder, 0777);
 	copy_material(s, all);
 	copy_sources(s, all, language);
-	folder_write(s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\n");
+	if (strcmp(language->suffix, ".c") == 0)
+		write_compile_flags(s);
+	folder_write(s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\ncompile_flags.txt\n");
 	submission_write_notes(s);
 	shell_words_quote(&quoted, s->folder);
 	printf("Week %d: %s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"

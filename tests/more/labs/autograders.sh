@@ -22,8 +22,8 @@ sed 's/broken:broadcast-once/mystery.py/' "$lab/stages" >"$scratch/stages" && mv
 # A hand-out with only this eddy, the library for nodes and the kit: `make handout` takes long, and has its own test.
 handout=$scratch/eddy-handout
 mkdir -p "$handout/bin" "$handout/lib" "$handout/include/eddy" "$handout/share/eddy/workloads/echo"
-cp "$eddy" "$handout/bin" && cp "$build/libcommon.a" "$handout/lib/libeddy-node.a"
-ln -s libeddy-node.a "$handout/lib/libeddy.a" && cp -R common nodes "$handout/include/eddy"
+cp "$eddy" "$handout/bin" && cp "$build/libcommon.a" "$handout/lib/libeddy-common.a"
+ln -s libeddy-common.a "$handout/lib/libeddy.a" && cp -R common nodes "$handout/include/eddy"
 cp -R $kit "$handout/share/eddy/workloads" && cp -R workloads/echo/lab "$handout/share/eddy/workloads/echo"
 bsdtar --options gzip:compression-level=0 -czf "$handout.tar.gz" -C "$scratch" eddy-handout
 
