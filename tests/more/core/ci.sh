@@ -10,7 +10,7 @@ root=$PWD
 unset MAKEFLAGS MAKELEVEL
 
 mkdir -p "$scratch/small/.ci" "$scratch/small/tests" && cd "$scratch/small" || exit 1
-cp "$root/.ci/run" .ci && cp "$root/tests/lib.sh" "$root/tests/parts.sh" tests || exit 1
+cp "$root/.ci/run" .ci && cp "$root/tests/lib.sh" "$root/tests/parts.sh" "$root/tests/allowed-skips" tests || exit 1
 printf 'all:\ntidy test test-more sanitize:\n\t@./suite\n' >Makefile
 echo '#!/bin/sh' >run.sh
 cat >tests/groups.sh <<'END'
@@ -24,6 +24,7 @@ cat >suite <<'END'
 list_parts() { printf 'p/%s\n' 0 1 2 3 4; }
 part_p() {
 	[ "$1" != "${HANGS:-}" ] || { touch hanging && sleep 100000; }
+	[ -z "${SKIPS:-}" ] || echo "skipped $SKIPS"
 	check "part $1" test "$1" != "${FAILS:-}"
 	finish
 }
@@ -59,6 +60,8 @@ check 'all has no budget' says 0 '^6 passed, 0 failed$' env CI_BUDGET_S=0 .ci/ru
 for part in 0 1 2 3 4; do
 	check "a failure of part $part fails the run" says 1 '^5 passed, 1 failed$' env FAILS=$part .ci/run
 done
+check 'a listed skip passes' says 0 '^2 passed, 0 failed, 1 skipped$' env SKIPS='x: no dotnet' .ci/run b
+check 'any other skip fails' says 1 '^FAILED +not in tests/allowed-skips: skipped x: no go$' env SKIPS='x: no go' .ci/run b
 check 'a group that hangs fails' says 1 '^FAILED +a:test-more: stopped at its limit' \
 	env HANGS=2 CI_GROUP_LIMIT_S=2 .ci/run a b
 check 'and the next one still runs' has_line '^---- b:test-more$'
