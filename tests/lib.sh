@@ -16,6 +16,7 @@ unset NODE_EXTRA_CA_CERTS
 # A suite (tests/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
 scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
+project_root=$PWD
 passed=0 failed=0
 about='' # begins the name of every check
 said=$scratch/said # has the output of the last command of says or says_text
@@ -112,6 +113,31 @@ has_python() { python3 -c "import sys; sys.exit(sys.version_info < (3, $1))" 2>/
 # skip_rest WHAT: says what is skipped and why, and ends the script.
 skip_rest() {
 	echo "skipped $*"
+	finish
+	exit
+}
+
+# Succeeds if the build has no tracer, or the machine forbids one. It never asks eddy, or a broken eddy would skip its own
+# tests. A probe that does not compile or crashes skips nothing either.
+lacks_tracer() (
+	cd "$project_root" || exit
+	case $(uname -s -m) in 'Linux x86_64' | 'Linux aarch64') ;; *) exit 0 ;; esac
+	[ ! -d "$build/obj/harness/os/portable" ] || exit 0
+	[ -x "$scratch/.can-trace" ] || ${CC:-cc} -D_GNU_SOURCE -o "$scratch/.can-trace" tests/vtime/can_trace.c
+	"$scratch/.can-trace"
+	[ $? -eq 1 ]
+)
+
+# Succeeds if eddy must be able to trace programs here. Otherwise it says that such tests are skipped.
+can_trace() {
+	lacks_tracer || return 0
+	echo "skipped ${about}traced programs: this machine or build cannot trace"
+	return 1
+}
+
+# Ends the script if eddy cannot trace.
+needs_tracing() {
+	can_trace && return
 	finish
 	exit
 }

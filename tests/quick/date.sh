@@ -39,9 +39,7 @@ repeats_later() {
 }
 
 ways=--cooperative
-if "$eddy" sim $node -- after 0 2>&1 | grep -q 'does not let eddy trace'; then
-	echo 'skipped the date of a traced program: eddy cannot trace here'
-else
+if can_trace; then
 	ways="$ways --cooperative=false"
 	check 'a challenge is right today' says 0 PASSED on '' glomers 1 --search 0 "$moody" after "$(date +%s)"
 	check 'and takes a date' says 0 PASSED "$eddy" glomers 1 --search 0 --date 2031-05-17 "$moody" after $in_2031

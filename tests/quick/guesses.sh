@@ -12,8 +12,6 @@ eddy=$(cd "$build/bin" && pwd)/eddy
 wrong='-w echo --node broken:echo-wrong --time-limit 2 --jobs 1 -q'
 cd "$scratch" || exit 1
 
-can_trace() { "$eddy" sim -w echo --bin "${eddy%/*}/echo" --time-limit 1 -q >/dev/null 2>&1; }
-
 # ---- help -------------------------------------------------------------------
 
 # fits COLUMNS ARGUMENT...: eddy must print a usage that leaves one of 24 lines for the prompt.
@@ -63,8 +61,6 @@ takes_secret() { draws --secret && lacks 'warning: here'; }
 if can_trace; then
 	check 'eddy glomers --seeds warns of a range' warns_of_range
 	check 'eddy glomers --secret does not warn' takes_secret
-else
-	echo 'skipped the seed of a secret: this machine cannot trace'
 fi
 check 'not both' says 254 'another name for --secret' "$eddy" glomers 1 ./none --secret a --seeds b
 
@@ -105,7 +101,7 @@ short='-w echo --node-count 1 --time-limit 1 --rate 50 --init-timeout 600 -q'
 
 check 'a module in eddy test' "$eddy" test $short --bin python3 -m single
 check 'a command in quotes' says 254 'end the command with: python3 -- -m single$' "$eddy" glomers 1 'python3 -m single'
-can_trace || skip_rest 'modules in simulations: this machine cannot trace'
+needs_tracing
 check 'a module in eddy sim' "$eddy" sim $short --turn-limit 600 --record module --bin python3 -- -u -m package.node
 check 'its scenario works in another folder' env -C package "$eddy" sim --replay ../module
 check 'a module in eddy glomers' says 0 PASSED "$eddy" glomers 1 python3 -m package.node --search 0

@@ -8,6 +8,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 about='traced: '
 . tests/vtime/lib.sh
+! lacks_tracer || check 'the refusal offers another way' says 255 'eddy test' sim --bin true
 needs_tracing
 
 check 'C repeats' repeats 10 $(set_in cc)

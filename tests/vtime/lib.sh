@@ -72,21 +72,8 @@ leaves_nothing() {
 	kill "-$signal" $! && eventually marked -eq 0
 }
 
-# Says what is skipped on a system that forbids tracing.
-can_trace() {
-	sim --bin true >"$scratch/probe" 2>&1
-	grep -q 'does not let eddy trace' "$scratch/probe" || return 0
-	echo "skipped $about$(head -n 1 "$scratch/probe")"
-	return 1
-}
-
-# Ends the script there.
-needs_tracing() {
-	can_trace && return
-	check 'the refusal offers another way' grep -q 'eddy test' "$scratch/probe"
-	finish
-	exit
-}
+# Succeeds if eddy warns that programs can read the processor's clock here.
+shows_counter() { sim --bin true 2>&1 | grep -q 'cannot hide the time-stamp counter'; }
 
 # Succeeds if a node can become nobody. Bit 19 of the capabilities is CAP_SYS_PTRACE.
 may_change_user() {

@@ -47,10 +47,7 @@ ordinary() {
 	printf '[8\n[9]\n' >>"$me/data/n0.jsonl"
 	check 'refuses a damaged file' says 1 'n0.jsonl: line 4 is damaged' tell
 	check 'refuses --data-dir alone' says 1 'needs the name of a folder' "$program" --data-dir
-	if [ "$traces" = no ]; then
-		echo "skipped ${about}real timers: this machine cannot trace"
-		return
-	fi
+	can_trace || return 0
 	check 'survives kills with --data-dir' faulty -- --data-dir=data
 	[ -z "${ALL:-}" ] || check 'and forgets without it' says 1 lost faulty
 }
@@ -97,9 +94,6 @@ const struct program node_program = {.name = "node", .routes = routes};
 END
 }
 
-traces=yes
-"$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1 || traces=no
-
 begin python py && simulated && ordinary
 echo 'import sys; print(sys.argv[1:])' >"$me/node.py"
 check 'a simulated node gets no arguments' says 0 '^\[\]$' env EDDY_SEED=1 "$program" --data-dir disk
@@ -112,6 +106,12 @@ if command -v node >/dev/null; then
 	begin javascript js && simulated && ordinary
 	check 'a handler awaits' js_echo 'await new Promise((go) => sleep(go, 20)); await helper.sleep(5)'
 	check 'a wrong argument has its line' says 1 'node\.js:3:' js_echo 'helper.after(() => {}, 500)'
+	check 'a failure shows a warning' says 1 'Warning from n.: node\.js:4: "echo" is a Set' js_echo 'body.echo = new Set()'
+	check 'so does a crash' says 1 'Warning from n.: node\.js:3: helper.rpc returns a promise' \
+		js_echo 'helper.rpc("lin-kv", { type: "read", key: 1 }).value.length'
+	check 'a returned reply is named' says 1 'Warning from n.: the handler of "echo" returned' js_echo 'return { type: "echo_ok" }'
+	check 'a warning fails no run' says 0 . js_echo 'helper.send(helper.me, { type: "x", in_reply_to: 0, mean: NaN })'
+	check 'and a pass does not show it' lacks Warning
 	check "a program for Maelstrom's library passes" demo_echo
 	check 'a file is named' says 1 '^Warning: node.js:3: require\("fs"\) is not' js_echo 'return require("fs")'
 	cp tests/data/earlier-helper "$scratch/echo-javascript/helper.js"

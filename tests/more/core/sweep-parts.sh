@@ -144,7 +144,7 @@ PATH=${python%/*}:$PATH
 node="--bin ${python##*/} -- app/node.py" twist="echo 'WRONG = True' >lib/twist.py"
 mend() { echo 'WRONG = 0' >lib/twist.py && rm -f wrong conf.d/new.json app/twist.py; }
 mend
-"$eddy" sim -q -w echo --time-limit 1 --node-count 1 $node >/dev/null 2>&1 || skip_rest "${about}no tracer"
+needs_tracing
 
 "$python" -m compileall -q lib
 check 'an imported module' notices ./lib/twist.py "$twist" $node

@@ -38,8 +38,7 @@ no_challenges=yes no_debugger=''
 
 [ $# -gt 0 ] || set -- 1 2 3 4 5 6 7 8
 for chapter; do
-	if [ "$chapter" = 8 ] && ! eddy sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
-		echo "skipped ${about}chapter 8: this machine cannot trace"
+	if [ "$chapter" = 8 ] && ! can_trace; then
 		continue
 	fi
 	mkdir "$scratch/$chapter"

@@ -67,10 +67,8 @@ fi
 programs wrong echo
 tries 254 'nor executable: chmod' one
 chmod +x "$lab/wrong"
-if "$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
+if can_trace; then
 	tries 0 '^100 of 100' one
-else
-	echo "skipped a teacher's executable: programs cannot be traced here"
 fi
 "$eddy" lab start "$lab" --out "$scratch/student" >/dev/null
 check 'students get none of them' test -z "$(find "$scratch/student" -name 'wrong*' -o -name 'right*' -o -name hidden)"

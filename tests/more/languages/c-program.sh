@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../../.." || exit 1
 . tests/vtime/lib.sh
 about='a program in C: '
 eddy=$(cd "$build/bin" && pwd)/eddy
-can_trace || skip_rest "${about}it needs the tracer"
+needs_tracing
 cp nodes/echo.c nodes/g-set.c tests/data/linked/* "$scratch" && cp -R tests/maelstrom/echo-crash "$scratch" && cd "$scratch" || exit 1
 export XDG_CACHE_HOME="$scratch/cache"
 

@@ -33,9 +33,8 @@ check 'is listed' says 0 'eddy glomers' "$eddy" lab list
 check 'the command needs a program' says 254 'needs your program' "$eddy" glomers 3c
 check 'and shows its usage' says 254 '^usage: eddy glomers' "$eddy" glomers
 
-if ! "$eddy" sim -q -w echo --bin "$nodes/echo" --time-limit 1 >/dev/null 2>&1; then
+if ! can_trace; then
 	check 'without a tracer, real time decides' says 0 'It ran in real time' glomers --stage 1 --bin "$nodes/echo"
-	echo "skipped ${about}the simulated marks: this machine cannot trace"
 	finish
 	exit
 fi

@@ -8,5 +8,6 @@ cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib.sh
 . tests/vtime/lib.sh
 
-{ has_python 9 && has gdb && can_trace; } || skip_rest 'one verdict: it needs Python 3.9, gdb and the tracer'
+needs_tracing
+{ has_python 9 && has gdb; } || skip_rest 'one verdict: it needs Python 3.9 and gdb'
 XDG_CACHE_HOME=$scratch/cache tests/more/languages/one_verdict.py "$build" "$scratch" "$@"

@@ -40,7 +40,7 @@ passes_twice() {
 }
 
 # Go reads the time-stamp counter, and locks are only seen on x86-64.
-repeatable() { [ "$1" != go ] || ! grep -q 'time-stamp counter' "$scratch/probe"; }
+repeatable() { [ "$1" != go ] || ! shows_counter; }
 has_locks() { [ "$(uname -m)" = x86_64 ]; }
 
 for tool in go python3 javac rustc; do

@@ -26,7 +26,7 @@ for tool in python3 ruby rustc go node javac escript tsx dotnet; do
 	runs=10 size=''
 	has $tool || continue
 	case $tool in escript | tsx | dotnet) size=$brief ;; esac # they take long to start
-	if [ $tool = go ] && grep -q 'time-stamp counter' "$scratch/probe"; then
+	if [ $tool = go ] && shows_counter; then
 		echo "skipped ${about}equal hashes in Go: this machine cannot hide the time-stamp counter"
 		runs=1
 	fi

@@ -13,8 +13,7 @@ for file in nodes/*-plain.c; do
 	check "$file includes only node.h" test "$(grep '#include "' "$file")" = '#include "node.h"'
 done
 
-"$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1 ||
-	skip_rest "${about}the challenges: this machine cannot trace"
+needs_tracing
 
 passes() { # NODE CHALLENGE
 	"$eddy" glomers "$2" "$build/bin/$1" --search 1200 --stage-limit 1200 --out "$scratch/$2" >"$scratch/report" &&

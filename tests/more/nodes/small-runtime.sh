@@ -44,7 +44,7 @@ check 'and names them' has_line 'ignoring a line that is no message: .*near end 
 check 'also one that is too long' has_line 'ignoring a line of more than 16777216 bytes'
 check 'a bad request gets an error' has_line '"code":12.*"in_reply_to":2'
 
-"$eddy" sim -q -w echo --bin ./echo --time-limit 1 >/dev/null 2>&1 || skip_rest "${about}the tests: this machine cannot trace"
+needs_tracing
 
 # ---- challenges and swarms
 

@@ -124,8 +124,8 @@ follow() { # PAGE
 			check "$command" can_make "$command"
 		elif ! runs_here "$1" "$command"; then
 			[[ ! $command =~ ^(build/bin/)?eddy\  ]] || check "the flags of $command" has_flags "$command"
-		elif [[ $command =~ --bin\ [^b]|glomers|my-node\.py ]] && ! $can_trace; then
-			echo "skipped $about$command: this machine cannot trace"
+		elif [[ $command =~ --bin\ [^b]|glomers|my-node\.py ]] && ! can_trace; then
+			continue
 		elif [[ $command == jq* ]] && ! has jq; then
 			continue
 		elif [ ! -e "${file%.command}.indented" ]; then
@@ -136,8 +136,6 @@ follow() { # PAGE
 	done
 }
 
-can_trace=true
-"$built/bin/eddy" sim -q -w echo --bin "$built/bin/echo" --time-limit 1 >/dev/null 2>&1 || can_trace=false
 # The chapters of the labs have tests/more/labs/chapters.sh.
 [ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md examples/*/*.md \
 	{nodes,tests,workloads}/*/README.md nodes/*.c

@@ -8,7 +8,8 @@ cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib.sh
 about='steps: '
 . tests/vtime/lib.sh
-{ has_python 9 && can_trace; } || skip_rest 'steps: no Python 3.9, or no tracer'
+needs_tracing
+has_python 9 || skip_rest 'steps: no Python 3.9'
 run=$scratch/store/latest
 node="-w txn-list-append --bin $PWD/tests/more/servers/stepper.py --consistency-models serializable"
 

@@ -43,4 +43,6 @@ emulator=qemu-$(uname -m)
 has "$emulator" && check 'emulation is named as the cause' says 255 "the cause is emulation \($emulator\)" \
 	"$emulator" "$eddy" sim -w g-set $(set_in cc)
 check 'but not otherwise' says 255 'with Yama' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set $(set_in cc)
+check "the tests' probe sees a refusal, too" says 1 'cannot trace' \
+	tests/vtime/forbid.py ptrace /bin/sh -c '. tests/lib.sh && can_trace'
 finish

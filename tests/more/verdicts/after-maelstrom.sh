@@ -145,7 +145,7 @@ check 'another failure' says 1 'seed 1 fails in another way .* None of 2 seeds f
 check 'the same failure is shrunk' says 1 'This is another run.* fails in the same way .* was shrunk' \
 	sim --seeds 5 "$runs/broadcast-lost" --node broken:broadcast-once
 
-"$eddy" sim -q -w echo --bin "$bin/echo" --time-limit 1 >/dev/null 2>&1 || skip_rest 'programs: this machine cannot trace'
+needs_tracing
 mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
 check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* while it handled an echo' sim work/store/echo/echo-crash
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false

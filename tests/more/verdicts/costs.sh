@@ -57,8 +57,8 @@ check 'not into a missing folder' says 254 'none/x.json: No such file' "$eddy" w
 "$eddy" sim echo echo --time-limit 1 --results-only --store bare >bare.txt
 check 'nor without messages' says 1 'has no messages' "$eddy" why --zipkin x.json bare/latest
 
-{ "$eddy" sim -q -w echo --bin "$nodes/echo" --time-limit 1 >/dev/null 2>&1 && has_python 8; } ||
-	skip_rest "${about}lines and other programs: this machine cannot trace Python"
+needs_tracing
+has_python 8 || skip_rest "${about}lines and other programs: no python3 from 3.8 on"
 python=$(python3 -c 'import sys; print(sys.executable)')
 teller() { "$eddy" "$@" --bin "$python" -- -S "$root/tests/costs/teller.py" "$habit"; }
 

@@ -126,8 +126,7 @@ check 'until they get no further' says 1 'forgotten-write' weak --strict --minim
 
 # ---- challenges -------------------------------------------------------------------
 
-eddy sim -q -w echo --bin "$(command -v eddy | sed 's/eddy$/echo/')" --time-limit 1 >/dev/null 2>&1 ||
-	skip_rest "${about}the challenges: this machine cannot trace"
+needs_tracing
 
 challenge() { eddy glomers "$1" "$node" --jobs 1 --stage-limit 1200 --search "$2" >screen && cat screen; }
 

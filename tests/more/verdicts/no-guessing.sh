@@ -36,7 +36,7 @@ chmod +x stalls
 check 'a stall is not charged to a cooperative program' says 0 '^Valid' \
 	"$eddy" sim -w echo --bin ./stalls --cooperative --node-count 1 --time-limit 2 --turn-limit 5
 
-[ "$(uname)" = Linux ] || skip_rest "${about}no tracer"
+needs_tracing
 for name in program_state program; do
 	printf 'struct %s { int a; };\nint\nmain(void) { return 7; }\n' $name >own.c
 	check "C with main() and a struct $name is a process" says 255 'status 7' "$eddy" sim echo own.c

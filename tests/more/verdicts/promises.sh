@@ -69,11 +69,9 @@ op 3.8 0 create {:path "/.", :data 9, :sequential true}
 END
 check 'our node refuses invalid paths' says 0 'ok 3, fail 6, info 0' sim --replay "$scratch/paths" --node zookeeper
 check 'that is no cause for a warning' expect 1 grep -i warning "$said"
-if "$eddy" sim -q -w echo --bin "$build/bin/echo" --time-limit 1 >/dev/null 2>&1; then
+if can_trace; then
 	check 'the example refuses them' says 0 'ok 3, fail 6, info 0' sim --replay "$scratch/paths" \
 		--bin workloads/zookeeper/example.py
-else
-	echo "skipped ${about}the example's paths: this machine cannot trace"
 fi
 workload=zookeeper mode=right
 check 'a node that accepts them fails' runs 1 ':bad-error-types .*:accepted-path' --replay "$scratch/paths"

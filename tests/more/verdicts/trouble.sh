@@ -61,10 +61,12 @@ on_small_disk() {
 
 mkdir "$scratch/small"
 writer="sim -w echo --bin $moody --turn-limit 600 --time-limit 5"
-if on_small_disk true 2>/dev/null && "$eddy" $writer -- writer >/dev/null 2>&1; then
+needs_tracing
+if on_small_disk true 2>/dev/null; then
+	check 'a node with room for its files' "$eddy" $writer -- writer
 	check 'a node on a full disk' gives_up 'where nodes keep their files, is full' \
 		on_small_disk "$eddy" $writer -- writer
 else
-	echo 'skipped a node on a full disk: no file system can be mounted here, or no program traced'
+	echo 'skipped a node on a full disk: no file system can be mounted here'
 fi
 finish
