@@ -192,8 +192,6 @@ class Explanation:
 
     def is_true_note(self, note, group, end):
         m = group[0]
-        if note == "inspection":
-            return end.get("inspection?") or end.get("survivors?")
         if said := re.fullmatch(r"caused by row (\d+)", note):
             return m.cause and any(m.cause in (one, one.reply) for one in self.requests(said[1]))
         if said := re.fullmatch(rf"(arrives|reply|reaches|reply of) (?:(\S+) )?(?:at {TIME}, )?after row (\d+)", note):
