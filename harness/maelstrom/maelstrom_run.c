@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "common/toolkit/array.h"
+#include "harness/explain/finding.h"
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
 #include "harness/run/store/store.h"

@@ -11,6 +11,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "c_origin.h"
@@ -238,6 +239,25 @@ leave_unless_node(struct build *b)
 	return start_again(b);
 }
 
+/* `make build/bin/NODE` renews the binary, but not the copy that is linked into eddy. */
+static int
+leave_if_newer(struct build *b)
+{
+	struct stat own, source;
+
+	if (stat(path_of_self(b), &own) == -1)
+		return 0;
+	for (size_t i = 0; i < b->program.files.count; i++) {
+		if (stat(b->program.files.items[i], &source) == -1 || source.st_mtime <= own.st_mtime)
+			continue;
+		warnx("warning: %s is newer than eddy, so %s runs as a process for each node. Run `make`",
+		    b->program.files.items[i], b->word);
+		c_program_set_facts(b->word, c_program_facts(b->word) | C_NEEDS_PROCESS);
+		return start_again(b);
+	}
+	return 0;
+}
+
 /* Only the named variables in the first file of a source count there. */
 static int
 link_as_legacy(struct build *b)
@@ -361,7 +381,7 @@ node_source_examine(const char *binary)
 static int
 simulate_binary(const char *binary, enum node_linking linking)
 {
-	static step_fn *const steps[] = {compile, link_as_legacy, set_facts, leave_unless_linked, NULL};
+	static step_fn *const steps[] = {compile, link_as_legacy, set_facts, leave_unless_linked, leave_if_newer, NULL};
 	const int status = follow_origin(binary, linking, steps);
 
 	if (status != 0 || (c_program_facts(binary) & C_IS_COMPILED) != 0)

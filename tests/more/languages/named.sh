@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../../.." || exit 1
 . tests/vtime/lib.sh
 about='the named program: '
 eddy=$(cd "$build/bin" && pwd)/eddy
-can_trace || skip_rest "${about}it needs the tracer"
+needs_tracing
 mkdir "$scratch/small" && cp docs/tutorial/steps/8.10/node.h "$scratch/small" && cp nodes/echo.c "$scratch" && cd "$scratch" || exit 1
 export XDG_CACHE_HOME="$scratch/cache"
 

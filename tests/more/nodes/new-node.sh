@@ -79,4 +79,7 @@ check 'and gets processes if it needs them' says 0 'global variables' \
 	edited 'static struct node *one; assert(one == NULL || one == n); one = n;'
 cp echo.c nodes/echo.c
 check 'also after an edit without make' says 0 'runs as a process for each node' "$eddy" sim echo
+sed 's/"echo", value));/"echo", json_null()));/' echo.c >nodes/echo.c
+make build/bin/echo >/dev/null && touch -t 202001010000 "$eddy"
+check 'a node that is made alone replaces its linked copy' says 1 'is newer than eddy' "$eddy" sim echo --minimise-budget 0
 finish
