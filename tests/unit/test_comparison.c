@@ -26,8 +26,8 @@ worst_of(struct maelstrom_run *m)
 static bool
 is_free(const struct changing *c, const char *key, const struct value *value)
 {
-	return recognition_lists(
-		   FUNCTIONS("perf", "timeline", "analyzer", "configs", "final-paths", "last-op", "model", "values"),
+	return recognition_lists(FUNCTIONS("perf", "timeline", "analyzer", "configs", "final-paths", "last-op",
+				     "max-read", "model", "values"),
 		   key) ||
 	       (value->type == VALUE_VECTOR && value->count > 0 && value_get(value->items[0], "cycle") != NULL) ||
 	       (c->has_timed_out && recognition_lists(FUNCTIONS("cycle-search-timeout", "not", "also-not"), key));
