@@ -28,7 +28,7 @@ After "<!-- chart -->" it is a chart of the commands so far that have "status 0,
 
 Above the exercises, each failing command that begins with `eddy sim` must have its picture. Unless it is an experiment,
 its run must also be a scenario in harness/playground/tutorial/, from where the playground has it. The commands of chapter
-8 first build a program with a runtime of its own, which the playground cannot run.
+8 test a program with a runtime of its own, which the playground cannot run.
 
 Each exercise has a heading, and a folded answer in which a command runs.
 """
@@ -151,7 +151,8 @@ class Reader:
     def quote(self, part: re.Match[str]) -> str:
         self.last_quoted, status = part["quoted"], int(part["status"])
         output = self.run(self.last_quoted, status)
-        if status != 0 and self.last_quoted.startswith("eddy sim ") and "Exercises" not in self.headings:
+        is_playable = self.last_quoted.startswith("eddy sim ") and not (self.folder / "node.h").exists()
+        if status != 0 and is_playable and "Exercises" not in self.headings:
             self.owes_picture = True
             if self.typed.read_text() == self.program:
                 self.keep_failure(status)
