@@ -50,13 +50,14 @@ static void
 add_finding(struct play_request *r, const struct run *run)
 {
 	struct answer_writer *a = r->answer;
+	const char *in_c = checked_warnings_end(&a->arena, "Warning: ", true);
 	struct screen screen = {0};
 
 	report_explain(run, r->test, &(struct report_context){.explained = add_wrong_answers, .arg = r}, &screen);
 	answer_text(a, "title", screen_text(&a->arena, &screen, SCREEN_TITLE));
 	answer_text(a, "seen", screen_text(&a->arena, &screen, SCREEN_SEEN));
 	answer_text(a, "printed", screen_text(&a->arena, &screen, SCREEN_PRINTED));
-	answer_text(a, "caveat", screen_text(&a->arena, &screen, SCREEN_CAVEAT));
+	answer_text(a, "caveat", words_join(&a->arena, screen_text(&a->arena, &screen, SCREEN_CAVEAT), "\n", in_c));
 	screen_free(&screen);
 }
 
