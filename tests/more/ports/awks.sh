@@ -14,7 +14,7 @@ users() {
 		xargs grep -l -E "(^|[^-a-z.])awk +[-'\"]" Makefile | LC_ALL=C sort | xargs
 }
 check 'awks: each script that uses awk is known' test "$(users)" = "harness/make/registry.sh harness/make/uses.sh \
-harness/package/deb.sh harness/package/describe.sh harness/package/install.sh"
+harness/package/deb.sh harness/package/describe.sh harness/package/install.sh harness/package/node_library.sh"
 
 # Makes the tables of this build once more.
 registers() {

@@ -371,7 +371,7 @@ op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
 EOF
 replays txn-list-append alone '--node-count 2 --concurrency 2 --consistency-models read-committed' \
-	'finding: Two reads of a list contradict each other' 'finding: elements 2 (row 2) and 1 (row 1)' \
+	'finding: Two reads of a list contradict each other' 'finding: elements 1 (row 1) and 2 (row 2)' \
 	'n0 txn {txn: [["append",0,1]]}' 'n1 txn {txn: [["append",0,2]]}' <<EOF
 op 0 0 txn [[:append 0 1]]
 op 0.1 1 txn [[:append 0 2]]
