@@ -10,7 +10,7 @@ from functools import partial
 from urllib.parse import unquote
 
 from editor import IS_WRITING, VIEW, await_player, code_in, download, load, packed, paste, result, solution, type_over
-from play_page import PLAYGROUND, Page, run_in_chromium
+from play_page import PLAYGROUND, Page, poll, run_in_chromium
 from playing import ROOT, contains, eddy, equal
 
 WORKLOADS = {
@@ -128,6 +128,7 @@ def test_a_failure_keeps_code_rows_and_log_on_one_screen(page: Page) -> None:
     await_player(page)
     page.await_text("#history .wrong", "✗ read []")
     with page.diagram():
+        poll(lambda: page.browser.sees("#transcript .witness"), lambda: "no witness comes into view")
         equal(len(page.browser.sees("#transcript .witness")), 2)
 
 
