@@ -67,7 +67,7 @@ why_export(const struct stored_run *run, const char *directory, const char *path
 	struct arena arena = {0};
 	struct transcript transcript;
 	struct stat status;
-	size_t traces;
+	struct zipkin_counts counts;
 	int64_t end_s;
 	FILE *out;
 
@@ -81,10 +81,11 @@ why_export(const struct stored_run *run, const char *directory, const char *path
 	}
 	end_s = stat(arena_printf(&arena, "%s/history.edn", directory), &status) == 0 ? status.st_mtime : time(NULL);
 	transcript = transcript_make(&arena, stored_run_evidence(run).history, &run->trace);
-	traces = zipkin_write(&transcript, end_s * 1000000, out);
+	counts = zipkin_write(&transcript, end_s * 1000000, out);
 	if ((ferror(out) | fclose(out)) != 0)
 		trouble_err("%s", path);
-	printf("%s has %s%s.\n", path, words_count(&arena, traces, "trace"),
+	printf("%s has %s with %s%s.\n", path, words_count(&arena, counts.traces, "trace"),
+	    words_count(&arena, counts.spans, "span"),
 	    trace_is_whole(&run->trace) ? "" : ", but not all messages of the run could be read");
 	arena_free(&arena);
 	return 0;

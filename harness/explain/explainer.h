@@ -22,7 +22,7 @@ typedef void pictures_fn(struct gallery *, const struct evidence *);
 /* Returns a sentence with what a valid result has measured, or NULL. */
 typedef const char *measures_fn(struct arena *, const struct value *result);
 
-/* A value that has spread to all nodes. */
+/* A value that is to spread to all nodes. */
 struct spreading {
 	const struct value *value;
 	const struct op *write;   /* has sent it */
@@ -30,8 +30,14 @@ struct spreading {
 	int64_t lacked_ms;        /* so long after the value was known, that read began */
 };
 
-/* Finds the slowest and the median of these values in a valid history. Returns false if it has none. */
-typedef bool spreads_fn(struct arena *, const struct history *, struct spreading *slowest, struct spreading *median);
+struct spreadings {
+	struct spreading *items;
+	size_t count;
+	size_t complete; /* so many have spread. They come first, from the fastest to the slowest */
+};
+
+/* Returns all such values of a valid history, in the arena. */
+typedef struct spreadings spreads_fn(struct arena *, const struct history *);
 
 /* All members are optional. */
 struct explainer {

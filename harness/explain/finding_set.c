@@ -267,30 +267,36 @@ by_lack(const void *a, const void *b)
 	return (x->write > y->write) - (x->write < y->write);
 }
 
-bool
-spreads_of_set(struct arena *arena, const struct history *h, struct spreading *slowest, struct spreading *median)
+/* Adds either the values that have spread, or the others. */
+static void
+add_spreadings(struct spreadings *all, const struct history *h, const struct set_elements *set, bool are_complete)
+{
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		const size_t number =
+		    is_add(op) && op->type == OP_INVOKE ? value_table_find(&set->table, op->value) : VALUE_TABLE_NONE;
+		const struct set_element *element = number != VALUE_TABLE_NONE ? &set->elements[number] : NULL;
+
+		if (element != NULL && set_element_is_stable(element) == are_complete)
+			all->items[all->count++] = (struct spreading){op->value, op, element->last_absent,
+			    are_complete ? set_latency_ms(element->known, element->last_absent) : 0};
+	}
+}
+
+struct spreadings
+spreads_of_set(struct arena *arena, const struct history *h)
 {
 	struct set_elements set = {.arena = arena, .add = name_of_add(h)};
-	struct spreading *all = arena_alloc(arena, h->count * sizeof(*all));
-	const bool is_set = set_elements_scan(&set, h);
-	size_t count = 0;
+	struct spreadings all = {.items = arena_alloc(arena, h->count * sizeof(*all.items))};
 
-	for (const struct op *op = h->ops; is_set && op < h->ops + h->count; op++) {
-		const size_t number =
-		    is_add(op) && op->type == OP_INVOKE ? value_table_find(&set.table, op->value) : VALUE_TABLE_NONE;
-		const struct set_element *element = number != VALUE_TABLE_NONE ? &set.elements[number] : NULL;
-
-		if (element != NULL && set_element_is_stable(element))
-			all[count++] = (struct spreading){
-			    op->value, op, element->last_absent, set_latency_ms(element->known, element->last_absent)};
+	if (set_elements_scan(&set, h)) {
+		add_spreadings(&all, h, &set, true);
+		all.complete = all.count;
+		add_spreadings(&all, h, &set, false);
 	}
 	set_elements_free(&set);
-	if (count == 0)
-		return false;
-	qsort(all, count, sizeof(*all), by_lack);
-	*slowest = all[count - 1];
-	*median = all[count / 2];
-	return true;
+	if (all.complete > 1)
+		qsort(all.items, all.complete, sizeof(*all.items), by_lack);
+	return all;
 }
 
 const char *

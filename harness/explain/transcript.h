@@ -34,11 +34,12 @@ struct transcript_entry {
 	const struct trace_message *request, *reply;
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
-	bool is_asking;     /* some message of its type has got a reply */
-	bool shares_id;     /* with another open request on its link, so that only a cause tells whose a reply is */
-	bool has_stranger;  /* a third node has sent its sender a reply with its id */
-	int64_t back_ns;    /* when its receiver next sent anything back but a reply; INT64_MAX: never */
-	const char *logged; /* what its receiver wrote to stderr right after it; the owner may set that */
+	bool changes_nothing; /* of a write or cas to lin-kv or seq-kv: the key already had that value */
+	bool is_asking;       /* some message of its type has got a reply */
+	bool shares_id;       /* with another open request on its link, so that only a cause tells whose a reply is */
+	bool has_stranger;    /* a third node has sent its sender a reply with its id */
+	int64_t back_ns;      /* when its receiver next sent anything back but a reply; INT64_MAX: never */
+	const char *logged;   /* what its receiver wrote to stderr right after it; the owner may set that */
 };
 
 struct transcript {

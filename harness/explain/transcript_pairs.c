@@ -172,8 +172,10 @@ find_replaced(const struct transcript *t)
 		}
 		last = number_map_add(&changes, digest_number(value_hash(key), (uint64_t)m->src), NONE);
 		before = *last != NONE ? &trace->messages[*last] : NULL;
-		if (before != NULL && value_equal(transcript_written(before), transcript_written(request)))
+		if (before != NULL && value_equal(transcript_written(before), transcript_written(request))) {
+			transcript_entry(t, request)->changes_nothing = true;
 			continue;
+		}
 		transcript_entry(t, request)->replaced =
 		    is_write && before != NULL && before->src != request->src ? before : NULL;
 		*last = request - trace->messages;

@@ -34,9 +34,10 @@ add_costs(struct answer_writer *a, const struct run *run, const struct workload 
 	const struct transcript transcript = transcript_make(&arena, &run->history, trace);
 	struct costs *costs = costs_make(&arena, &transcript, &evidence);
 
-	for (const struct trace_message **m = costs_examples(&arena, costs); *m != NULL; m++)
-		if (script_sender((*m)->id) > 0)
-			costs->places[*m - trace->messages] = arena_printf(&arena, "line %d", script_sender((*m)->id));
+	for (size_t i = 0; i < trace->message_count; i++)
+		if (script_sender(trace->messages[i].id) > 0)
+			costs->places[i] = arena_printf(&arena, "line %d", script_sender(trace->messages[i].id));
+	costs->has_all_places = true;
 	screen_add_costs(&screen, costs, COSTS_MESSAGES_FIRST);
 	screen_write(&text, &screen);
 	answer_text(a, "costs", words_take(&a->arena, &text));

@@ -41,9 +41,8 @@ chart_y(const struct chart *chart, double value)
 	return chart->top + ABOVE + (chart->height - ABOVE - BELOW) * (1 - within_frame(share));
 }
 
-/* 1, 2 or 5 times a power of ten, so that about `count` of them fill the range. */
-static double
-round_step(double range, int count)
+double
+chart_round_step(double range, int count)
 {
 	double step = pow(10, floor(log10(range / count)));
 
@@ -70,7 +69,7 @@ chart_draw_frame(struct chart *chart, const struct history *history, const char 
 	const double top = chart_y(chart, chart->high), bottom = chart_y(chart, chart->low);
 	struct band bands[BANDS_MAX];
 	size_t count = bands_find(history, bands);
-	double seconds = (double)chart->end / S_NS, step = round_step(seconds, 8);
+	double seconds = (double)chart->end / S_NS, step = chart_round_step(seconds, 8);
 	char label[LABEL_MAX];
 
 	canvas_text(chart->canvas, CHART_LEFT, chart->top + 14, ANCHOR_START, title);
@@ -87,7 +86,7 @@ chart_draw_frame(struct chart *chart, const struct history *history, const char 
 			draw_line_of_grid(chart, pow(10, power));
 		return;
 	}
-	step = round_step(chart->high - chart->low, 4);
+	step = chart_round_step(chart->high - chart->low, 4);
 	for (int i = 0; chart->low + i * step <= chart->high; i++)
 		draw_line_of_grid(chart, chart->low + i * step);
 }

@@ -19,6 +19,8 @@ struct chart {
 	bool log;         /* the scale is logarithmic; low is above 0 */
 };
 
+/* Returns 1, 2 or 5 times a power of ten, so that about `count` such steps fill a range above 0. */
+double chart_round_step(double range, int count);
 /* Raises `high` to the value, if that is above it. */
 void chart_make_room(struct chart *, double value);
 /* Draws the title, the history's faults, the labels and the grid. */

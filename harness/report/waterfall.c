@@ -15,7 +15,8 @@
 #define BAR_HEIGHT 11
 #define KEY_WIDTH  110 /* of an entry of the legend */
 
-#define NONE (-1)
+#define TICKS_MAX 6
+#define NONE      (-1)
 
 static const enum ink inks[COST_PHASES] = {
     [COST_KEPT] = INK_INFO, [COST_RESENDING] = INK_FAIL, [COST_UNDER_WAY] = INK_OK, [COST_QUEUED] = INK_VIOLET};
@@ -91,7 +92,24 @@ draw_bars(struct canvas *canvas, const struct cost_path *path, size_t row, int y
 	}
 }
 
-/* Returns the baseline of its last row. */
+/* Each path has its own scale. The labels stand on the line below the grid. */
+static void
+draw_axis(struct canvas *canvas, struct arena *arena, const struct cost_path *path, int top, int bottom)
+{
+	const bool is_long = path->whole_ns >= S_NS;
+	const double whole = (double)path->whole_ns / (is_long ? S_NS : MS_NS),
+		     step = chart_round_step(whole, TICKS_MAX);
+
+	for (int i = 0; i * step <= whole; i++) {
+		const double x = BAR_LEFT + BAR_WIDTH * i * step / whole;
+
+		canvas_line(canvas, (struct pen){.ink = INK_GRID}, x, top, x, bottom);
+		canvas_text(canvas, x, bottom + LINE - 4, ANCHOR_MIDDLE,
+		    arena_printf(arena, "%g %s", i * step, is_long ? "s" : "ms"));
+	}
+}
+
+/* Returns the baseline of its axis. */
 static int
 draw_path(struct canvas *canvas, struct arena *arena, const struct costs *costs, const struct cost_path *path, int y)
 {
@@ -99,8 +117,7 @@ draw_path(struct canvas *canvas, struct arena *arena, const struct costs *costs,
 
 	canvas_text(canvas, MARGIN, y, ANCHOR_START,
 	    arena_printf(arena, "%s: %s", path->name, words_duration(arena, path->whole_ns)));
-	for (int x = BAR_LEFT; x <= BAR_LEFT + BAR_WIDTH; x += BAR_WIDTH / 4)
-		canvas_line(canvas, (struct pen){.ink = INK_GRID}, x, y + 5, x, bottom);
+	draw_axis(canvas, arena, path, y + 5, bottom);
 	for (size_t i = 0; i < path->row_count; i++) {
 		const struct cost_row *row = &path->rows[i];
 		const char *place = costs_place(costs, row->example);
@@ -117,7 +134,7 @@ draw_path(struct canvas *canvas, struct arena *arena, const struct costs *costs,
 		if (place != NULL)
 			canvas_text(canvas, BAR_LEFT + BAR_WIDTH + 70 + MARGIN, y, ANCHOR_START, place);
 	}
-	return y;
+	return y + LINE;
 }
 
 void
@@ -129,7 +146,7 @@ waterfall_write(const struct costs *costs, FILE *out)
 	int height = LINE + MARGIN, y = LINE;
 
 	for (const struct cost_path *path = costs->paths; path < end; path++)
-		height += is_drawn(path) ? MARGIN + (1 + (int)path->row_count) * LINE : 0;
+		height += is_drawn(path) ? MARGIN + (2 + (int)path->row_count) * LINE : 0;
 	canvas_begin(&canvas, PICTURE_SVG, CHART_WIDTH, height, "Where the time goes", out);
 	for (int phase = 0; phase < COST_PHASES; phase++) {
 		const int x = BAR_LEFT + phase * KEY_WIDTH;

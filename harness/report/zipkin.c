@@ -103,14 +103,23 @@ annotate(struct arena *arena, struct value *list, int64_t us, const char *text)
 }
 
 static const struct value *
+endpoint_of(struct arena *arena, const struct exporting *x, int index)
+{
+	struct value *endpoint = value_collection(arena, VALUE_MAP);
+
+	value_put_string(
+	    arena, endpoint, "serviceName", value_string(arena, cost_word(arena, trace_name(x->t->trace, index))));
+	return endpoint;
+}
+
+/* Zipkin draws the dependencies between services only from spans with a kind and a remote endpoint. */
+static const struct value *
 span_of(struct arena *arena, const struct exporting *x, const struct trace_message *m)
 {
 	const struct trace_message *reply = transcript_entry(x->t, m)->reply, *parent = x->parents[index_of(x, m)];
-	struct value *span = value_collection(arena, VALUE_MAP), *endpoint = value_collection(arena, VALUE_MAP);
+	struct value *span = value_collection(arena, VALUE_MAP);
 	struct value *annotations = value_collection(arena, VALUE_VECTOR);
 
-	value_put_string(
-	    arena, endpoint, "serviceName", value_string(arena, cost_word(arena, trace_name(x->t->trace, m->dest))));
 	if (m->copies > 0)
 		annotate(arena, annotations, x->origin_us + m->ended_ns / 1000, "arrived");
 	if (reply != NULL)
@@ -123,13 +132,15 @@ span_of(struct arena *arena, const struct exporting *x, const struct trace_messa
 	value_put_int(arena, span, "timestamp", x->origin_us + m->sent_ns / 1000);
 	value_put_int(
 	    arena, span, "duration", MAX(1, (reply != NULL ? reply : m)->ended_ns / 1000 - m->sent_ns / 1000));
-	value_put_string(arena, span, "localEndpoint", endpoint);
+	value_put_string(arena, span, "kind", value_string(arena, "SERVER"));
+	value_put_string(arena, span, "localEndpoint", endpoint_of(arena, x, m->dest));
+	value_put_string(arena, span, "remoteEndpoint", endpoint_of(arena, x, m->src));
 	value_put_string(arena, span, "annotations", annotations);
 	value_put_string(arena, span, "tags", tags_of(arena, x, m));
 	return span;
 }
 
-size_t
+struct zipkin_counts
 zipkin_write(const struct transcript *t, int64_t end_us, FILE *out)
 {
 	const struct trace *trace = t->trace;
@@ -140,7 +151,7 @@ zipkin_write(const struct transcript *t, int64_t end_us, FILE *out)
 	    .attempts = cost_earlier_attempts(&arena, t),
 	    .parents = arena_zero(&arena, trace->message_count * sizeof(struct trace_message *)),
 	    .roots = arena_zero(&arena, trace->message_count * sizeof(struct trace_message *))};
-	size_t traces = 0;
+	struct zipkin_counts counts = {0};
 
 	fputc('[', out);
 	for (size_t i = 0; i < trace->message_count; i++) {
@@ -152,11 +163,12 @@ zipkin_write(const struct transcript *t, int64_t end_us, FILE *out)
 		json_write(&line, span_of(&scratch, &x, &trace->messages[i]));
 		fwrite(line.bytes, 1, line.length, out);
 		arena_clear(&scratch);
-		traces += x.parents[i] == NULL;
+		counts.spans++;
+		counts.traces += x.parents[i] == NULL;
 	}
 	fputs("\n]\n", out);
 	buffer_free(&line);
 	arena_free(&scratch);
 	arena_free(&arena);
-	return traces;
+	return counts;
 }

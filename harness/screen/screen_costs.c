@@ -21,6 +21,7 @@ struct layout {
 	const struct costs *costs;
 	size_t origins_max, types_max;
 	bool has_begun;
+	bool has_sample; /* a row has the places of only some of its messages */
 };
 
 static void
@@ -31,13 +32,13 @@ add_paragraph(struct layout *l, const char *text)
 	l->has_begun = true;
 }
 
-/* `example` gives it a place, and may be NULL. */
+/* The notes and the places may be NULL. */
 static void
-add_row(struct layout *l, const char *columns, const char *notes, const struct trace_message *example)
+add_row(struct layout *l, const char *columns, const char *notes, const char *places)
 {
 	const char *text = words_join(l->arena, columns, "  ", notes);
 
-	screen_add(l->screen, SCREEN_COST, words_join(l->arena, text, "\t", costs_place(l->costs, example)));
+	screen_add(l->screen, SCREEN_COST, words_join(l->arena, text, "\t", places));
 }
 
 static int
@@ -101,14 +102,13 @@ outcome_words(struct arena *arena, const struct cost_item *type)
 }
 
 static void
-add_item(struct layout *l, const struct cost_item *item, int indent, int width, const char *notes,
-    const struct trace_message *example)
+add_item(struct layout *l, const struct cost_item *item, int indent, int width, const char *notes, const char *places)
 {
 	add_row(l,
 	    arena_printf(l->arena, "  %*s%-*s  %8zu  %3.0f %%  %8s", indent, "", width - indent,
 		label_of(l->arena, item), item->messages,
 		100.0 * (double)item->messages / (double)l->costs->all.messages, bytes_words(l->arena, item->bytes)),
-	    notes, example);
+	    notes, places);
 }
 
 static void
@@ -144,9 +144,13 @@ add_origin(struct layout *l, const struct cost_item *origin, int width)
 		? arena_printf(l->arena, "%.1f for each", (double)origin->messages / (double)origin->count)
 		: NULL,
 	    NULL);
-	for (size_t i = 0; i < MIN(origin->part_count, l->types_max); i++)
-		add_item(l, origin->parts[i], 2, width, outcome_words(l->arena, origin->parts[i]),
-		    origin->parts[i]->example);
+	for (size_t i = 0; i < MIN(origin->part_count, l->types_max); i++) {
+		const struct cost_item *type = origin->parts[i];
+		const char *places = costs_type_places(l->arena, l->costs, type);
+
+		add_item(l, type, 2, width, outcome_words(l->arena, type), places);
+		l->has_sample |= places != NULL && type->count > COST_SAMPLE && !l->costs->has_all_places;
+	}
 	add_rest(l, origin, l->types_max, 2, width);
 }
 
@@ -156,6 +160,21 @@ add_needless(struct layout *l, const char *words, const struct cost_item *item)
 	if (item->messages > 0)
 		screen_add(l->screen, SCREEN_COST,
 		    arena_printf(l->arena, "%s: %s.", words, parts_words(l->arena, item, NEEDLESS_MAX)));
+}
+
+static void
+add_known_values(struct layout *l, const struct cost_values *values)
+{
+	const char *text;
+
+	if (values->known == 0)
+		return;
+	text = arena_printf(
+	    l->arena, "Values that reached a node which already had them: %zu of %zu", values->known, values->count);
+	if (values->returned > 0)
+		text = arena_printf(l->arena, "%s; %zu went back to where they came from", text, values->returned);
+	screen_add(l->screen, SCREEN_COST, arena_printf(l->arena, "%s.", text));
+	add_needless(l, "Messages with only such values", &values->stale);
 }
 
 static void
@@ -176,15 +195,19 @@ add_messages(struct layout *l)
 	for (size_t i = 0; i < MIN(costs->all.part_count, l->origins_max); i++)
 		add_origin(l, costs->all.parts[i], width);
 	add_rest(l, &costs->all, l->origins_max, 0, width);
+	if (l->has_sample)
+		screen_add(l->screen, SCREEN_COST,
+		    arena_printf(l->arena, "For more than %d messages of a type, the lines are those of a sample.",
+			COST_SAMPLE));
 	add_needless(l, "Repeats of what was already answered", &costs->repeats);
+	add_needless(l, "Repeats that were sent before a reply could arrive", &costs->early_repeats);
+	add_known_values(l, &costs->values);
 	add_needless(l,
 	    arena_printf(l->arena, "Sent when no client had asked for %.0f s", (double)COST_QUIET_NS / S_NS),
 	    &costs->quiet);
 	if (2 * costs->unknown > costs->all.messages)
 		screen_add(l->screen, SCREEN_COST,
-		    "eddy knows causes only in a simulation of a program without threads. \"During\" names the only "
-		    "kind of "
-		    "request that the sender had open.");
+		    "eddy knows causes only in a simulation, and not with --races or for sockets.");
 }
 
 /* ---- time -------------------------------------------------------------------------------- */
@@ -245,7 +268,7 @@ add_path(struct layout *l, const struct cost_path *path)
 		add_row(l,
 		    arena_printf(l->arena, "  %-*s  %-*s%s", columns.who, row->who, columns.what, row->what,
 			phases_text(l->arena, &columns, row->ns)),
-		    row->notes, row->example);
+		    row->notes, costs_place(l->costs, row->example));
 }
 
 static void

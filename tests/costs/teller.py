@@ -4,6 +4,8 @@
 deaf     it overlooks the receipts, and so never stops
 packed   its messages have the values in a form that eddy cannot see
 late     it shows a value only two ticks after it was told, as if the message had just announced it
+hasty    it repeats after 30 ms
+counted  its messages also have a small number that is no value
 markup   the type of its messages is full of markup and control characters
 """
 import json
@@ -14,6 +16,7 @@ import time
 
 habit = sys.argv[1] if len(sys.argv) > 1 else ""
 TELL = '<img id=evil src=x>&"\t\n\033[31m</script>' if habit == "markup" else "tell"
+PERIOD_S = 0.03 if habit == "hasty" else 1
 me, peers, values, owed = "", [], set(), set()
 announced = [set(), set()]
 
@@ -23,7 +26,8 @@ def send(dest, **body):
 
 
 def tell(peer, value):
-    send(peer, type=TELL, msg_id=value, value=hex(value) if habit == "packed" else value)
+    more = {"known": len(values)} if habit == "counted" else {}
+    send(peer, type=TELL, msg_id=value, value=hex(value) if habit == "packed" else value, **more)
 
 
 def handle(src, body):
@@ -47,14 +51,14 @@ def handle(src, body):
     send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **more)
 
 
-unread, due = b"", time.monotonic() + 1
+unread, due = b"", time.monotonic() + PERIOD_S
 while True:
     if select.select([0], [], [], max(0, due - time.monotonic()))[0]:
         *lines, unread = (unread + (os.read(0, 65536) or sys.exit())).split(b"\n")
         for message in map(json.loads, lines):
             handle(message["src"], message["body"])
     else:
-        due += 1
+        due += PERIOD_S
         values |= announced.pop(0)
         announced.append(set())
         for debt in sorted(owed):

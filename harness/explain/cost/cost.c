@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "cost_internal.h"
+#include "harness/check/check.h"
 
 static const char *const ranks[] = {"slowest", "median"};
 
@@ -74,14 +75,16 @@ add_value(struct arena *arena, struct costs *costs, const char *rank, const stru
 static void
 add_values(struct arena *arena, struct costs *costs, const struct evidence *evidence)
 {
-	struct spreading slowest, median;
+	struct spreadings all;
 
-	if (evidence->explainer->spreads == NULL || !trace_is_whole(costs->transcript->trace) ||
-	    !evidence->explainer->spreads(arena, evidence->history, &slowest, &median))
+	if (evidence->explainer->spreads == NULL || !trace_is_whole(costs->transcript->trace))
 		return;
-	add_value(arena, costs, ranks[0], &slowest);
-	if (median.write != slowest.write)
-		add_value(arena, costs, ranks[1], &median);
+	all = evidence->explainer->spreads(arena, evidence->history);
+	cost_count_values(arena, costs, &all);
+	if (all.complete > 0)
+		add_value(arena, costs, ranks[0], &all.items[all.complete - 1]);
+	if (all.complete > 2)
+		add_value(arena, costs, ranks[1], &all.items[all.complete / 2]);
 }
 
 /* ---- requests ---------------------------------------------------------------------------- */
@@ -126,7 +129,7 @@ add_requests(struct arena *arena, struct costs *costs)
 	struct answered *all = arena_alloc(arena, t->trace->message_count * sizeof(*all));
 	size_t count = 0;
 
-	for (size_t i = 0; i < t->trace->message_count; i++) {
+	for (size_t i = 0; i < t->trace->message_count && t->trace->messages[i].sent < costs->end; i++) {
 		const struct trace_message *m = &t->trace->messages[i], *reply = t->entries[i].reply;
 
 		if (!trace_is_client(t->trace, m->src) || m->sent_ns < 0 || strcmp(m->type, "init") == 0)
@@ -146,38 +149,43 @@ add_requests(struct arena *arena, struct costs *costs)
 
 /* ---- all of it --------------------------------------------------------------------------- */
 
+/* The results do not count the inspection either. */
+static size_t
+find_end(const struct transcript *t)
+{
+	for (const struct transcript_row *row = t->rows + 1; row <= t->rows + t->count; row++)
+		if (row->message != NULL && row->op != NULL && value_get(row->op->extra, CHECK_QUESTION_KEY) != NULL)
+			return row->message->sent;
+	return t->trace->event_count;
+}
+
+static void
+find_attempts(struct arena *arena, struct costs *costs)
+{
+	const struct trace *trace = costs->transcript->trace;
+
+	costs->attempts = cost_earlier_attempts(arena, costs->transcript);
+	costs->first_attempts = arena_alloc(arena, trace->message_count * sizeof(struct trace_message *));
+	for (size_t i = 0; i < trace->message_count; i++)
+		costs->first_attempts[i] = costs->attempts[i] != NULL
+					       ? costs->first_attempts[costs->attempts[i] - trace->messages]
+					       : &trace->messages[i];
+}
+
 struct costs *
 costs_make(struct arena *arena, const struct transcript *t, const struct evidence *evidence)
 {
 	struct costs *costs = arena_zero(arena, sizeof(*costs));
+	struct counting counting = {.arena = arena, .t = t};
 
 	costs->transcript = t;
+	costs->end = find_end(t);
 	costs->places = arena_zero(arena, t->trace->message_count * sizeof(*costs->places));
-	costs->attempts = cost_earlier_attempts(arena, t);
-	cost_count_messages(arena, costs);
+	find_attempts(arena, costs);
+	cost_count_messages(&counting, costs);
+	cost_count_repeats(&counting, costs);
 	add_values(arena, costs, evidence);
 	add_requests(arena, costs);
+	number_map_free(&counting.items);
 	return costs;
-}
-
-const struct trace_message **
-costs_examples(struct arena *arena, const struct costs *costs)
-{
-	const size_t most = COST_ORIGINS_MAX * COST_TYPES_MAX + COST_PATHS_MAX * COST_ROWS_MAX;
-	const struct trace_message **list = arena_zero(arena, (most + 1) * sizeof(struct trace_message *)),
-				   **next = list;
-
-	for (size_t i = 0; i < costs->all.part_count && i < COST_ORIGINS_MAX; i++)
-		for (size_t k = 0; k < costs->all.parts[i]->part_count && k < COST_TYPES_MAX; k++)
-			*next++ = costs->all.parts[i]->parts[k]->example;
-	for (const struct cost_path *path = costs->paths; path < costs->paths + costs->path_count; path++)
-		for (size_t i = 0; i < path->row_count; i++)
-			*next++ = path->rows[i].example;
-	return list;
-}
-
-const char *
-costs_place(const struct costs *costs, const struct trace_message *m)
-{
-	return m != NULL ? costs->places[m - costs->transcript->trace->messages] : NULL;
 }

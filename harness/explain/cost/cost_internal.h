@@ -7,10 +7,31 @@
 
 /* ---- cost_messages.c ---- */
 
-/* Fills in the items of the costs. */
-void cost_count_messages(struct arena *, struct costs *);
+/* Finds the parts of items. Set the first two members, and free `items` in the end. */
+struct counting {
+	struct arena *arena;
+	const struct transcript *t;
+	struct number_map items; /* by a whole and the key of its part: the index of that part */
+};
+
+/* Counts a message in the part for its type, and returns that part. Each service has parts of its own. */
+struct cost_item *cost_count_type(struct counting *, struct cost_item *whole, const struct trace_message *);
+/* Ends the counting for an item: sorts its parts, and removes those that have cost nothing. */
+void cost_sort_parts(struct cost_item *);
+/* Sets `all`, `types` and `unknown`. */
+void cost_count_messages(struct counting *, struct costs *);
 /* Counts by their types what a server has sent to servers between two places, but for its replies. */
 struct cost_item cost_count_sent(struct arena *, const struct transcript *, int server, size_t after, size_t before);
+
+/* ---- cost_repeats.c ---- */
+
+/* Sets the items of the repeats, and `quiet`. */
+void cost_count_repeats(struct counting *, struct costs *);
+
+/* ---- cost_values.c ---- */
+
+/* Sets `values`. They stay zero if no message shows a value, or if nodes and values are too many. */
+void cost_count_values(struct arena *, struct costs *, const struct spreadings *);
 
 /* ---- cost_hops.c ---- */
 

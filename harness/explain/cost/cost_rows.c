@@ -150,9 +150,10 @@ kept_words(struct arena *arena, const struct transcript *t, const struct cost_ho
 }
 
 static const char *
-notes_of(struct arena *arena, const struct transcript *t, const struct gathered *g)
+notes_of(struct arena *arena, const struct transcript *t, const struct gathered *g, bool has_waited)
 {
-	const char *kept = kept_words(arena, t, g->kept_longest, g->count > 1 ? "longest " : ""), *notes = NULL;
+	const char *kept = has_waited ? kept_words(arena, t, g->kept_longest, g->count > 1 ? "longest " : "") : NULL;
+	const char *notes = NULL;
 
 	if (g->replies == g->count)
 		notes = words_count(arena, g->count, "round trip");
@@ -189,7 +190,7 @@ cost_fold(struct arena *arena, struct cost_path *path, const struct transcript *
 		row->who = arena_printf(arena, "%s %s %s", name_of(arena, t, g->first->message->src),
 		    g->has_links ? "..." : "->", name_of(arena, t, g->last->message->dest));
 		row->what = g->has_types ? "others" : cost_type(arena, g->first->message);
-		row->notes = notes_of(arena, t, g);
+		row->notes = notes_of(arena, t, g, row->ns[COST_KEPT] >= path->whole_ns / NEGLIGIBLE);
 		row->example = g->longest->first_attempt;
 	}
 }

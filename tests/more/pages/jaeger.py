@@ -64,6 +64,7 @@ def read_back(trace_id, spans):
         span["spanID"]: (
             [reference["spanID"] for reference in span["references"]],
             trace["processes"][span["processID"]]["serviceName"],
+            {tag["key"]: tag["value"] for tag in span["tags"] if tag["key"] in ("span.kind", "peer.service")},
             span["operationName"],
             span["startTime"],
             span["duration"],
@@ -74,6 +75,7 @@ def read_back(trace_id, spans):
         span["id"]: (
             [span["parentId"]] if "parentId" in span else [],
             span["localEndpoint"]["serviceName"],
+            {"span.kind": "server", "peer.service": span["tags"]["src"]},
             span["name"],
             span["timestamp"],
             span["duration"],

@@ -27,12 +27,19 @@ check 'the median has a path, too' has_line 'The median request, an? [a-z_]* at 
 check 'nothing is unknown' lacks unknown
 check 'the report has a waterfall' has_line 'aria-label="Where the time goes"' log/latest/report.html
 check 'which is also a file' has_line '>read, n. -&gt; lin-kv<' log/latest/waterfall.svg
+check 'with an axis' has_line '>0 ms<' log/latest/waterfall.svg
 
 "$eddy" sim broadcast "$steps/3.3/broadcast-plain.c" --node-count 2 --rate 5 --time-limit 4 --latency 10 \
 	--nemesis partition --nemesis-interval 2 --store lost >lost.txt 2>&1
 check 'a value has its lost attempts' says 0 'The slowest value, .* resending .* gossip .* attempts? lost: partition' why lost
 "$eddy" sim broadcast broadcast-flood --node-count 20 --topology line --rate 20 --time-limit 2 --latency 50 --store line >line.txt
 check 'many hops share a row' says 0 'hops of 50 ms.* n[0-9]+ \.\.\. n[0-9]+ log - [0-9.]+ ([-0-9.]+ )?1[3-9] hops' why line
+"$eddy" sim kafka kafka-lin-kv --node-count 2 --latency 5 --time-limit 2 --rate 50 --strict --store strict >strict.txt
+sent=$(sed -n 's/.*"servers": *{"send-count": *\([0-9]*\).*/\1/p' strict/latest/results.json)
+check 'a run is inspected' has_line 'inspection\?' strict/latest/history.edn
+check 'which costs nothing, as in the results' says 0 "^Servers sent ${sent:-?} messages" why strict
+"$eddy" sim consumer-group --node-count 2 --time-limit 2 --rate 20 --store woken >woken.txt
+check 'a task that a request wakes works for it' says 0 ' [0-9]+ produce [0-9]+ [0-9]+ % [^a-z]* k?B [0-9.]+ for each [0-9]+ (cas|read) ' why woken
 "$eddy" sim echo echo --time-limit 1 --store idle >idle.txt
 check 'a run may cost nothing' says 0 '^Servers sent no messages to each other' why idle
 
@@ -40,7 +47,7 @@ check 'a run may cost nothing' says 0 '^Servers sent no messages to each other' 
 
 set -- -w kafka --bin "$nodes/kafka-lin-kv" --node-count 1 --rate 50 --time-limit 1
 "$eddy" test "$@" --recovery 0 --store real >real.txt 2>&1
-check 'a real run has no causes' says 0 'unknown, during [a-z]+ .* eddy knows causes only in a simulation' why real
+check 'a real run has no causes' says 0 ' unknown [0-9]+ 100 % .* eddy knows causes only in a simulation' why real
 check 'but its replies' has_line ' cas to lin-kv [^a-z]* k?B [0-9]+ cas_ok'
 check 'and says so' lacks ' timers '
 if has_python 8; then
@@ -51,7 +58,7 @@ fi
 
 # ---- the export
 
-check 'traces are written' says 0 '^log.json has [0-9]+ traces\.$' "$eddy" why --zipkin log.json log/latest
+check 'traces are written' says 0 '^log.json has [0-9]+ traces with [0-9]+ spans\.$' "$eddy" why --zipkin log.json log/latest
 check 'not with a value' says 254 'takes only the folder of a run, not 7' "$eddy" why --zipkin x.json log/latest 7
 check 'not into a missing folder' says 254 'none/x.json: No such file' "$eddy" why --zipkin none/x.json log/latest
 "$eddy" sim echo echo --time-limit 1 --results-only --store bare >bare.txt
@@ -79,6 +86,20 @@ habit=packed
 teller sim -w broadcast --node-count 3 --time-limit 2 --rate 20 --latency 50 --store packed >packed.txt
 check 'a value in another form is not guessed' says 0 'Its way to 2 nodes is unknown' why packed
 check 'but the messages are' has_line ' [0-9]+ broadcast [0-9]+ [0-9]+ % .* [0-9]+ tell .* teller\.py:[0-9]+'
+
+check 'nor counted' lacks 'already had'
+
+habit=hasty
+teller sim -w broadcast --node-count 2 --time-limit 2 --rate 5 --latency 50 --store hasty >hasty.txt
+values=$(grep -c ':type :invoke,.* :f :broadcast' hasty/latest/history.edn)
+early=$(($(grep -c '"type":"send".*"type": *"tell"' hasty/latest/messages.jsonl) - values))
+check 'hasty repeats are counted' says 0 "before a reply could arrive: $early tell\\." why hasty
+check 'and so are their values' has_line "already had them: $early of $((early + values))\\. .* such values: $early tell\\."
+
+habit=counted
+teller sim -w broadcast --node-count 3 --time-limit 2 --rate 20 --latency 0 --store counted >counted.txt
+check 'a counter is no value' says 0 '^Servers sent' why counted
+check 'so nothing was needless' lacks 'already had|Repeats'
 
 habit=late
 teller sim -w broadcast --node-count 2 --time-limit 4 --rate 20 --latency 50 --store late >late.txt
