@@ -306,15 +306,17 @@ monotonic_ms(const struct inproc *inproc)
 static void
 turn(struct inproc *inproc, const struct buffer *line)
 {
-	const int64_t now_ms = monotonic_ms(inproc);
-	/* A turn also runs the timers that are due. */
-	const enum net_trigger by_line = inproc->wake_ms > now_ms ? TRIGGER_DELIVERY : TRIGGER_UNKNOWN;
+	const int64_t now_ns = node_clocks_monotonic(&inproc->clocks, loop_now(inproc->server.loop));
+	const int64_t now_ms = now_ns / MS_NS;
+	const bool runs_timers = line == NULL || inproc->wake_ms <= now_ms;
+	const struct net_trigger trigger = server_begin_turn(
+	    &inproc->server, (line != NULL ? WOKEN_BY_MESSAGE : 0) | (runs_timers ? WOKEN_BY_TIMER : 0), now_ns);
 
 	server_enter(&inproc->server);
 	watchdog_enter(
 	    inproc->server.id, "a timer", line != NULL ? line->bytes : NULL, line != NULL ? line->length : 0);
 	node_turn(inproc->node, now_ms);
-	if (line != NULL && by_line != TRIGGER_DELIVERY)
+	if (line != NULL && runs_timers)
 		net_show_turn(inproc->server.net, SIGHT_TIMERS_DONE, inproc->server.id);
 	if (line != NULL)
 		node_receive(inproc->node, line->bytes, line->length);
@@ -329,9 +331,9 @@ turn(struct inproc *inproc, const struct buffer *line)
 		take_records(inproc);
 		if (inproc->syncing == 0) {
 			commit_invariants(inproc);
-			net_mark_trigger(inproc->server.net, line != NULL ? by_line : TRIGGER_TIMER);
+			net_mark_trigger(inproc->server.net, trigger);
 			take_output(inproc);
-			net_mark_trigger(inproc->server.net, TRIGGER_UNKNOWN);
+			net_mark_trigger(inproc->server.net, (struct net_trigger){0});
 		}
 		tell_state(inproc);
 	}

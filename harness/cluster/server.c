@@ -461,6 +461,19 @@ server_stopped(const struct server *server)
 	return server->endpoint == NULL;
 }
 
+struct net_trigger
+server_begin_turn(struct server *server, int woken_by, int64_t now_ns)
+{
+	if (woken_by == WOKEN_BY_MESSAGE)
+		server->trigger = net_delivery_trigger(server->net);
+	else if (woken_by != WOKEN_BY_TIMER)
+		server->trigger.kind = TRIGGER_UNKNOWN;
+	else if (now_ns != server->turn_ns)
+		server->trigger.kind = TRIGGER_TIMER;
+	server->turn_ns = now_ns;
+	return server->trigger;
+}
+
 void
 server_enter(struct server *server)
 {

@@ -44,6 +44,11 @@ enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
 /* Values of --disk-model. The second one only keeps the results of older scenarios. */
 enum disk_model { DISK_ORDERED, DISK_LEGACY };
 
+/* Values of --processors. Earlier releases had one, or two with --races. */
+#define PROCESSORS_DEFAULT 4
+#define PROCESSORS_MAX     32
+#define PROCESSORS_LEGACY  0
+
 /* How to start a node. */
 struct node_options {
 	const char *bin;               /* for a process: a path, or a name that is looked up in PATH */
@@ -66,6 +71,7 @@ struct node_options {
 	bool crashes;                  /* the run has the fault kill or disk, and the program is traced */
 	enum disk_model disk_model;
 	enum race_points races;
+	int64_t processors;  /* that a traced program is told of; see server_processors() */
 	double turn_limit_s; /* how long a simulated process may take for one message or timer */
 	int64_t date_s;      /* what its simulated wall clock shows first, in seconds since 1970; 0: SERVER_EPOCH_MS */
 };
@@ -75,6 +81,15 @@ static inline int64_t
 server_epoch_ms(const struct node_options *options)
 {
 	return options->date_s != 0 ? options->date_s * 1000 : SERVER_EPOCH_MS;
+}
+
+/* Returns how many processors a traced node has. */
+static inline int
+server_processors(const struct node_options *options)
+{
+	if (options->processors != PROCESSORS_LEGACY)
+		return (int)options->processors;
+	return options->races != RACES_NONE ? 2 : 1;
 }
 
 /* Returns whether such nodes run in virtual time. */

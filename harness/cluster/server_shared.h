@@ -82,6 +82,8 @@ struct server {
 	struct ending ending;
 	struct server_changes changes;
 	const struct buffer *handling; /* the message of a simulated node's current turn; NULL: there is none */
+	struct net_trigger trigger;    /* of its latest turn */
+	int64_t turn_ns;               /* the time of that turn, on its monotonic clock */
 	bool log_stderr;
 	bool cut_off;     /* by server_cut_off() */
 	bool may_be_late; /* by server_excuse_late_replies() */
@@ -104,6 +106,15 @@ void server_end(struct server *);
 void server_enter(struct server *);
 bool server_leave(struct server *);
 bool server_stopped(const struct server *);
+
+/* What has woken a simulated node, as bits. */
+enum { WOKEN_BY_MESSAGE = 1, WOKEN_BY_TIMER = 2, WOKEN_OTHERWISE = 4 };
+/*
+ * Notes a turn that begins at this time of the node's monotonic clock, and returns its trigger. That is unknown unless
+ * exactly one message or a timer has woken the node. A timer without a delay, as that of task_wake(), only continues
+ * the turn that has set it.
+ */
+struct net_trigger server_begin_turn(struct server *, int woken_by, int64_t now_ns);
 
 /* Handles a line of the node's stdout, without its newline: sends the message, or reports a violation. */
 void server_output(struct server *, const char *line, size_t length);

@@ -1,6 +1,6 @@
 /*
- * Finds the message that has caused a node with threads to send another one. Such a node may do so a moment after the
- * delivery, when its runtime's timer wakes a thread: Go mostly does. So recent deliveries are remembered, and matched
+ * Finds the message that has caused a node with threads to send another one, under --races or with one processor. Such
+ * a node may do so a moment after the delivery. So recent deliveries are remembered, and matched
  * by their contents. A type of message that any node has once sent without a match comes from the program's own timers,
  * and is not matched again.
  */

@@ -26,8 +26,8 @@ struct line {
 	int64_t time_ns;
 	int64_t id;
 	size_t length;
-	enum net_trigger trigger;
-	int64_t delivered, queued_ns;
+	struct net_trigger trigger;
+	int64_t queued_ns;
 };
 
 static void
@@ -48,11 +48,11 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 	}
 	buffer_append(out, ",\"message\":{", 12);
 	buffer_append(out, text, line->length);
-	if (line->trigger == TRIGGER_TIMER) {
+	if (line->trigger.kind == TRIGGER_TIMER) {
 		buffer_append_string(out, ",\"cause\":\"timer\"");
-	} else if (line->trigger == TRIGGER_DELIVERY) {
+	} else if (line->trigger.kind == TRIGGER_DELIVERY) {
 		buffer_append_string(out, ",\"cause\":");
-		encode_integer(out, line->delivered);
+		encode_integer(out, line->trigger.delivered);
 	}
 	if (line->why != NULL)
 		buffer_printf(out, ",\"why\":\"%s\"}\n", line->why);
@@ -69,8 +69,7 @@ record(struct message_log *log, const char *type, const char *why, int64_t time_
 	    .time_ns = time_ns,
 	    .id = envelope->id,
 	    .length = envelope->text_length,
-	    .trigger = strcmp(type, "send") == 0 && !envelope->untrue ? log->trigger : TRIGGER_UNKNOWN,
-	    .delivered = log->delivered,
+	    .trigger = strcmp(type, "send") == 0 && !envelope->untrue ? log->trigger : (struct net_trigger){0},
 	    .queued_ns = strcmp(type, "recv") == 0 ? log->queued_ns : 0};
 
 	log->lines++;

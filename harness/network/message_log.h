@@ -11,7 +11,7 @@
  * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
  *
  * Where the simulator knows why a node has sent a message, the line of its sending has "cause":N with the id of the
- * message that the node was handling, or "cause":"timer".
+ * message that woke the node, or "cause":"timer".
  *
  * In a simulation, the line of an arrival has "queued":NS behind its id if the message has waited for its receiver
  *after it was due.
@@ -39,7 +39,7 @@ struct message_log {
 	net_show_fn *show; /* NULL: they are shown on stderr */
 	void *show_arg;
 	bool old; /* see net_mark_old() */
-	enum net_trigger trigger;
+	struct net_trigger trigger;
 	int64_t delivered; /* the id of the last message that was received */
 	int64_t queued_ns; /* of the next one */
 	struct buffer line;

@@ -232,9 +232,15 @@ void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, cons
 void net_stored(struct net *, const char *service, const char *key, const char *json);
 /* While it is set, the log of messages marks what is sent as a service's answer from an old state. */
 void net_mark_old(struct net *, bool);
-/* Tells that log why a simulated node sends what it sends from now on: for the last delivery, or for a timer. */
-enum net_trigger { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER };
-void net_mark_trigger(struct net *, enum net_trigger);
+/* Why a simulated node has got a turn. A zeroed one is unknown. */
+struct net_trigger {
+	enum { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER } kind;
+	int64_t delivered; /* TRIGGER_DELIVERY: the id of the message */
+};
+/* Returns the trigger that stands for the latest delivery. */
+struct net_trigger net_delivery_trigger(const struct net *);
+/* Tells that log why a simulated node sends what it sends from now on. */
+void net_mark_trigger(struct net *, struct net_trigger);
 /* Calls fn(arg, node) whenever a node sends something to a silent service. */
 void net_on_unanswered(struct net *, void (*fn)(void *arg, const char *node), void *arg);
 /* Until it is set to 0, the node lies in this many per thousand of its messages to other nodes (liar.h). */

@@ -349,8 +349,14 @@ net_mark_old(struct net *net, bool old)
 	net->message_log.old = old;
 }
 
+struct net_trigger
+net_delivery_trigger(const struct net *net)
+{
+	return (struct net_trigger){.kind = TRIGGER_DELIVERY, .delivered = net->message_log.delivered};
+}
+
 void
-net_mark_trigger(struct net *net, enum net_trigger trigger)
+net_mark_trigger(struct net *net, struct net_trigger trigger)
 {
 	net->message_log.trigger = trigger;
 }

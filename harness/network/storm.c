@@ -60,7 +60,7 @@ struct storm_watch {
 	uint64_t ended;      /* seemed endless, but died out */
 	uint64_t excess;     /* repeats beyond LONG() in a row */
 	struct seen *seen;
-	struct causes *causes; /* NULL: no node has threads */
+	struct causes *causes; /* NULL: no node reacts late */
 	struct packet *cause;  /* of the message that is being sent */
 	struct cascade *spare;
 };
@@ -322,7 +322,7 @@ forget_cause(struct net *net, struct packet *copy)
 }
 
 void
-storm_has_threads(struct net *net)
+storm_reacts_late(struct net *net)
 {
 	struct storm_watch *w = net->storms;
 	struct packet *copy;

@@ -61,8 +61,8 @@ void storm_begin(struct net *);
 void storm_end(struct net *);
 /* Says that the message which a node is handling is not the only cause of what it sends: a timer is due, too. */
 void storm_timer_is_due(struct net *);
-/* Says that the node which is handling a message has threads, so that it may react a moment later (causes.h). */
-void storm_has_threads(struct net *);
+/* Says that the node which has got a message may react only in a later turn (causes.h). */
+void storm_reacts_late(struct net *);
 
 /* ---- in real time, where causes are unknown: see harness/run/judge/storm_probe.h ---------------- */
 

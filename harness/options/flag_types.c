@@ -637,6 +637,29 @@ write_disk_model(const struct options *o, const struct flag *flag, struct buffer
 
 const struct flag_type flag_disk_model = {.parse = parse_choice, .write = write_disk_model};
 
+static bool
+parse_processors(struct parsing *p, const struct flag *flag, const char *value)
+{
+	int64_t *count = target(p, flag);
+
+	*count = PROCESSORS_LEGACY;
+	return strcmp(value, "legacy") == 0 || decimal_integer(value, (int64_t)flag->min, (int64_t)flag->max, count) ||
+	       bad_value(p, flag, "a number from 1 to 32, or legacy", value);
+}
+
+static void
+write_processors(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	if (!server_is_traced(&o->test.cluster.node))
+		return;
+	if (o->test.cluster.node.processors == PROCESSORS_LEGACY)
+		put(o, flag, "legacy", line);
+	else
+		write_integer(o, flag, line);
+}
+
+const struct flag_type flag_processors = {.parse = parse_processors, .write = write_processors};
+
 static void
 write_linking(const struct options *o, const struct flag *flag, struct buffer *line)
 {

@@ -65,6 +65,12 @@ const struct flag flags[] = {
 	CHOICES(race_points), .initial = "none", .is_for_bin = true,
 	.help = "look for races in the program of --bin, by switching its threads at random: none, calls (at system "
 		"calls) or locks (also at locks)"},
+    {"processors", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_processors, .metavar = "N",
+	.offset = AT(test.cluster.node.processors), .given = AT(processors_given), .min = 1, .max = PROCESSORS_MAX,
+	.initial = TEXT_OF(PROCESSORS_DEFAULT), .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER,
+	.is_for_bin = true,
+	.help = "the number of processors that the program of --bin sees, or legacy (repeats the runs of earlier "
+		"releases)"},
     {"keep-unsynced", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.keep_unsynced),
 	.needs = NEEDS_TRACER, .is_for_bin = true,
 	.help = "the fault `disk` keeps writes that were not synced; shows whether a failure depends on their loss"},

@@ -58,7 +58,7 @@ struct options {
 	double workload_limit_s;   /* for each answer of a workload outside the tree */
 	const char **default_date; /* the date among `given`, if eddy has chosen it; otherwise NULL */
 	bool seed_given;
-	bool transit_given, writeback_given, disk_model_given, linking_given;
+	bool transit_given, writeback_given, disk_model_given, linking_given, processors_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
 
 	/* Runs over many seeds. */

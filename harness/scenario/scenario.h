@@ -22,7 +22,8 @@
  * run	the flags of `eddy sim`, 'quoted' as for a shell. Only `format` may come
  *	before it. With --explore among them the operations are those of a search.
  *	Without --transit messages take no time beside their latency. Without
- *	--date the clocks start on 1 January 2020, whatever the program.
+ *	--date the clocks start on 1 January 2020, whatever the program. Without
+ *	--processors the program of its --bin has one, or two with --races.
  * op	an operation: its time, the number of its worker, its f, its value, and a
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.

@@ -77,6 +77,7 @@ static bool
 read_run(struct scenario_reader *r)
 {
 	struct scenario *scenario = r->scenario;
+	bool names_bin;
 	int count;
 
 	/* The first word is the default for the date, since a scenario must give the same run on every day. */
@@ -88,7 +89,15 @@ read_run(struct scenario_reader *r)
 		return line_bad(r, "an unclosed quote, or more than %d words", SHELL_WORDS_MAX);
 	count++;
 	r->cursor = r->end;
-	return add_extra(r, &count) && parse_words(r, count);
+	names_bin = flag_is_among("bin", (const char *const *)scenario->words, IN_SIM);
+	if (!add_extra(r, &count) || !parse_words(r, count))
+		return false;
+
+	/* A scenario of a linked node has no machine that it could keep for the program that replaces the node. */
+	if (!scenario->options.processors_given &&
+	    (names_bin || r->extra == NULL || !flag_is_among("bin", (const char *const *)r->extra, IN_SIM)))
+		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
+	return true;
 }
 
 /* ---- operations -------------------------------------------------------------------- */

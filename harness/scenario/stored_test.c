@@ -107,6 +107,8 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 		scenario->options.test.cluster.node.writeback_s = WRITEBACK_NEVER;
 	if (value_get(replay, "disk-model") == NULL)
 		scenario->options.test.cluster.node.disk_model = DISK_LEGACY;
+	if (value_get(replay, "processors") == NULL)
+		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
 	if (value_get(replay, "linking") == NULL)
 		scenario->options.linking = LINKING_LEGACY;
 	return true;

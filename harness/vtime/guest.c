@@ -81,16 +81,29 @@ end_process(struct guest *guest)
 	guest->process = NULL;
 }
 
-/* A thread may go on with an earlier message in any turn, and with races a message may wait for a later one. */
-static enum net_trigger
+/*
+ * Returns whether a turn may go on with the message of an earlier one. Races delay messages and stall threads. With one
+ * processor, Go starts a handler only when its monitor wakes up, which may take 10 ms.
+ */
+static bool
+reacts_late(const struct guest *guest)
+{
+	const struct node_options *options = guest->node.options;
+
+	return options->races != RACES_NONE || (server_is_threaded(&guest->server) && server_processors(options) == 1);
+}
+
+static struct net_trigger
 trigger_of(struct guest *guest, const struct buffer *message)
 {
-	if (guest->unfinished || guest->stirred || server_is_threaded(&guest->server) ||
-	    guest->node.options->races != RACES_NONE)
-		return TRIGGER_UNKNOWN;
-	if (guest->due <= guest_monotonic(guest))
-		return message == NULL ? TRIGGER_TIMER : TRIGGER_UNKNOWN;
-	return message != NULL ? TRIGGER_DELIVERY : TRIGGER_UNKNOWN;
+	const int64_t now = guest_monotonic(guest);
+	int woken_by = message != NULL ? WOKEN_BY_MESSAGE : 0;
+
+	if (guest->due <= now)
+		woken_by |= guest->only_yields ? WOKEN_OTHERWISE : WOKEN_BY_TIMER;
+	if (guest->unfinished || guest->stirred || reacts_late(guest))
+		woken_by |= WOKEN_OTHERWISE;
+	return server_begin_turn(&guest->server, woken_by, now);
 }
 
 static void
@@ -105,7 +118,7 @@ turn(struct guest *guest, const struct buffer *message)
 	guest->in_turn = true;
 	guest->server.handling = message;
 	guest->driver->turn(guest, message);
-	net_mark_trigger(guest->node.net, TRIGGER_UNKNOWN);
+	net_mark_trigger(guest->node.net, (struct net_trigger){0});
 	guest->server.handling = NULL;
 	guest->in_turn = false;
 	watchdog_leave();
@@ -153,8 +166,8 @@ deliver(void *arg, const struct envelope *envelope)
 		if (guest->stirred && !guest->killed)
 			turn(guest, NULL);
 	} else if (!guest->killed) {
-		if (server_is_threaded(&guest->server))
-			storm_has_threads(guest->node.net);
+		if (server_is_threaded(&guest->server) && reacts_late(guest))
+			storm_reacts_late(guest->node.net);
 		if (guest->due <= guest_monotonic(guest))
 			storm_timer_is_due(guest->node.net);
 		guest->line.length = 0;

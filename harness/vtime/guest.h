@@ -41,6 +41,7 @@ struct guest {
 	void *lasting;        /* what the driver keeps from one incarnation to the next; NULL: nothing */
 	struct random random; /* of this incarnation */
 	int64_t due;          /* when to wake it, on its monotonic clock, in ns; or GUEST_NEVER */
+	bool only_yields;     /* no timer is due then: a thread has only let others go first */
 	/* Its last pause, on the same clock. A driver that tells the process of it clears `resumed`. */
 	int64_t paused_at, resumed_at;
 	bool resumed;

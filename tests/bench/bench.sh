@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead echo start saturation delivered simulation traced servers large raft checkers histories linearizable journal pages costs click source class sandbox messages"
+parts="machine counts paired length dead echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -294,6 +294,38 @@ part_servers() (
 	usage "$eddy" sim $flags
 	row "three members of etcd, 30 s at 20 operations a second" "$(simulated >/dev/null && calc %.1f "$(spent)")" s
 	command_line "$build/bin/eddy sim $flags"
+)
+
+# more_processors NAME FLAG...: prints the row of one program.
+more_processors() {
+	local one
+
+	usage "$eddy" sim -q --turn-limit 600 --processors 1 "${@:2}"
+	one=$(simulated >/dev/null && spent)
+	usage "$eddy" sim -q --turn-limit 600 "${@:2}"
+	row "$1: $(calc %.2f "$one") s with one" "$(simulated >/dev/null && calc %.2f "$(spent) / ($one)")" times
+}
+
+# shellcheck disable=SC2046,SC2086,SC2154 # flags that are words; the variables of servers.sh
+part_processors() (
+	heading "Four simulated processors against one"
+	# shellcheck source=/dev/null
+	. tests/vtime/lib.sh && . tests/vtime/servers.sh
+	can_trace || exit 0
+	flags='-w g-set --node-count 5 --rate 20 --nemesis partition --time-limit 60'
+	load='--concurrency 2n --rate 20 --time-limit 20'
+	table "processor time"
+	for pair in C:cc Rust:rustc Python:python3 Ruby:ruby Go:go Node.js:node Java:javac Erlang:escript; do
+		! is_installed ${pair#*:} || more_processors ${pair%:*} $flags $(set_in ${pair#*:})
+	done
+	if find_servers; then
+		more_processors etcd $etcd $load
+		more_processors 'Redis with Sentinel' $sentinel $load
+		more_processors PySyncObj $syncobj $load
+	fi
+	! find_postgres || more_processors PostgreSQL $postgres $load
+	command_line "$build/bin/eddy sim $flags --bin SET  # and with --processors 1; the sets of tests/vtime/"
+	command_line "$build/bin/eddy sim $etcd $load  # and the other servers"
 )
 
 part_simulation() {

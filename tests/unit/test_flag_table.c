@@ -31,6 +31,8 @@ static const struct {
     {&flag_variable, "A=1 --env 'B=2 3'"},
     {&flag_writeback, "never"},
     {&flag_disk_model, "legacy"},
+    {&flag_processors, "2"},
+    {&flag_processors, "legacy"},
     {&flag_seed, "18446744073709551615"},
     {&flag_seeds, "1..9"},
     {&flag_date, "2031-05-17T09:30"},

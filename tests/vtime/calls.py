@@ -210,15 +210,15 @@ def robust_mutex():
 
 
 def computer():
-    """One processor, idle since a boot 1000 s before the run, by whichever way one asks."""
+    """Four processors, idle since a boot 1000 s before the run, by whichever way one asks."""
     def read(path):
         with open(path, "rb", 0) as file:
             return b"".join(iter(lambda: file.read(7), b"")).decode()
 
     time.sleep(50)
-    assert os.cpu_count() == len(os.sched_getaffinity(0)) == os.sysconf("SC_NPROCESSORS_CONF") == 1
-    assert {read("/sys/devices/system/cpu/" + name) for name in ["online", "present", "possible"]} == {"0\n"}
-    assert read("/proc/cpuinfo").count("processor\t") == read("/proc/stat").count("\ncpu") == 1
+    assert os.cpu_count() == len(os.sched_getaffinity(0)) == os.sysconf("SC_NPROCESSORS_CONF") == 4
+    assert {read("/sys/devices/system/cpu/" + name) for name in ["online", "present", "possible"]} == {"0-3\n"}
+    assert read("/proc/cpuinfo").count("processor\t") == read("/proc/stat").count("\ncpu") == 4
     assert "MHz" not in read("/proc/cpuinfo") and os.getloadavg() == (0, 0, 0)
     assert abs(int(read("/proc/stat").split("btime")[1].split()[0]) + 1050 - time.time()) < 2
     info = (ctypes.c_long * 16)()

@@ -148,6 +148,7 @@ struct hold {
 	bool again;   /* the handler has held this call before */
 	bool pausing; /* it could go on, but has done so too often without waiting */
 	bool timed;
+	bool yields; /* its time is too short for a timer: it only lets other threads go first */
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
 	size_t fd_count, fd_capacity;
@@ -196,6 +197,7 @@ struct thread {
 	struct racer racer;
 	bool missed_signal; /* one may have come while it was preempted */
 	int spins;          /* how often in a row it has looked for something in vain, without waiting */
+	int naps;           /* its latest calls in a row that were very short sleeps */
 	struct calibration calibration;
 	uint64_t clear_tid; /* the futex that its end wakes */
 	pid_t vforked;      /* THREAD_VFORKED: the child */
@@ -241,6 +243,8 @@ struct machine {
 	bool signalled;      /* a held thread may have a pending signal */
 	bool spoke;          /* it has printed something */
 	bool knows_peers;    /* it has read the names of the other nodes */
+	int64_t spun_at;     /* when time last had to pass for a thread that spins without system calls */
+	int spin_stops;      /* how often in quick succession */
 	struct streams streams;
 	struct ip_host *host;
 	struct bells *bells;                  /* of its sockets (sockets.h); NULL: it has never had one */

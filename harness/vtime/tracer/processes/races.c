@@ -17,12 +17,6 @@ happens(struct races *races, uint64_t odds)
 	return random_below(&races->random, odds) == 0;
 }
 
-int
-races_processors(const struct node_options *options)
-{
-	return options->races != RACES_NONE ? 2 : 1;
-}
-
 /* Finding locks is slow, and one node is enough to show a race. */
 void
 races_begin(struct machine *m)

@@ -42,8 +42,6 @@ struct races {
 	int pass, passes;       /* how often threads are to pass it before that, and how often they have */
 };
 
-/* Returns how many processors a program is told of. With one, runtimes start few threads, and often just one worker. */
-int races_processors(const struct node_options *);
 /* Prepares the races of a new machine. */
 void races_begin(struct machine *);
 /* To be called before a message is added to the machine's input. May set `input_due`. */

@@ -53,7 +53,7 @@ machine_poll(struct machine *m)
 int
 machine_processors(struct machine *m)
 {
-	return m->state.processors = races_processors(m->guest->node.options);
+	return m->state.processors = server_processors(m->guest->node.options);
 }
 
 /* ---- one thread ---------------------------------------------------------- */
@@ -86,6 +86,8 @@ static enum step
 take_call(struct thread *t)
 {
 	t->hold = (struct hold){0};
+	if (t->call != SYS_nanosleep && t->call != SYS_clock_nanosleep)
+		t->naps = 0;
 	shim_consider(t);
 	if (t->machine->starting)
 		snapshot_consider(t);
@@ -123,8 +125,10 @@ static void
 stop_spinning(struct thread *t)
 {
 	races_give_up(t->machine);
-	if (machine_is_alone(t))
-		t->racer.stalled_until = t->machine->now + MS_NS;
+	if (!machine_is_alone(t))
+		return;
+	t->racer.stalled_until = t->machine->now + MS_NS;
+	overtime_spun(t->machine);
 }
 
 /* Runs a thread to its next stop that is no signal, and returns that; or 0 if it is to give way where it stands. */
@@ -251,6 +255,18 @@ choose(struct machine *m, int64_t *due)
 	return chosen;
 }
 
+/* Returns whether a thread that goes on at this time has set no timer for that. */
+static bool
+has_yielded(const struct machine *m, int64_t due)
+{
+	const struct thread *t;
+
+	TAILQ_FOREACH (t, &m->threads, link)
+		if (due_time(t) == due && (t->state != THREAD_HELD || t->hold.yields))
+			return true;
+	return false;
+}
+
 int64_t
 machine_run(struct machine *m)
 {
@@ -268,6 +284,7 @@ machine_run(struct machine *m)
 		overtime_report(m->guest);
 	}
 	overtime_running(NULL);
+	m->guest->only_yields = has_yielded(m, due);
 	return due;
 }
 #endif

@@ -315,7 +315,7 @@ fits(const struct snapshot *snapshot, const struct machine *m)
 	const struct simulated_node *node = &m->guest->node;
 
 	return snapshot->thread.tid != 0 && snapshot->key == key_of(m->guest) &&
-	       (snapshot->state.processors == 0 || snapshot->state.processors == races_processors(node->options));
+	       (snapshot->state.processors == 0 || snapshot->state.processors == server_processors(node->options));
 }
 
 /* ---- restarts ------------------------------------------------------------ */

@@ -258,7 +258,7 @@ take_effects(struct thread *t, const struct shim_memory *memory, const struct of
 		return;
 	t->slice -= answered;
 	t->spins = MIN(MAX(memory->spins, 0), MAX(t->spins, 1));
-	t->calibration.getcpus = 0;
+	t->calibration.getcpus = t->naps = 0;
 	streams_consumed(t->machine, offer->unread - MIN(memory->unread, offer->unread));
 	take_output(t->machine, memory);
 	for (int i = 0; i < offer->waiter_count; i++)

@@ -15,9 +15,12 @@
 #include "harness/cluster/watchdog.h"
 
 #define TICK_NS (100 * MS_NS)
-/* A thread that computes for so long gives way: once races have begun, and before that if it has two processors. */
+/* A thread that computes for so long gives way: once races have begun, and otherwise with several processors. */
 #define SPIN_NS       (500 * MS_NS)
 #define EARLY_SPIN_NS (3 * S_NS)
+/* An endless loop must still reach the limit of a turn. So time passes for it only twice within a short while. */
+#define SPIN_STOPS_MAX 2
+#define SPIN_WHILE_NS  (10 * MS_NS)
 
 enum overtime { IN_TIME, COMPUTED, SLEPT };
 
@@ -95,12 +98,30 @@ overtime_begin(double limit_s)
 	culprit[0] = '\0';
 }
 
+static int
+recent_spin_stops(const struct machine *m)
+{
+	return m->now - m->spun_at < SPIN_WHILE_NS ? m->spin_stops : 0;
+}
+
+void
+overtime_spun(struct machine *m)
+{
+	m->spin_stops = recent_spin_stops(m) + 1;
+	m->spun_at = m->now;
+}
+
+/* The replay of a hang has a shorter limit, and must get the same stops. */
 static int64_t
 longest_spin(const struct machine *m)
 {
 	if (m->thread_count == 1)
 		return 0;
-	return m->races.begun ? SPIN_NS : m->state.processors > 1 ? EARLY_SPIN_NS : 0;
+	if (m->races.begun)
+		return SPIN_NS;
+	if (m->state.processors < 2 || recent_spin_stops(m) >= SPIN_STOPS_MAX)
+		return 0;
+	return MIN(EARLY_SPIN_NS, turn.limit * 2 / 5);
 }
 
 void

@@ -12,10 +12,11 @@
 /* From one node's clocks to the next one's. Nodes that restart together must not seed themselves with the same time. */
 #define SKEW_NS INT64_C(1000)
 /* A sleeper wakes this much late, as under Linux. Ruby would spin if it were woken exactly at its deadline. */
-#define SLACK_NS   50000
-#define SPINS_FREE 20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
-#define DOUBLINGS  10 /* ... to 1 ms */
-#define TIME_S_MAX INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
+#define SLACK_NS      50000
+#define SPINS_FREE    20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
+#define DOUBLINGS     10 /* ... to 1 ms */
+#define NAP_DOUBLINGS 4  /* of the slack */
+#define TIME_S_MAX    INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
 
 void
 vclock_update(struct machine *m)
@@ -74,6 +75,7 @@ vclock_waited(struct thread *t, int64_t span)
 		return t->hold.timed && t->hold.deadline <= now;
 	t->hold.pausing = false;
 	t->hold.timed = span != GUEST_NEVER;
+	t->hold.yields = span < SLACK_NS;
 	if (span > 0) {
 		t->spins = 0;
 		t->hold.deadline = t->hold.timed ? now + span + SLACK_NS : GUEST_NEVER;
@@ -107,6 +109,23 @@ vclock_left(const struct thread *t)
 	return left > 0 && t->spins == 0 ? left : 0;
 }
 
+/*
+ * With idle processors, Go's monitor takes 50 naps of 20 us after a message, and each costs a turn. So a thread that
+ * does nothing but nap oversleeps more each time, up to a millisecond.
+ */
+static void
+oversleep(struct thread *t)
+{
+	const struct machine *m = t->machine;
+
+	if (!t->hold.yields || t->spins > 0 || m->thread_count == 1 || m->guest->node.options->processors < 2) {
+		t->naps = 0;
+		return;
+	}
+	t->hold.deadline += (SLACK_NS << t->naps) - SLACK_NS;
+	t->naps += t->naps < NAP_DOUBLINGS;
+}
+
 bool
 sys_sleep(struct thread *t)
 {
@@ -119,8 +138,11 @@ sys_sleep(struct thread *t)
 	if (t->hold.again)
 		return thread_answer(t, t->hold.interrupted ? -EINTR : 0);
 	span = vclock_read(t, times[0], 1);
-	return span < 0 || times[0] == 0 ||
-	       vclock_waited(t, absolute ? span - vclock_shown(t->machine, (int)t->args[0]) : span);
+	if (span < 0 || times[0] == 0)
+		return true;
+	vclock_waited(t, absolute ? span - vclock_shown(t->machine, (int)t->args[0]) : span);
+	oversleep(t);
+	return false;
 }
 
 bool

@@ -64,10 +64,12 @@ void overtime_watch(bool on);
 /* Begins a turn that may take so long. */
 void overtime_begin(double limit_s);
 /*
- * Names the thread that is about to run, or NULL. Its process is killed when the time is up. Under --races a thread
- * gets SIGSTOP when it has computed for long: it may be spinning on a lock that another one holds.
+ * Names the thread that is about to run, or NULL. Its process is killed when the time is up. With several
+ * processors a thread gets SIGSTOP when it has computed for long: it may be spinning on a lock that another one holds.
  */
 void overtime_running(const struct thread *);
+/* Notes that time passes for such a thread. If that does not help, it soon gets no further stops. */
+void overtime_spun(struct machine *);
 /* To be called at the end of each thread. */
 void overtime_exiting(const struct thread *);
 /* Ends the run if that has happened in this turn. */
