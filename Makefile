@@ -52,10 +52,15 @@ usual_headers = -include usual_headers.h
 precompiled = $(BUILD)/gen/usual_headers.h.gch
 node_linker = $(fast_linker)
 endif
-# A folder of nodes/ is an algorithm. Programs include its header by its bare name, as they do those of common/.
-algorithms := $(sort $(patsubst %/,%,$(dir $(wildcard nodes/*/*.h))))
+# A folder of nodes/ that has programs is a topic. Any other one with a header, there or in a topic, is an algorithm.
+# Programs include that header by its bare name, as they do those of common/.
+folders_of = $(sort $(patsubst %/,%,$(dir $(1))))
+topics	:= $(call folders_of,$(shell grep -s -l '^const struct program ' nodes/*/*.c))
+algorithms_h := $(filter-out $(wildcard $(topics:%=%/*.h)),$(wildcard nodes/*/*.h $(topics:%=%/*/*.h)))
+algorithms := $(call folders_of,$(algorithms_h))
 public	:= common common/compat $(algorithms)
-override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -I$(BUILD)/gen
+# The algorithms once lay in nodes/ itself, where a program could include "raft/raft.h".
+override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -iquote common/compat/nodes -I$(BUILD)/gen
 ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
@@ -81,21 +86,25 @@ endif
 
 # ---- what there is ------------------------------------------------------------
 
-nodes	  := $(patsubst nodes/%.c,%,$(wildcard nodes/*.c))
+# A file of yours in nodes/ itself takes the place of a topic's program with the same name.
+own_c	  := $(wildcard nodes/*.c)
+nodes_c	  := $(own_c) $(filter-out $(addprefix %/,$(notdir $(own_c))),$(wildcard $(topics:%=%/*.c)))
+nodes	  := $(basename $(sort $(notdir $(nodes_c))))
+algorithms_c := $(filter-out $(wildcard $(topics:%=%/*.c)),$(wildcard nodes/*/*.c $(topics:%=%/*/*.c)))
 broken	  := $(patsubst tests/broken/%.c,%,$(wildcard tests/broken/*.c))
 workloads := $(patsubst workloads/%/workload.c,%,$(wildcard workloads/*/workload.c))
 labs	  := $(patsubst tests/labs/%/node.c,%,$(wildcard tests/labs/*/node.c))
 fuzzers	  := $(patsubst tests/fuzz/%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
 benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 # The nodes that you have added or changed. eddy treats them like any source of yours.
-edited	  := $(filter %.c,$(shell cksum nodes/*.c tests/broken/*.c | grep -v -x -F -f harness/make/shipped))
+edited	  := $(filter %.c,$(shell cksum $(nodes_c) tests/broken/*.c | grep -v -x -F -f harness/make/shipped))
 
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
 symbols_c := $(wildcard harness/source/symbols/*.c)
 playground_c := $(wildcard harness/playground/*.c harness/playground/*/*.c)
 object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
-common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c nodes/*/*.c)))
-nodes_o	  := $(call object,$(wildcard nodes/*.c) $(wildcard tests/broken/*.c))
+common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c)) $(algorithms_c))
+nodes_o	  := $(call object,$(nodes_c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c), \
 		$(wildcard harness/*/*.c harness/*/*/*.c harness/*/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
@@ -138,7 +147,8 @@ $(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -I$(1) $(public:%=-I$(1)/%) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
+node_cflags = -I$(1) $(public:%=-I$(1)/%) -idirafter$(1)/common/compat/nodes \
+	$(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
 	$(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
@@ -146,7 +156,7 @@ sanitizers  = $(filter -fsanitize=% --coverage,$(CFLAGS))
 toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o
 $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/gen/toolchain.h
 # It has the folder of each algorithm, so the header of a new one outdates it.
-$(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(wildcard nodes/*/*.h)
+$(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
@@ -187,7 +197,7 @@ $(foreach folder,$(algorithms),$(eval $(BUILD)/obj/$(folder).a: $(call object,$(
 $(patsubst %,$(BUILD)/obj/%.a,common/core common/extras $(algorithms)):
 	$(mkdir)
 	$(quiet)rm -f $@ && $(AR) qcs $@ $^
-uses	:= $(shell harness/make/uses.sh $(wildcard nodes/*.c nodes/*/*.[ch]))
+uses	:= $(shell harness/make/uses.sh '$(algorithms)' $(nodes_c))
 $(foreach use,$(uses),$(eval $(BUILD)/bin/$(subst :,: $(BUILD)/,$(use))))
 
 # One main() serves every node: the file's name is the program's.
@@ -239,8 +249,12 @@ $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/l
 	$(call say,LD,$@)$(link)
 $(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/source/symbols/*.h) $(BUILD)/config.mk
 	$(call say,LD,$@)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
-$(BUILD)/bin/%: $(BUILD)/main/nodes/%.o $(BUILD)/obj/nodes/%.o
-	$(call link_node,nodes)
+define link_folder
+$(patsubst $(1)/%.c,$(BUILD)/bin/%,$(filter $(wildcard $(1)/*.c),$(nodes_c))): $(BUILD)/bin/%: \
+	$(BUILD)/main/nodes/%.o $(BUILD)/obj/$(1)/%.o
+	$$(call link_node,$(1))
+endef
+$(foreach folder,nodes $(topics),$(eval $(call link_folder,$(folder))))
 $(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o $(BUILD)/libcommon.a
 	$(call link_node,tests/broken)
 
@@ -276,11 +290,12 @@ $(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe): $(BUIL
 $(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh
 	@$(embed)
 
+nodes_in_order = $(foreach node,$(nodes),$(patsubst nodes/%.c,%,$(filter %/$(node).c,$(nodes_c))))
 # The programs and workloads that eddy knows. The file is only rewritten when the lists change.
 $(BUILD)/gen/registry.c: $(programs) FORCE
 	$(mkdir)
-	@EDITED='$(patsubst nodes/%.c,%,$(edited:tests/broken/%.c=broken:%))' \
-	    harness/make/registry.sh $(BUILD) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)'
+	@EDITED='$(basename $(notdir $(edited:tests/broken/%=broken:%)))' \
+	    harness/make/registry.sh $(BUILD) '$(nodes_in_order)' '$(broken)' '$(labs)' '$(workloads)'
 $(BUILD)/gen/version.c: FORCE
 	$(mkdir)
 	@version=$$(harness/make/version.sh) && line="const char *const version_of_eddy = \"$$version\";" && \
@@ -420,7 +435,7 @@ specs: all
 	@BUILD=$(BUILD) $(patching) tests/specs/specs.sh
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
-coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(wildcard nodes/*.c nodes/*/*.c) \
+coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(nodes_c) $(algorithms_c) \
 	$(filter-out common/runtime/% common/json/%,$(wildcard common/*/*.c))))
 $(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk $(precompiled)
 	$(mkdir)
@@ -492,7 +507,8 @@ prefix	 = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
 commands = $(filter-out echo,$(nodes))
 
 # What harness/package/install.sh needs to know of the build.
-installing = VERSION='$(version)' COMMANDS='$(commands)' COMPAT_HEADERS='$(if $(portable),$(compat)/sys/tree.h)' \
+installing = VERSION='$(version)' NODES='$(nodes)' COMMANDS='$(commands)' ALGORITHM_HEADERS='$(algorithms_h)' \
+	COMPAT_HEADERS='$(if $(portable),$(compat)/sys/tree.h)' \
 	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'

@@ -72,7 +72,9 @@ run_one() {
 	node=${node:-$workload}
 	bin=$(node_binary "$node")
 	if [ ! -x "$bin" ]; then
-		[ ! -e "nodes/$node.c" ] || fail "nodes/$node.c does not build"
+		for source in "nodes/$node.c" nodes/*/"$node.c"; do
+			[ ! -e "$source" ] || fail "$source does not build"
+		done
 		bad "no such node: $node"
 	fi
 	case $harness in

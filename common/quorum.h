@@ -5,7 +5,7 @@
  * Any two majorities share a node, so a majority knows whatever an earlier one was
  * told (Thomas, TODS 1979; Gifford, SOSP 1979). A sloppy quorum gives that up to stay
  * available: other nodes stand in for silent ones (DeCandia et al., SOSP 2007, 4.6).
- * nodes/register-abd.c uses the first kind, nodes/register-dynamo.c the second.
+ * nodes/quorums/register-abd.c uses the first kind, nodes/quorums/register-dynamo.c the second.
  */
 #ifndef QUORUM_H
 #define QUORUM_H

@@ -20,7 +20,7 @@
  * the decoder ignores members that the table does not name. The compiler checks that each kind fits its member's type.
  *
  * An algorithm with many types of messages has one struct for all of them, and a table with a row for each type:
- * see "Tables of types" below, and nodes/chain/messages.c for a short example.
+ * see "Tables of types" below, and nodes/quorums/chain/messages.c for a short example.
  *
  * Nothing is copied. Decoded texts and JSON values point into the JSON that they came from, and the encoder borrows
  * what the struct points to.

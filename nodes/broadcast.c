@@ -16,7 +16,7 @@
  *	log		between nodes: new values, acknowledgements and heartbeats
  *	push		between nodes, with --direct: see broadcast-direct.c
  *
- * The handlers are in nodes/broadcast_star/broadcast_star.c, which broadcast-direct.c
+ * The handlers are in nodes/gossip/broadcast_star/broadcast_star.c, which broadcast-direct.c
  * uses, too. Read broadcast-plain.c first: it has the star and nothing else.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
@@ -51,8 +51,8 @@ static const struct node_about about = {
     .title = "Star broadcast",
     .topic = "The six workloads",
     .order = 125,
-    .algorithm = "a hub that forwards values in batches ([a star](broadcast_star/README.md)), and anti-entropy while "
-		 "the hub is silent",
+    .algorithm = "a hub that forwards values in batches ([a star](gossip/broadcast_star/README.md)), and "
+		 "anti-entropy while the hub is silent",
     .source = "Demers et al. 1987",
     .promise = "as for `broadcast-plain`; after a partition has healed, all values reach all nodes within about 4 s",
     .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",

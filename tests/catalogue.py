@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Derives the catalogue, nodes/README.md, from the nodes' records, as `eddy list --json` prints them.
+"""Derives the tables of the catalogue from the nodes' records, as `eddy list --json` prints them.
 
-    tests/catalogue.py EDDY     fails with the difference if the page is outdated; REWRITE=1 writes the page
+    tests/catalogue.py EDDY     fails with the difference if a page is outdated; REWRITE=1 writes the pages
 
-It runs in the root of the tree. The text before the first topic stays, and so does the introduction of each topic.
+It runs in the root of the tree. The catalogue is nodes/README.md, and the README of each folder whose title is a topic.
 """
 
 import difflib
@@ -12,11 +12,14 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 Node = dict[str, Any]
+
+ROOT = Path("nodes")
+CONTENTS = "\n## The other topics\n"
 
 
 def eddy(*words: str) -> str:
@@ -30,44 +33,60 @@ def table(headings: list[str], rows: Iterable[list[str]]) -> str:
     return lines[0] + "|---" * len(headings) + "|\n" + "".join(lines[1:])
 
 
-def with_topics(page: str, nodes: list[Node], section: Callable[[list[Node]], str]) -> str:
-    """Replaces all from the first heading on by a section for each topic."""
-    introductions = dict(re.findall(r"^## (.*)\n\n((?:[^ |#\n].*\n)+\n)", page, re.MULTILINE))
-    text = page[: page.index("\n## ")]
-    for topic in dict.fromkeys(node["topic"] for node in nodes):
-        text += f"\n## {topic}\n\n{introductions.get(topic, '')}"
-        text += section([node for node in nodes if node["topic"] == topic])
-    return text
+def folder_of(node: Node) -> Path:
+    """Returns the folder of a node's file."""
+    file = node["name"] + ".c"
+    return next(path for path in [ROOT / file, *ROOT.glob(f"*/{file}")] if path.exists()).parent
 
 
-def catalogue(page: str, nodes: list[Node]) -> str:
-    """Returns nodes/README.md. The page itself has the command that counts messages."""
-    flags = re.findall(r"eddy sim NODE (--.*)", page)[0].split()
+def node_table(nodes: list[Node], folder: Path, flags: list[str]) -> str:
+    """Returns the table of these nodes for a page in this folder. A run with the flags counts their messages."""
 
     def row(node: Node) -> list[str]:
         name = node["name"]
         messages = float(re.findall(r"^ *net .* (\S+)$", eddy("sim", name, *flags), re.MULTILINE)[0])
         algorithm = node.get("algorithm", "") + (f" ({node['source']})" if "source" in node else "")
         promise = node.get("promise", f"what {node['workload']} asks for, under `{node['faults']}`")
-        return [f"[{name}]({name}.c)", algorithm, promise, node["available"], node["survives"], f"{messages:.1f}"]
+        cells = [f"[{name}]({name}.c)", algorithm, promise, node["available"], node["survives"], f"{messages:.1f}"]
+        way = os.path.relpath(folder_of(node), folder)
+        return cells if way == "." else [re.sub(r"\]\((?!https?:)", f"]({way}/", cell) for cell in cells]
 
-    headings = ["node", "algorithm", "promises", "available", "survives", "messages"]
-    return with_topics(page, nodes, lambda topic: table(headings, map(row, topic)))
+    return table(["node", "algorithm", "promises", "available", "survives", "messages"], map(row, nodes))
+
+
+def with_table(text: str, new: str) -> str:
+    """Returns the text with another table in place of its first one."""
+    return re.sub(r"(?m)(^\|.*\n)+", lambda _: new, text, count=1)
+
+
+def catalogue(nodes: list[Node]) -> dict[Path, str]:
+    """Returns the text of each page. The first page has the nodes whose topic has no folder."""
+    front = ROOT / "README.md"
+    top, heading, bottom = front.read_text().partition(CONTENTS)
+    flags = re.findall(r"eddy sim NODE (--.*)", bottom)[0].split()
+    titles = {path.read_text().split("\n")[0].removeprefix("# "): path for path in ROOT.glob("*/README.md")}
+    pages, contents = {}, []
+    for topic in dict.fromkeys(node["topic"] for node in nodes if node["topic"] in titles):
+        page, own = titles[topic], [node for node in nodes if node["topic"] == topic]
+        pages[page] = with_table(page.read_text(), node_table(own, page.parent, flags))
+        link = f"[{page.parent.name}/]({page.relative_to(ROOT)})"
+        contents.append([link, topic, ", ".join(node["name"] for node in own)])
+    top = with_table(top, node_table([node for node in nodes if node["topic"] not in titles], ROOT, flags))
+    return {front: top + heading + with_table(bottom, table(["folder", "topic", "nodes"], contents)), **pages}
 
 
 def main() -> int:
     """Returns the exit status."""
-    path = Path("nodes/README.md")
-    old = path.read_text()
-    new = catalogue(old, json.loads(eddy("list", "--json")))
-    if old == new:
-        return 0
-    if os.environ.get("REWRITE"):
-        path.write_text(new)
-        return 0
-    print(*difflib.unified_diff(old.splitlines(), new.splitlines(), n=0, lineterm=""), sep="\n")
-    print(f"{path} differs from the records of the nodes; `make renew ONLY=more/algorithms` writes it")
-    return 1
+    status = 0
+    for path, new in catalogue(json.loads(eddy("list", "--json"))).items():
+        old = path.read_text()
+        if old != new and os.environ.get("REWRITE"):
+            path.write_text(new)
+        elif old != new:
+            print(*difflib.unified_diff(old.splitlines(), new.splitlines(), n=0, lineterm=""), sep="\n")
+            print(f"{path} differs from the records of the nodes; `make renew ONLY=more/algorithms` writes it")
+            status = 1
+    return status
 
 
 if __name__ == "__main__":

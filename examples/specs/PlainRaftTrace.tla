@@ -1,5 +1,5 @@
 --------------------------- MODULE PlainRaftTrace ---------------------------
-\* Runs of nodes/lin-kv-plain.c, in the words of Raft.tla.
+\* Runs of nodes/consensus/lin-kv-plain.c, in the words of Raft.tla.
 EXTENDS RaftSteps
 
 State == Step.state

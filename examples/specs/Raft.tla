@@ -1,6 +1,6 @@
 -------------------------------- MODULE Raft --------------------------------
 (***************************************************************************)
-(* Raft as in nodes/lin-kv-plain.c. Each action has the name of its C      *)
+(* Raft as in nodes/consensus/lin-kv-plain.c. Each action has the name of its C      *)
 (* function, and each variable that of its member of struct server.        *)
 (*                                                                         *)
 (* The specification says what a server may do, never what it must do, so  *)

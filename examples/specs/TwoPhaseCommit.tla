@@ -1,6 +1,6 @@
 --------------------------- MODULE TwoPhaseCommit ---------------------------
 (***************************************************************************)
-(* A bank with two-phase commit, as in nodes/bank-2pc.c. Each action has   *)
+(* A bank with two-phase commit, as in nodes/transactions/bank-2pc.c. Each action has   *)
 (* the name of its C function. Every node keeps some accounts, and is the  *)
 (* coordinator of the transactions that it begins.                         *)
 (*                                                                         *)

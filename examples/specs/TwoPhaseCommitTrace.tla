@@ -1,6 +1,6 @@
 ------------------------- MODULE TwoPhaseCommitTrace -------------------------
 (***************************************************************************)
-(* Explains the steps of nodes/bank-2pc.c by the specification's actions.  *)
+(* Explains the steps of nodes/transactions/bank-2pc.c by the specification's actions.  *)
 (*                                                                         *)
 (* The network does not carry the specification's messages one by one. A   *)
 (* channel transmits them in batches, repeats them, and may hold them back *)

@@ -2,6 +2,7 @@
 #
 # registry.sh BUILD 'NODE...' 'BROKEN...' 'LAB...' 'WORKLOAD...' writes BUILD/gen/registry.c, the tables of the programs
 # and workloads that eddy knows (harness/run/workload/registry.h). A node that did not build has no object, and is left out.
+# A node of a topic is named with its folder: consensus/lin-kv.
 # Further arguments are C files that count as nodes: a/b-1.c must define a_b_1_c_program.
 # EDITED has the names of the nodes that are not as they were shipped.
 # shellcheck disable=SC2046,SC2086 # lists of names are words
@@ -31,7 +32,7 @@ built() {
 	folder=$1
 	shift
 	for name; do
-		[ ! -e "$build/obj/$folder/$name.o" ] || echo "$name"
+		[ ! -e "$build/obj/$folder/$name.o" ] || echo "${name##*/}"
 	done
 }
 
@@ -39,7 +40,7 @@ registry() {
 	echo '#include "harness/run/workload/registry.h"'
 	echo '#include "harness/run/workload/workload.h"'
 
-	each 'extern const struct program SYMBOL_program;' $nodes $broken $files
+	each 'extern const struct program SYMBOL_program;' $(printf '%s\n' $nodes | sed 's,.*/,,') $broken $files
 	echo 'const struct registered registry[] = {'
 	each '{"NAME", &SYMBOL_program},' $(built nodes $nodes) $files
 	each '{"broken:NAME", &SYMBOL_program},' $(built tests/broken $broken)

@@ -1,14 +1,23 @@
 #!/bin/sh
 #
-# uses.sh FILE... reads the includes of the files of nodes/, and prints the libraries that each program needs, in the
-# order for the linker. A line is PROGRAM:LIBRARY, as in lin-kv:obj/nodes/raft.a. The libraries are in the build's folder:
+# uses.sh 'ALGORITHM...' PROGRAM... reads the includes in these folders and files, and prints the libraries that each
+# program needs, in the order for the linker. A line is PROGRAM:LIBRARY, as in lin-kv:obj/nodes/consensus/raft.a. The
+# libraries are in the build's folder:
 #
-#	obj/nodes/NAME.a	an algorithm, if the program or one of its algorithms includes a header of that folder
+#	obj/FOLDER.a		an algorithm, if the program or one of its algorithms includes a header of that folder
 #	obj/common/extras.a	the rest of common/, unless node.h is the only header of ours that the program includes
 #	obj/common/core.a	the runtime and JSON
 #	libcommon.a		all of these, if the program includes a file that this script does not read
 
-awk -v common="$(echo common/*.h common/*/*.h)" '
+algorithms=$1
+shift
+for folder in $algorithms; do
+	for file in "$folder"/*.[ch]; do
+		set -- "$@" "$file"
+	done
+done
+
+awk -v common="$(echo common/*.h common/*/*.h)" -v folders=" $algorithms " '
 function base_name(path) {
 	sub(/.*\//, "", path)
 	return path
@@ -36,12 +45,11 @@ function libraries_of(program,    algorithms) {
 }
 
 # Returns the folder for a file of an algorithm, and the name for a program.
-function user_of(path) {
-	if (path ~ /^nodes\/.*\//)
-		sub(/\/[^\/]*$/, "", path)
-	else
-		gsub(/^nodes\/|\.c$/, "", path)
-	return path
+function user_of(path,    folder) {
+	folder = path
+	sub(/\/[^\/]*$/, "", folder)
+	sub(/\.c$/, "", path)
+	return index(folders, " " folder " ") ? folder : base_name(path)
 }
 
 BEGIN {

@@ -4,7 +4,9 @@
 # (harness/os/home.h), and only the file for pkg-config names the prefix. The Makefile sets:
 #
 #	VERSION		eddy's
-#	COMMANDS	the nodes that get a link in bin/
+#	NODES		the names of all nodes
+#	COMMANDS	those that get a link in bin/
+#	ALGORITHM_HEADERS  the headers in the folders of the algorithms
 #	COMPAT_HEADERS	headers that stand in for those that the system lacks
 #	NODE_CFLAGS	the flags that compile a node; ${home} is the folder of the headers
 #	NODE_LIBS	the libraries that a node needs
@@ -34,28 +36,22 @@ copy() {
 	chmod -R u=rwX,go=rX "$folder"
 }
 
-# programs SOURCES FOLDER: prints the program in the build's folder for each C file in SOURCES.
-programs() {
-	for source in "$1"/*.c; do
-		name=${source##*/}
-		echo "$build/$2/${name%.c}"
-	done
-}
-
 # strip_files FLAG-OR-FILE...: reports of sanitizers need the symbols.
 strip_files() {
 	[ -n "$SANITIZERS" ] || ! command -v "${STRIP%% *}" >/dev/null || $STRIP "$@"
 }
 
-# install_nodes SOURCES FOLDER. The links are hard ones: harnesses follow a symbolic link, and its name is lost.
+# install_nodes FOLDER PROGRAM... The links are hard ones: harnesses follow a symbolic link, and its name is lost.
 install_nodes() {
+	folder=$to/lib/eddy/$1
+	shift
 	if [ "${SMALL:-}" = yes ]; then
-		for program in $(programs "$1" "$2"); do
-			ln "$to/bin/eddy" "$to/lib/eddy/$2/${program##*/}"
+		for program; do
+			ln "$to/bin/eddy" "$folder/${program##*/}"
 		done
 	else
-		install $(programs "$1" "$2") "$to/lib/eddy/$2"
-		strip_files "$to/lib/eddy/$2"/*
+		install "$@" "$folder"
+		strip_files "$folder"/*
 	fi
 }
 
@@ -68,8 +64,8 @@ install_programs() {
 		strip_files "$to/lib/eddy/eddy-symbols"
 	fi
 	install harness/search/eddy-sweep.sh "$to/bin/eddy-sweep"
-	install_nodes nodes bin
-	install_nodes tests/broken broken
+	install_nodes bin $(for name in $NODES; do echo "$build/bin/$name"; done)
+	install_nodes broken $(for source in tests/broken/*.c; do echo "$build/broken/$(basename "$source" .c)"; done)
 	for name in $COMMANDS; do
 		ln -sf "../lib/eddy/bin/$name" "$to/bin"
 	done
@@ -84,11 +80,12 @@ install_libraries() {
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
+	cp -R -P common/compat/nodes "$to/include/eddy/common/compat"
 }
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md workloads/README.md nodes/README.md nodes/*/README.md \
+	copy "$to/share/eddy" README.md workloads/README.md $(find nodes -name README.md) \
 		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
 	# docs/ has links to the examples. In one call, tar would make hard links of the two copies.
 	copy "$to/share/eddy" examples

@@ -7,7 +7,7 @@
 # - A name that a public header declares is also a weak alias. A user who includes buffer.h gets our buffer_free().
 #   A user who defines another gets that one, and the library still calls its own.
 #
-# It takes COMPILE, AR and OBJCOPY as install.sh does.
+# It takes COMPILE, AR, OBJCOPY and ALGORITHM_HEADERS as install.sh does.
 #
 # shellcheck disable=SC2086 # commands are words
 
@@ -18,7 +18,8 @@ trap 'rm -r "$work"' EXIT
 
 # Prints each word of the headers that nodes may include. node_main() is for a program with its own main().
 public_names() {
-	printf '#include "%s"\n' common/*.h common/json/*.h common/replication/*.h common/toolkit/*.h nodes/*/*.h |
+	printf '#include "%s"\n' common/*.h common/json/*.h common/replication/*.h common/toolkit/*.h \
+		$ALGORITHM_HEADERS |
 		grep -v '_internal\.h' | $COMPILE -DNODE_LIBRARY_MAIN -w -E -P -dD -x c - >"$work/headers"
 	tr -c -s 'A-Za-z0-9_' '\n' <"$work/headers"
 	echo node_main

@@ -18,11 +18,11 @@ wasm_absent += $(BUILD)/gen/play_html.o
 include harness/playground/editor.mk
 # The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons replay.
 page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
-	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' nodes/*.c))
+	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' $(nodes_c)))
 tutorial_c	:= $(sort $(shell grep -h -o 'docs/tutorial/steps/[^ ]*' $(page_runs)))
 # The sources that it shows.
-shown_c		:= $(sort $(wildcard nodes/*.c nodes/*/*.c tests/broken/*.c common/replication/*.c common/services/*.c)) \
-	$(tutorial_c)
+shown_c		:= $(sort $(nodes_c) $(algorithms_c) \
+	$(wildcard tests/broken/*.c common/replication/*.c common/services/*.c)) $(tutorial_c)
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
 wasm_own_o	:= $(call for_wasm,$(call object,$(wildcard harness/playground/*.c) $(editor_c)))
 wasm_nodes_o	:= $(call for_wasm,$(filter-out $(BUILD)/obj/common/checked/%,$(common_o)) $(nodes_o) \
@@ -63,7 +63,7 @@ $(wasm)/obj/docs/%.o: wasm_flags += -Wno-unused-parameter -Wno-cast-qual \
 	-D$(call symbol,$*)=$(call symbol,$(subst /,_,$(subst .,_,$*.c)))
 $(wasm)/gen/registry.c: $(BUILD)/gen/registry.c $(wasm_nodes_o)
 	$(mkdir)
-	@harness/make/registry.sh $(wasm) '$(nodes)' '$(broken)' '$(labs)' '$(workloads)' $(tutorial_c)
+	@harness/make/registry.sh $(wasm) '$(nodes_in_order)' '$(broken)' '$(labs)' '$(workloads)' $(tutorial_c)
 $(wasm)/gen/registry.o: $(wasm)/gen/registry.c $(wasm)/config.mk
 	$(call say,WASM,$<)$(wasm_compile)
 

@@ -2,7 +2,8 @@
  * A linearizable key-value store whose nodes need not trust each other: PBFT (pbft.h). Every request, also a read, is
  * ordered by three rounds of messages, and answered once f + 1 nodes report the same result.
  *
- * Clients send read, write and cas. nodes/pbft/pbft_internal.h says why it works, and lists the other messages.
+ * Clients send read, write and cas. nodes/byzantine/pbft/pbft_internal.h says why it works, and lists the other
+ * messages.
  *
  * Promises: linearizability for the clients of honest nodes, while f of 3f + 1 nodes lie and the network loses, delays
  * or repeats messages. Progress wherever more than (n + f) / 2 honest nodes can talk to each other: 3 of 4, but 4 of 5.

@@ -2,8 +2,8 @@
  * A linearizable key-value store whose nodes need not trust each other: Tendermint (tendermint.h). The nodes take turns
  * to propose a block of requests, and all vote on it twice. Every request, also a read, goes through a block.
  *
- * Clients send read, write and cas. nodes/tendermint/tendermint_internal.h says why it works, and lists the other
- * messages.
+ * Clients send read, write and cas. nodes/byzantine/tendermint/tendermint_internal.h says why it works, and lists the
+ * other messages.
  *
  * Promises: linearizability for the clients of honest nodes, while f of 3f + 1 nodes lie and the network loses, delays
  * or repeats messages. Progress wherever more than (n + f) / 2 honest nodes can talk to each other. A block takes
@@ -13,7 +13,7 @@
  * started again without one counts as a liar.
  *
  * Differences from the paper: certificates and repairs take the place of gossip, and all nodes have the same voting
- * power. nodes/tendermint/README.md has the others.
+ * power. nodes/byzantine/tendermint/README.md has the others.
  *
  * Source: Buchman, Kwon and Milosevic, The latest gossip on BFT consensus (arXiv:1807.04938).
  */

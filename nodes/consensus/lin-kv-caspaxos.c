@@ -5,7 +5,8 @@
  * CASPaxos changes a register by a function of its value. A write ignores the old value, a cas compares it first, and a
  * read leaves it as it is.
  *
- * Clients send read, write and cas. All messages between nodes are those of CASPaxos (nodes/caspaxos/README.md).
+ * Clients send read, write and cas. All messages between nodes are those of CASPaxos
+ * (nodes/consensus/caspaxos/README.md).
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
  * nodes can talk to each other; nobody has to be elected first. Error 20: no such key; 22: cas has found another value;

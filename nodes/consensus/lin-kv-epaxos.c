@@ -5,8 +5,8 @@
  * Why it works. The nodes agree on each command together with its dependencies. These come from a majority, and any two
  * majorities share a node. So of two commands that interfere at least one depends on the other, and all nodes find the
  * same order in the same graph. If nearly all nodes report the dependencies that the command's leader proposed, one
- * round trip is enough; otherwise it takes two. nodes/epaxos/epaxos_internal.h has the whole argument, the messages
- * between nodes, and the state. Clients send read, write and cas.
+ * round trip is enough; otherwise it takes two. nodes/consensus/epaxos/epaxos_internal.h has the whole argument, the
+ * messages between nodes, and the state. Clients send read, write and cas.
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
  * nodes can talk to each other. An answer after one round trip at any node, if it does not lag, no interfering

@@ -1,7 +1,8 @@
 /*
  * A linearizable key-value store on Multi-Paxos (paxos.h). Every request, also a read, gets a slot in one sequence.
  *
- * Clients send read, write and cas. nodes/paxos/paxos_internal.h says why it works, and lists the other messages.
+ * Clients send read, write and cas. nodes/consensus/paxos/paxos_internal.h says why it works, and lists the other
+ * messages.
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
  * nodes can talk to each other.

@@ -5,7 +5,7 @@
  * queries, which do not. All nodes apply the log in the same order, and a query waits until its node has applied every
  * entry that was committed when it came. So each request takes effect at one moment between its arrival and its reply.
  *
- * Clients send read, write and cas. All messages between nodes are Raft's (nodes/raft/README.md).
+ * Clients send read, write and cas. All messages between nodes are Raft's (nodes/consensus/raft/README.md).
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
  * nodes can talk to each other; after a partition in the median within two election time-outs (RAFT_TIMEOUT_MIN_MS on a

@@ -12,7 +12,7 @@
  *	read	from a client: the value, as far as this node knows
  *	log	between nodes: the sums that have changed, and acknowledgements
  *
- * The sums and their merge are in nodes/pn_counter/pn_counter.c, which g-counter.c
+ * The sums and their merge are in nodes/crdts/pn_counter/pn_counter.c, which g-counter.c
  * uses, too. Read g-counter-plain.c first: it has the idea in one short file.
  *
  * Promises: total availability; strong eventual consistency: messages lost,

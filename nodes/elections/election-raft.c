@@ -21,7 +21,7 @@
  * kills. Without, nodes must not be started again: they could vote twice in a term.
  *
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, extended version (2014), §5.2.
- * Nodes have no log here, so any node may lead. nodes/raft/raft.h is the whole algorithm.
+ * Nodes have no log here, so any node may lead. nodes/consensus/raft/raft.h is the whole algorithm.
  */
 #include <stdlib.h>
 #include <string.h>

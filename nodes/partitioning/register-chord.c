@@ -14,7 +14,7 @@
  *
  *	read, write	from a client
  *
- * nodes/chord/chord_internal.h lists the messages between nodes, and the state.
+ * nodes/partitioning/chord/chord_internal.h lists the messages between nodes, and the state.
  *
  * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
  * until then. Each side of a partition goes on as a ring of its own, even a single node. In a repaired ring, whatever

@@ -14,7 +14,7 @@
  * Assumes: the same list of nodes everywhere; no two names have the same hash; clients stay with their node.
  *
  * Differences from the paper: keys have versions, and never expire. The buckets begin filled from the list of nodes.
- * nodes/kademlia/README.md has the others.
+ * nodes/partitioning/kademlia/README.md has the others.
  *
  * Source: Maymounkov and Mazières, Kademlia: A Peer-to-peer Information System Based on the XOR Metric (IPTPS 2002).
  */

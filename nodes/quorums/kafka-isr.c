@@ -66,7 +66,7 @@
  *	...
  *
  * Sources: Wang and others, Building a Replicated Logging System with Apache Kafka (VLDB 2015); the Kafka Improvement
- * Proposals 101 and 279; Kingsbury, Call me maybe: Kafka (2013). nodes/isr/README.md lists the differences.
+ * Proposals 101 and 279; Kingsbury, Call me maybe: Kafka (2013). nodes/quorums/isr/README.md lists the differences.
  */
 #include <string.h>
 

@@ -2,7 +2,8 @@
  * A linearizable key-value store on a chain of nodes (chain.h). A write or cas passes through all members, from the
  * head to the tail. Any member answers a read, most often without a message: every committed write has passed it.
  *
- * Clients send read, write and cas. nodes/chain/chain_internal.h says why it works, and lists the other messages.
+ * Clients send read, write and cas. nodes/quorums/chain/chain_internal.h says why it works, and lists the other
+ * messages.
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. Progress at the members of the
  * chain while the service lin-kv answers; one living member is enough. For a write or cas, a member must also reach the

@@ -1,6 +1,6 @@
 /*
  * Files to which many clients append records, as in the Google File System: a master, leases, and chunks with versions.
- * gfs.h has the parts, and nodes/gfs/gfs_internal.h says why it works.
+ * gfs.h has the parts, and nodes/systems/gfs/gfs_internal.h says why it works.
  *
  * Promises: an acknowledged record is whole, at its offset, in every replica that a later read is given. A file may
  * also have padding, and copies of records, and its replicas may differ in those. Appends and reads work while the
@@ -10,7 +10,7 @@
  * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
  *
  * Differences from the paper: the master is not replicated. There are no directories, snapshots or writes at an offset.
- * nodes/gfs/README.md has the others.
+ * nodes/systems/gfs/README.md has the others.
  *
  * Source: Ghemawat, Gobioff and Leung, The Google File System (SOSP 2003).
  */

@@ -3,8 +3,8 @@
  * tablet to one server. That server keeps nothing that cannot be recovered from the tablet's commit log and SSTables.
  * The service lin-kv stands in for GFS, which stores those files, and for Chubby, which has the servers' locks.
  *
- * nodes/bigtable/README.md has the lessons and the differences from the paper. nodes/bigtable/bigtable_internal.h has
- * the messages, and says why it works.
+ * nodes/systems/bigtable/README.md has the lessons and the differences from the paper.
+ * nodes/systems/bigtable/bigtable_internal.h has the messages, and says why it works.
  *
  * Promises: linearizability, even if all nodes are killed; they need no disk. A key is available at the nodes that
  * reach its tablet's server, while the service answers.

@@ -10,7 +10,7 @@
  * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
  *
  * Differences from the paper: clients send one request at a time, and get events with replies. There is no `exists`.
- * nodes/zookeeper/README.md has the others.
+ * nodes/systems/zookeeper/README.md has the others.
  *
  * Source: Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems (USENIX ATC
  * 2010).

@@ -4,7 +4,7 @@
  *
  * Why it works: between the votes and the commit the coordinator tells everybody that all have voted yes. So nobody
  * commits while a living participant is uncertain, and the survivors can decide from their own states.
- * nodes/three_phase/three_phase_internal.h has the whole argument, the messages and the state.
+ * nodes/transactions/three_phase/three_phase_internal.h has the whole argument, the messages and the state.
  *
  * Promises: strictly serializable transfers and reads, and no negative balance. A transaction gives up its locks at
  * every node that stays alive, however many others die.

@@ -5,7 +5,7 @@
  * Why it works: a node decides a transfer from the balances at some version of the log, and appends the event as the
  * next version. That fails if another node has appended meanwhile, and the node then decides anew. So every event was
  * decided on exactly the events before it, and the log is a serial order. A read waits until the projection has reached
- * the end of the log. nodes/event_store/event_store_internal.h has the keys and the state.
+ * the end of the log. nodes/transactions/event_store/event_store_internal.h has the keys and the state.
  *
  * Nodes talk only to the service. The one kind of event is {"type": "transferred", "from", "to", "amount"}.
  *

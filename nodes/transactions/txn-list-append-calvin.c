@@ -6,7 +6,7 @@
  * log's order, and the outcome is that of running them one at a time. No cycle of waits can form, since a transaction
  * only waits for earlier ones. The outcome follows from the log alone, so a node has nothing to vote on: if it fails,
  * another replica of its partition computes the same, and so does the node itself when it is back. That is why there is
- * no commit protocol. nodes/calvin/calvin_internal.h lists the messages and the state.
+ * no commit protocol. nodes/transactions/calvin/calvin_internal.h lists the messages and the state.
  *
  * Promises: strict serializability, even if the network loses, delays or repeats messages. No transaction is aborted
  * because of another. A transaction is answered if its node can reach a majority, and an up-to-date replica of each of

@@ -12,7 +12,7 @@
  * timestamp is at least the interval's end when it starts, and nobody sees its writes until an interval begins after s:
  * commit wait. So s lies between request and reply, and whatever starts later gets a higher timestamp.
  *
- * Clients send txn to any node. nodes/spanner/spanner_internal.h lists the other messages, and the state.
+ * Clients send txn to any node. nodes/transactions/spanner/spanner_internal.h lists the other messages, and the state.
  *
  * Promises: strict serializability, whatever the network loses, delays or repeats. Serializability even if clocks are
  * wrong. Progress wherever a majority of nodes can talk, but a transaction may be aborted because of others (error 30).

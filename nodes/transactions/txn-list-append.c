@@ -1,6 +1,6 @@
 /*
  * Transactions over lists, strict serializable: a map from keys to lists that
- * Raft keeps the same on all nodes (nodes/raft/txn_replica.h). A transaction
+ * Raft keeps the same on all nodes (nodes/consensus/raft/txn_replica.h). A transaction
  * is one command of the log, so every node performs all of them in the same
  * order, each in one step.
  *

@@ -1,7 +1,7 @@
 /*
  * Snapshot isolation over registers: Percolator on Maelstrom's services lin-kv and
  * lin-tso. Every key has a row in lin-kv: its versions, each with the time of its
- * commit, and perhaps a lock (nodes/percolator/percolator.c). A transaction
+ * commit, and perhaps a lock (nodes/transactions/percolator/percolator.c). A transaction
  *
  *	1. takes a start timestamp, reads all its rows, and performs itself on the
  *	   versions of that moment, its snapshot;

@@ -16,4 +16,4 @@ forgetful_add(struct json_set *set, json_t *value)
 #define json_set_add            forgetful_add
 #define broadcast_flood_program broadcast_forgetful_program
 
-#include "../../nodes/broadcast-flood.c"
+#include "../../nodes/gossip/broadcast-flood.c"

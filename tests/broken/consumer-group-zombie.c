@@ -9,7 +9,7 @@ static int append_unfenced(struct node *, struct kv_log, json_t *, kv_log_guard_
 
 #define consumer_group_program consumer_group_fenced_program
 #define kv_log_append          append_unfenced
-#include "../../nodes/consumer-group.c"
+#include "../../nodes/systems/consumer-group.c"
 #undef kv_log_append
 
 static bool

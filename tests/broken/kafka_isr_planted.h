@@ -5,8 +5,8 @@
 #ifndef KAFKA_ISR_PLANTED_H
 #define KAFKA_ISR_PLANTED_H
 
-#include "../../nodes/kafka-isr.c"
-#include "nodes/isr/isr_internal.h"
+#include "../../nodes/quorums/kafka-isr.c"
+#include "nodes/quorums/isr/isr_internal.h"
 
 /* Breaks a broker that has just started. */
 static void plant(struct isr_broker *);

@@ -4,7 +4,7 @@
  * To be found by the check of linearizability.
  */
 #include "kv_register.h"
-#include "nodes/caspaxos/caspaxos_internal.h"
+#include "nodes/consensus/caspaxos/caspaxos_internal.h"
 
 struct store {
 	struct caspaxos *paxos;

@@ -6,7 +6,7 @@
  */
 #define lin_kv_plain_program raft_commits_own_term_program
 
-#include "../../nodes/lin-kv-plain.c"
+#include "../../nodes/consensus/lin-kv-plain.c"
 
 static void
 handle_result_and_count_copies(struct node *n, const struct message *m)

@@ -22,7 +22,7 @@ is_clean() {
 # Prints the workload of a lab's folder.
 workload_of() { if [ -d "workloads/$1" ]; then echo "$1"; else echo "${1%-*}"; fi; }
 
-[ $# -gt 0 ] || set -- nodes/*.c docs/tutorial/steps/*/*.c tests/labs/*/node.c
+[ $# -gt 0 ] || set -- nodes/*.c nodes/*/*.c docs/tutorial/steps/*/*.c tests/labs/*/node.c
 for file; do
 	base=$(basename "$file" .c) folder=$(basename "${file%/*}")
 	case $file in

@@ -57,7 +57,7 @@ results_are_the_users() {
 
 # A folder as today's Go makes it: Go 1.19 refuses this go.mod.
 mkdir "$home" && cp tests/vtime/broadcast.py tests/vtime/set.js tests/labs/glomers/node.go "$home" &&
-	mkdir "$home/c" && sed s/g_set_program/my_node_program/ nodes/g-set.c >"$home/c/my-node.c" &&
+	mkdir "$home/c" && sed s/g_set_program/my_node_program/ nodes/crdts/g-set.c >"$home/c/my-node.c" &&
 	printf 'module node\n\ngo 1.22.0\n' >"$home/go.mod" && chown -R $user "$home" || exit 1
 
 check 'a base without a registry' make_base

@@ -52,7 +52,7 @@ check_whole() {
 			--minimise-budget 0
 	done
 	solvers=
-	for node in nodes/*.c; do
+	for node in nodes/*.c nodes/*/*.c; do
 		node=$(basename "$node" .c)
 		expect 1 "$eddy" lab --in "$student" --node "$node" --minimise-budget 0 >/dev/null || solvers="$solvers $node"
 	done

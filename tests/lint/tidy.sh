@@ -96,13 +96,13 @@ layer_of='
 		return 0
 	}'
 
-# Headers in the same folder and public ones (in common/ and the folders of nodes/) are included by their bare names,
+# Headers in the same folder and public ones (in common/ and the algorithms' folders) are included by their bare names,
 # others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The headers in
 # common/compat/ are for nodes outside this tree. The argument is an order of layers, as it is for the next rule.
 layer_rules() {
 	current=$(printf '%s\n' $sources | grep -v -e '^tests/' -e '^common/compat/')
 	grep -n '^#include "' $current |
-		awk -F '[:"]' -v layers="$1" -v algorithms=" $(printf '%s\n' nodes/*/*.h | sed 's,.*/,,' | xargs) " "$layer_of"'
+		awk -F '[:"]' -v layers="$1" -v algorithms=" $(printf '%s\n' nodes/*/*/*.h | sed 's,.*/,,' | xargs) " "$layer_of"'
 	function rank(path) { return path ~ "^workloads/" ? ranks["harness/run"] : layer_of(path) }
 	function exists(path, line) { return (getline line <path) >= 0 && close(path) == 0 }
 	function complain(what) { print $1 ":" $2 ": " what }
@@ -111,7 +111,7 @@ layer_rules() {
 		folder = $1; sub("/[^/]*$", "", folder)
 		if (exists("common/compat/" $4))
 			complain($4 " is an earlier name: include the header by its bare name")
-		else if ($1 ~ "^nodes/[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
+		else if ($1 ~ "^nodes/([^/]*/)?[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
 			complain("a program includes only public headers, by their bare names")
 		else if ($4 ~ "^nodes/" || (index(algorithms, " " $4 " ") && $1 !~ "^nodes/"))
 			complain("only nodes include the header of an algorithm, and by its bare name")
@@ -131,7 +131,7 @@ layer_rules() {
 }
 
 # A header can declare what a higher layer defines, so the includes do not tell all. An object must not need a symbol
-# from a higher layer either. The order is common/, the folders of nodes/, the programs in nodes/, eddy's layers with
+# from a higher layer either. The order is common/, the algorithms, the programs in nodes/, eddy's layers with
 # the workloads just above run, and last harness/main.c. Only nodes may use the symbols of nodes.
 layer_symbol_rules() {
 	objects=$(printf '%s\n' $sources | sed -n '/^tests\//!s/\.c$/.o/p')
@@ -143,7 +143,7 @@ layer_symbol_rules() {
 		if (parts[1] == "common")
 			return -2
 		if (parts[1] == "nodes")
-			return depth > 2 ? -1 : 0
+			return depth > 3 ? -1 : 0
 		if (parts[1] == "workloads")
 			return ranks["harness/run"] + 0.5
 		return depth > 2 ? layer_of(path) : count + 1

@@ -41,7 +41,7 @@ class Swarm:
 
     def compile(self, source):
         """Returns the object code, or None. Undefined values are errors: the outcome would depend on luck."""
-        includes = [self.args.file.parent, ".", "common", *filter(Path.is_dir, Path("nodes").iterdir())]
+        includes = [self.args.file.parent, ".", "common", *{header.parent for header in Path("nodes").rglob("*.h")}]
         command = [*CC, "-std=c11", "-D_GNU_SOURCE", "-O1", "-Werror=uninitialized", "-Werror=return-type",
                    *(f"-I{folder}" for folder in includes), *self.config["pkg_cflags"],
                    "-c", "-o", self.folder / "node.o", "-x", "c", "-"]
@@ -145,7 +145,7 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("workload")
     parser.add_argument("node")
-    parser.add_argument("--file", type=Path, help="the file to change [nodes/NODE.c]")
+    parser.add_argument("--file", type=Path, help="the file to change [NODE.c in nodes/]")
     parser.add_argument("--errors-in-c", action="store_true", help="change references and formats, not the logic")
     parser.add_argument("--seeds", default="1..100", metavar="A..B", help="the seeds of each swarm [1..100]")
     parser.add_argument("--sample", type=int, metavar="N", help="run only N mutants, drawn at random")
@@ -155,7 +155,7 @@ def parse_arguments():
     parser.add_argument("--expect", type=Path, metavar="FILE", help="fail unless the survivors are those of this list")
     parser.add_argument("--list", action="store_true", help="print the mutants with their lines, and run none")
     args = parser.parse_args()
-    args.file = args.file or Path(f"nodes/{args.node}.c")
+    args.file = args.file or min(Path("nodes").rglob(f"{args.node}.c"), key=lambda path: len(path.parts))
     return args
 
 

@@ -29,8 +29,8 @@ knows_nothing_of() { ! build/bin/eddy list | grep -q "^  $1 " && [ ! -e "build/b
 
 does_not_compile() {
 	echo 'int unfinished = ;' >nodes/unfinished.c
-	echo 'int unfinished = ;' >>nodes/broadcast-flood.c # was fine before
-	make_it 2 && has_line '^nodes/unfinished.c:1:.* error: ' output && has_line '^nodes/broadcast-flood.c:.* error: ' output &&
+	echo 'int unfinished = ;' >>nodes/gossip/broadcast-flood.c # was fine before
+	make_it 2 && has_line '^nodes/unfinished.c:1:.* error: ' output && has_line '^nodes/gossip/broadcast-flood.c:.* error: ' output &&
 		has_line 'not built.*: broadcast-flood unfinished ' output && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
 }
 
@@ -39,15 +39,15 @@ still_does_not() { make_it 2 && has_line '^nodes/unfinished.c:1:.* error: ' outp
 # People begin with a copy of another node, and call functions that do not exist yet.
 does_not_link() {
 	cp nodes/echo.c nodes/unfinished.c
-	cp "$tree/nodes/broadcast-flood.c" nodes/broadcast-flood.c
-	echo 'void not_yet(void); void begun(void); void begun(void) { not_yet(); }' >>nodes/broadcast-flood.c
+	cp "$tree/nodes/gossip/broadcast-flood.c" nodes/gossip/broadcast-flood.c
+	echo 'void not_yet(void); void begun(void); void begun(void) { not_yet(); }' >>nodes/gossip/broadcast-flood.c
 	make_it 2 && has_line "nodes/unfinished.c:1: error: it must define 'const struct program unfinished_program'" output &&
 		has_line 'undefined reference to .not_yet' output && knows lin-kv-proxy && knows_nothing_of unfinished && knows_nothing_of broadcast-flood
 }
 
 is_mended() {
 	sed 's/echo_program/unfinished_program/' nodes/echo.c >nodes/unfinished.c
-	cp "$tree/nodes/broadcast-flood.c" nodes/broadcast-flood.c
+	cp "$tree/nodes/gossip/broadcast-flood.c" nodes/gossip/broadcast-flood.c
 	make_it 0 && knows unfinished && knows broadcast-flood && has_line '^CC nodes/unfinished.c$' output && ! grep -q -e '-std=c11' output
 }
 
@@ -108,10 +108,11 @@ flags_for() {
 
 # compiled_for TARGET: prints the programs and the folders that a new build would compile for it.
 compiled_for() {
-	MAKEFLAGS='' MAKELEVEL=0 make -n BUILD=new "$1" | sed -n "s/^echo 'CC \([^/]*.[^/']*\).*/\1/p" | LC_ALL=C sort -u
+	MAKEFLAGS='' MAKELEVEL=0 make -n BUILD=new "$1" | sed -n "s/^echo 'CC \([^']*\).*/\1/p" |
+		sed '/^nodes\/[^/]*$/!s,/[^/]*$,,' | LC_ALL=C sort -u
 }
 
-algorithms_for() { compiled_for "new/bin/$1" | grep '^nodes/[^.]*$' | xargs; }
+algorithms_for() { compiled_for "new/bin/$1" | grep '^nodes/.*/' | xargs; }
 
 six_are_those_of_readme() {
 	printf '%s\n' common/json common/runtime >wanted
@@ -122,13 +123,13 @@ six_are_those_of_readme() {
 unknown_include_gets_all() {
 	echo '#include "mine.h"' >nodes/mine.c
 	algorithms_for mine >output
-	rm nodes/mine.c && has_line 'nodes/paxos .*nodes/raft' output
+	rm nodes/mine.c && has_line 'nodes/consensus/paxos .*nodes/consensus/raft' output
 }
 
 check 'a plain node compiles only the runtime' \
 	test "$(compiled_for new/bin/kafka-plain | xargs)" = 'common/json common/runtime nodes/kafka-plain.c'
 check 'another one compiles its algorithm, and what that uses' \
-	test "$(algorithms_for zookeeper)" = 'nodes/zab nodes/zookeeper'
+	test "$(algorithms_for zookeeper)" = 'nodes/systems/zab nodes/systems/zookeeper'
 check 'a node with a header of its own may use any algorithm' unknown_include_gets_all
 check 'six compiles only the nodes of the README' six_are_those_of_readme
 check 'help has a line for each target' help_has_every_target

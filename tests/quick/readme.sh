@@ -9,7 +9,8 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/lib.sh
 . tests/quotes.sh
 about='readme: '
-pages='README.md */README.md docs/*.md docs/reference/*.md docs/tutorial/*.md examples/*/*.md nodes/*/README.md'
+pages='README.md */README.md docs/*.md docs/reference/*.md docs/tutorial/*.md examples/*/*.md nodes/*/README.md
+	nodes/*/*/README.md'
 
 if [ "${1:-}" = --python ]; then
 	page=docs/reference/protocol.md
@@ -24,12 +25,13 @@ fi
 # ---- names ------------------------------------------------------------------
 
 # Every program and algorithm is in the catalogue, every page in the list of pages, and every file that is named exists.
-for node in nodes/*.c; do
+for node in nodes/*.c nodes/*/*.c; do
 	name=$(basename "$node" .c)
-	check "a row for $name" grep -q "^| \[$name\]($name.c) " nodes/README.md
+	check "a row for $name" grep -q "^| \[$name\]($name.c) " "${node%/*}/README.md"
 done
-for page in nodes/*/README.md; do
-	check "the catalogue links to $page" grep -q -F "](${page#nodes/})" nodes/README.md
+for page in nodes/*/README.md nodes/*/*/README.md; do
+	check "the catalogue links to $page" grep -q -F -e "](${page#nodes/})" -e "](${page#nodes/*/})" \
+		nodes/README.md "${page%/*/*}/README.md"
 done
 # The screen of a failure links to this section.
 lists_mistakes() { sed -n '/^## Usual mistakes$/,/^## /p' "$1" | grep -q '^- '; }

@@ -25,7 +25,7 @@ same_run() { # NODE RUN FLAG...
 "$eddy" cases --list >"$scratch/cases"
 echo 'or-set broken:or-set-last-writer' >>"$scratch/cases" # it has no case
 mkdir "$scratch/stores"
-for file in nodes/*.c broken:broadcast-once broken:counter-maximum broken:kafka-reuses broken:lin-kv-stale \
+for file in nodes/*.c nodes/*/*.c broken:broadcast-once broken:counter-maximum broken:kafka-reuses broken:lin-kv-stale \
 	broken:or-set-last-writer broken:txn-lost-update broken:unique-ids-counter; do
 	node=$(basename "$file" .c)
 	[ "$node" != echo ] || continue

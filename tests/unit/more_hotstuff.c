@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
-#include "nodes/hotstuff/hotstuff_internal.h"
+#include "nodes/byzantine/hotstuff/hotstuff_internal.h"
 #include "world.h"
 
 #define TERM(t) ((t)*HOTSTUFF_TERM) /* its first height */

@@ -11,7 +11,7 @@
 
 #include "harness/network/liar.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/pbft/pbft_internal.h"
+#include "nodes/byzantine/pbft/pbft_internal.h"
 #include "world.h"
 
 static struct world w;

@@ -8,7 +8,7 @@
 
 #include "calvin.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/calvin/calvin_internal.h"
+#include "nodes/transactions/calvin/calvin_internal.h"
 #include "ordinal.h"
 #include "world.h"
 

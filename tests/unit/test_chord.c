@@ -9,7 +9,7 @@
 #include "clocks.h"
 #include "common/runtime/host.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/chord/chord_internal.h"
+#include "nodes/partitioning/chord/chord_internal.h"
 #include "tables.h"
 #include "world.h"
 

@@ -8,7 +8,7 @@
 
 #include "common/runtime/host.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/kademlia/kademlia_internal.h"
+#include "nodes/partitioning/kademlia/kademlia_internal.h"
 #include "tables.h"
 #include "world.h"
 

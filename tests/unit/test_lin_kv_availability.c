@@ -15,7 +15,7 @@
 
 #include "harness/run/faults/partition.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define ASK_MS    10    /* a request so often while it is measured, ... */
@@ -24,7 +24,7 @@
 #define SEEDS_MAX 10000
 #define PERCENT   100
 
-/* As nodes/lin-kv.c begins its state. */
+/* As nodes/consensus/lin-kv.c begins its state. */
 struct store {
 	bool lease;
 	struct raft *raft;

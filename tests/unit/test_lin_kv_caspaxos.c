@@ -14,7 +14,7 @@
 #include "harness/check/linearizable/register_search.h"
 #include "harness/run/workload/registry.h"
 #include "lies.h"
-#include "nodes/caspaxos/caspaxos_internal.h"
+#include "nodes/consensus/caspaxos/caspaxos_internal.h"
 #include "world.h"
 
 #define OPS_MAX  3000
@@ -28,7 +28,8 @@
 static struct caspaxos *
 paxos_of(const struct world *w, int i)
 {
-	return *(struct caspaxos **)node_state(w->nodes[i].node); /* as nodes/lin-kv-caspaxos.c begins its state */
+	return *(struct caspaxos **)node_state(
+	    w->nodes[i].node); /* as nodes/consensus/lin-kv-caspaxos.c begins its state */
 }
 
 static void

@@ -13,7 +13,7 @@
 
 #include "harness/run/workload/registry.h"
 #include "memory.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define NODES    3

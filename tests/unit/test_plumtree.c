@@ -8,7 +8,7 @@
 
 #include "common/runtime/host.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/plumtree/plumtree_internal.h"
+#include "nodes/gossip/plumtree/plumtree_internal.h"
 #include "world.h"
 
 #define NODES 12

@@ -1,7 +1,7 @@
 /*
  * Raft under faults: messages are lost, repeated and overtaken, and partitions of all kinds come and go, one-way ones
- * included. Nodes that break a property of Figure 3 end the test (nodes/raft/safety.c). What clients see is judged by
- * a counter that only cas moves.
+ * included. Nodes that break a property of Figure 3 end the test (nodes/consensus/raft/safety.c). What clients see is
+ * judged by a counter that only cas moves.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,12 +12,12 @@
 
 #include "harness/run/workload/registry.h"
 #include "lies.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define OPS_MAX 4096
 
-/* As nodes/lin-kv.c begins its state. */
+/* As nodes/consensus/lin-kv.c begins its state. */
 struct store {
 	bool lease;
 	struct raft *raft;

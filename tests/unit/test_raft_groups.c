@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define NODES 3

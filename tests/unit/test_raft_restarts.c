@@ -1,7 +1,7 @@
 /*
  * Raft with disks, under kills. Nodes of lin-kv die at any moment, even in the middle of a turn. They lose what they
  * had not synced, or a part of it, and start again, while the network loses, repeats and delays messages. What clients
- * saw must be linearizable. Nodes that break a property of Figure 3 end the test (nodes/raft/safety.c).
+ * saw must be linearizable. Nodes that break a property of Figure 3 end the test (nodes/consensus/raft/safety.c).
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,7 +13,7 @@
 
 #include "harness/check/linearizable/register_search.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define OPS_MAX  2000
@@ -22,7 +22,7 @@
 #define CHURN_MS 6000
 #define WORK_MAX 20000000
 
-/* As nodes/lin-kv.c begins its state. */
+/* As nodes/consensus/lin-kv.c begins its state. */
 struct store {
 	bool lease;
 	struct raft *raft;

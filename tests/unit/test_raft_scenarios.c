@@ -37,7 +37,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "world.h"
 
 #define FOLDER          "tests/scenarios/raft"
@@ -45,7 +45,7 @@
 #define ASKED_MAX       8192
 #define COPIES_MAX      16
 
-/* As nodes/lin-kv.c begins its state. */
+/* As nodes/consensus/lin-kv.c begins its state. */
 struct store {
 	bool lease;
 	struct raft *raft;

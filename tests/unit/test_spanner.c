@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
-#include "nodes/spanner/spanner_internal.h"
+#include "nodes/transactions/spanner/spanner_internal.h"
 #include "world.h"
 
 #define KEYS       8 /* enough for all groups */

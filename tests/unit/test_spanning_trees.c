@@ -255,7 +255,7 @@ check_table(const char *name, int (*check)(void))
 	char path[64], row[64], comment[8192] = "";
 	FILE *source;
 
-	snprintf(path, sizeof(path), "nodes/%s.c", name);
+	snprintf(path, sizeof(path), "nodes/gossip/%s.c", name);
 	source = fopen(path, "r");
 	assert_non_null(source);
 	assert_true(fread(comment, 1, sizeof(comment) - 1, source) > 0);

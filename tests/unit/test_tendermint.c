@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
-#include "nodes/tendermint/tendermint_internal.h"
+#include "nodes/byzantine/tendermint/tendermint_internal.h"
 #include "world.h"
 
 #define NO_VOTE (-1)
@@ -20,7 +20,7 @@ static struct world w;
 static struct tendermint *t; /* of n2 */
 static json_t *made;         /* all values that the test has made */
 
-/* As in nodes/lin-kv-tendermint.c, where the engine comes first. */
+/* As in nodes/byzantine/lin-kv-tendermint.c, where the engine comes first. */
 static struct tendermint *
 engine_of(int i)
 {

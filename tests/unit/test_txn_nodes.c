@@ -14,7 +14,7 @@
 #include "harness/check/check.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
-#include "nodes/raft/raft_internal.h"
+#include "nodes/consensus/raft/raft_internal.h"
 #include "txn.h"
 #include "txn_replica.h"
 #include "world.h"

@@ -1,8 +1,8 @@
 /* ZooKeeper: the checker, and what swarms do not reach in the node: sessions that move, limits, and bad input. */
 #include "check_help.h"
 #include "harness/run/workload/registry.h"
-#include "nodes/zab/zab_internal.h"
-#include "nodes/zookeeper/zookeeper_internal.h"
+#include "nodes/systems/zab/zab_internal.h"
+#include "nodes/systems/zookeeper/zookeeper_internal.h"
 #include "workloads/zookeeper/znodes.h"
 #include "world.h"
 

@@ -57,7 +57,7 @@ check_node() {
 	fi
 }
 
-for path in ${NODES:-nodes/*.c}; do
+for path in ${NODES:-nodes/*.c nodes/*/*.c}; do
 	node=$(basename "$path" .c)
 	# The name of a node begins with its workload: the longest one that fits.
 	workload=$(for folder in workloads/*/; do basename "$folder"; done |

@@ -114,8 +114,9 @@ set -- --remount-ro / $become "$@"
 # The compiler gets an installation of eddy with only what a node needs.
 if [ -n "$script" ]; then
 	chmod 777 "$folder"
-	for algorithm in "$EDDY_HEADERS"/nodes/*/; do
-		set -- --ro-bind-try "$algorithm" "/eddy/include/eddy/${algorithm#"$EDDY_HEADERS"/}" "$@"
+	for algorithm in "$EDDY_HEADERS"/nodes/*/*/; do # the topics themselves have solutions
+		inside=/eddy/include/eddy/${algorithm#"$EDDY_HEADERS"/}
+		set -- --dir "${inside%/*/}" --ro-bind-try "$algorithm" "$inside" "$@"
 	done
 	set -- --bind "$folder" /work --dir /eddy/share/eddy/workloads --dir /eddy/bin --dir /eddy/lib \
 		--dir /eddy/include/eddy --dir /eddy/include/eddy/nodes \

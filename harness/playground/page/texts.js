@@ -37,11 +37,16 @@ function textsMatching(pattern) {
 const commentsOf = (scenario, key) =>
   [...scenario.matchAll(new RegExp(`^# ${key} (.*)$`, "gm"))].map(([, rest]) => rest);
 
-/** @param {string} program as --node takes it */
-const sourcePathOf = (program) =>
-  program.endsWith(".c")
-    ? program
-    : `${program.replace(/^(broken:)?/, (broken) => (broken ? "tests/broken/" : "nodes/"))}.c`;
+/**
+ * Returns the path of a program's file. A node lies in nodes/, or in the folder of its topic.
+ * @param {string} program as --node takes it
+ */
+function sourcePathOf(program) {
+  if (program.endsWith(".c")) return program;
+  if (program.startsWith("broken:")) return `${program.replace("broken:", "tests/broken/")}.c`;
+  const isItsFile = (/** @type {string} */ path) => path.replace(/^nodes\/([^/]+\/)?/, "") === `${program}.c`;
+  return [...textElements.keys()].find(isItsFile) ?? `nodes/${program}.c`;
+}
 
 /** @type {NodeFacts[]} What `eddy list --json` has printed. */
 const catalogue = JSON.parse(textsMatching(/\/(nodes)\.json$/).get("nodes") ?? "[]");

@@ -1,4 +1,5 @@
 /* C and C++, and any other language that a debugger understands. eddy's own runtime counts as a library. */
+#include "harness/run/workload/registry.h"
 #include "harness/source/source_language.h"
 
 #if TRACER
@@ -80,14 +81,30 @@ owns_file(const struct image *image, const char *path)
 	return true;
 }
 
+static bool
+is_registered(const char *file)
+{
+	char name[NAME_MAX + 1];
+
+	snprintf(name, sizeof(name), "%.*s", (int)(strlen(file) - strlen(".c")), file);
+	return registry_find(name) != NULL;
+}
+
+/* Returns whether a path of the checkout is a program's file. A folder of nodes/ may also be an algorithm. */
+static bool
+is_node(const char *name)
+{
+	return fnmatch("nodes/*.c", name, FNM_PATHNAME) == 0 || fnmatch("tests/broken/*.c", name, FNM_PATHNAME) == 0 ||
+	       (fnmatch("nodes/*/*.c", name, FNM_PATHNAME) == 0 && is_registered(strrchr(name, '/') + 1));
+}
+
 /* eddy has all nodes in it, and reading their lines would take longer than the replay. */
 static bool
 is_other_node(const struct image *image, const char *name)
 {
 	const char *linked = image->execution->linked;
 
-	if (linked == NULL || c_program_is_source(linked) ||
-	    (fnmatch("nodes/*.c", name, FNM_PATHNAME) != 0 && fnmatch("tests/broken/*.c", name, FNM_PATHNAME) != 0))
+	if (linked == NULL || c_program_is_source(linked) || !is_node(name))
 		return false;
 	return strstr(name, strchr(linked, ':') != NULL ? strchr(linked, ':') + 1 : linked) == NULL;
 }

@@ -3,16 +3,16 @@
  * to each other, so a command takes a number of messages that is linear in the number of nodes.
  *
  * A program keeps a struct hotstuff in its state, adds HOTSTUFF_ROUTES to its routes, and hands its clients' requests
- * to hotstuff_submit() at any node. nodes/lin-kv-hotstuff.c is an example. Of n nodes, f = (n - 1) / 3 may send
- * anything but another node's signature (node_sign()). Clients of the others get linearizable answers, as long as more
- * than (n + f) / 2 of these can talk to each other: 2f + 1 of 3f + 1.
+ * to hotstuff_submit() at any node. nodes/byzantine/lin-kv-hotstuff.c is an example. Of n nodes, f = (n - 1) / 3 may
+ * send anything but another node's signature (node_sign()). Clients of the others get linearizable answers, as long as
+ * more than (n + f) / 2 of these can talk to each other: 2f + 1 of 3f + 1.
  *
  * With --data-dir any node may be killed and started again, and the program has nothing to store itself. Without it, a
  * node that is started again may contradict itself, and so is one of the f.
  *
  * Source: Yin, Malkhi, Reiter, Golan Gueta and Abraham, HotStuff: BFT Consensus in the Lens of Blockchain, 2019
- * (arXiv:1803.05069), whose sections comments name as (HotStuff §6). nodes/hotstuff/README.md is a tour through
- * this folder.
+ * (arXiv:1803.05069), whose sections comments name as (HotStuff §6). nodes/byzantine/hotstuff/README.md is a tour
+ * through this folder.
  */
 #ifndef HOTSTUFF_H
 #define HOTSTUFF_H

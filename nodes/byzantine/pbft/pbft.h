@@ -2,15 +2,15 @@
  * Practical Byzantine Fault Tolerance: the nodes agree on the order of commands although some of them lie.
  *
  * A program keeps a struct pbft in its state, adds PBFT_ROUTES to its routes, and hands its clients' requests to
- * pbft_submit() at any node. nodes/lin-kv-pbft.c is an example. Of n nodes, f = (n - 1) / 3 may send anything but
- * another node's signature (node_sign()). Clients of the others get linearizable answers, as long as more than (n + f)
- * / 2 of these can talk to each other: 2f + 1 of 3f + 1.
+ * pbft_submit() at any node. nodes/byzantine/lin-kv-pbft.c is an example. Of n nodes, f = (n - 1) / 3 may send anything
+ * but another node's signature (node_sign()). Clients of the others get linearizable answers, as long as more than (n +
+ * f) / 2 of these can talk to each other: 2f + 1 of 3f + 1.
  *
  * With --data-dir any node may be killed and started again, and the program has nothing to store itself. Without it, a
  * node that is started again may contradict itself, and so is one of the f.
  *
  * Source: Castro and Liskov, Practical Byzantine Fault Tolerance, OSDI 1999, whose sections comments name as
- * (PBFT §4.2). nodes/pbft/README.md is a tour through this folder.
+ * (PBFT §4.2). nodes/byzantine/pbft/README.md is a tour through this folder.
  */
 #ifndef PBFT_H
 #define PBFT_H

@@ -3,15 +3,15 @@
  * Each attempt has another proposer and the same three steps, so there is no separate protocol for replacing a leader.
  *
  * A program keeps a struct tendermint in its state, adds TENDERMINT_ROUTES to its routes, and hands its clients'
- * requests to tendermint_submit() at any node. nodes/lin-kv-tendermint.c is an example. Of n nodes, f = (n - 1) / 3
- * may send anything but another node's signature (node_sign()). Clients of the others get linearizable answers, as
- * long as more than (n + f) / 2 of these can talk to each other.
+ * requests to tendermint_submit() at any node. nodes/byzantine/lin-kv-tendermint.c is an example. Of n nodes, f = (n -
+ * 1) / 3 may send anything but another node's signature (node_sign()). Clients of the others get linearizable answers,
+ * as long as more than (n + f) / 2 of these can talk to each other.
  *
  * With --data-dir any node may be killed and started again, and the program has nothing to store itself. Without it, a
  * node that is started again may contradict itself, and so is one of the f.
  *
  * Source: Buchman, Kwon and Milosevic, The latest gossip on BFT consensus (arXiv:1807.04938), Algorithm 1.
- * nodes/tendermint/README.md is a tour through this folder.
+ * nodes/byzantine/tendermint/README.md is a tour through this folder.
  */
 #ifndef TENDERMINT_H
 #define TENDERMINT_H

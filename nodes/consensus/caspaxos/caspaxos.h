@@ -3,7 +3,7 @@
  *
  * Each key is a register. A program describes in one function what a command makes of a register's value, keeps a
  * struct caspaxos in its state, adds CASPAXOS_ROUTES to its routes, and hands its clients' requests to
- * caspaxos_submit(). nodes/lin-kv-caspaxos.c is an example.
+ * caspaxos_submit(). nodes/consensus/lin-kv-caspaxos.c is an example.
  *
  * Clients get linearizable answers as long as a majority of the nodes can talk to each other; nobody has to be elected
  * first. Safety depends neither on clocks nor on who proposes. Membership is fixed: the nodes of init. A key that was
@@ -17,8 +17,8 @@
  * each other when they start, and do not stop until they have met.
  *
  * Source: Rystsov, CASPaxos: Replicated State Machines without logs, 2018. Comments name its sections:
- * (CASPaxos §2.2). nodes/caspaxos/README.md explains the algorithm, and where this implementation goes beyond the
- * paper. The implementation is in this folder.
+ * (CASPaxos §2.2). nodes/consensus/caspaxos/README.md explains the algorithm, and where this implementation goes beyond
+ * the paper. The implementation is in this folder.
  */
 #ifndef CASPAXOS_H
 #define CASPAXOS_H

@@ -10,8 +10,8 @@
  *that was chosen before.
  *
  * Step 1 is left out if a majority has promised the ballot along with the last accept (CASPaxos §2.2.1). A batch that
- * seems to change nothing needs no new state, and is read instead: step_read(). nodes/caspaxos/README.md says why that
- *is linearizable, and why a change is never made twice.
+ * seems to change nothing needs no new state, and is read instead: step_read(). nodes/consensus/caspaxos/README.md says
+ *why that is linearizable, and why a change is never made twice.
  *
  * A question to a majority is a round (round.c). Operations and attempts are in batch.c.
  */

@@ -3,13 +3,13 @@
  * key and one of them may write. Every node performs those in the same order, and all others in any order.
  *
  * A program keeps a struct epaxos in its state, adds EPAXOS_ROUTES to its routes, and hands its clients' requests to
- * epaxos_submit() at any node. nodes/lin-kv-epaxos.c is an example, and names the sources. Answers are linearizable,
- * and come as long as a majority of the nodes of init can talk to each other.
+ * epaxos_submit() at any node. nodes/consensus/lin-kv-epaxos.c is an example, and names the sources. Answers are
+ * linearizable, and come as long as a majority of the nodes of init can talk to each other.
  *
  * With --data-dir a node may be killed and started again, and the program has nothing to store itself. Without it, a
  * node that is started again takes no part (common/replication/incarnation.h).
  *
- * nodes/epaxos/README.md is a tour through this folder.
+ * nodes/consensus/epaxos/README.md is a tour through this folder.
  */
 #ifndef EPAXOS_H
 #define EPAXOS_H

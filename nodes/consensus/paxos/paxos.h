@@ -2,8 +2,8 @@
  * Multi-Paxos: the nodes choose a command for each slot of a sequence, and every node performs them in that order.
  *
  * A program keeps a struct paxos in its state, adds PAXOS_ROUTES to its routes, and hands its clients' requests to
- * paxos_submit() at any node. nodes/lin-kv-paxos.c is an example. Answers are linearizable, and come as long as a
- * majority of the nodes of init can talk to each other.
+ * paxos_submit() at any node. nodes/consensus/lin-kv-paxos.c is an example. Answers are linearizable, and come as long
+ * as a majority of the nodes of init can talk to each other.
  *
  * Flexible Paxos: paxos_new_flexible() takes other sizes of quorums than majorities, one for each phase.
  *
@@ -12,7 +12,7 @@
  *
  * Sources: Lamport, Paxos Made Simple, 2001, whose sections comments name as (Paxos §2.2); van Renesse and Altinbuken,
  * Paxos Made Moderately Complex, 2015, for the roles; Howard, Malkhi and Spiegelman, Flexible Paxos: Quorum
- * Intersection Revisited, 2016. nodes/paxos/README.md is a tour through this folder.
+ * Intersection Revisited, 2016. nodes/consensus/paxos/README.md is a tour through this folder.
  */
 #ifndef PAXOS_H
 #define PAXOS_H

@@ -6,7 +6,7 @@
  * changes the state; raft_finish() then stores what must be durable and sets the timer for whatever is due next. The
  * runtime sends a turn's messages only after its records are synced, so no module has to think of the disk.
  *
- * Read on in election_timer.c and election.c; nodes/raft/README.md is a tour through all files.
+ * Read on in election_timer.c and election.c; nodes/consensus/raft/README.md is a tour through all files.
  */
 #include "raft.h"
 

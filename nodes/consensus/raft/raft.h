@@ -3,8 +3,8 @@
  *
  * A program describes its state machine in a struct raft_machine, keeps a struct raft in its state, and adds
  * RAFT_ROUTES to its routes. It hands its clients' requests to raft_propose() (commands, which change the state) and
- * raft_query() (queries, which only read it). Any node takes both, and forwards them to the leader. nodes/lin-kv.c is
- * an example.
+ * raft_query() (queries, which only read it). Any node takes both, and forwards them to the leader.
+ * nodes/consensus/lin-kv.c is an example.
  *
  * Clients get linearizable answers as long as a majority of the voters can talk to each other. All nodes of init are
  * voters, unless the program changes that with raft_reconfigure(). Time-outs adapt to the latency that the leader

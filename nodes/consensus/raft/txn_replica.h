@@ -6,8 +6,8 @@
  * sure that it is still the leader.
  *
  * A program needs only what is declared here. It says whether a write appends to
- * a list or replaces a register: see nodes/txn-list-append.c and
- * nodes/txn-rw-register.c.
+ * a list or replaces a register: see nodes/transactions/txn-list-append.c and
+ * nodes/transactions/txn-rw-register.c.
  */
 #ifndef TXN_REPLICA_H
 #define TXN_REPLICA_H

@@ -8,7 +8,7 @@
  * A character is a code point of UTF-8.
  *
  * Source: Weidner and Kleppmann, The Art of the Fugue: Minimizing Interleaving in Collaborative Text Editing
- * (arXiv:2305.00583). nodes/fugue/README.md says why it works.
+ * (arXiv:2305.00583). nodes/crdts/fugue/README.md says why it works.
  */
 #ifndef FUGUE_H
 #define FUGUE_H

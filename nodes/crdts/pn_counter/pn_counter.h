@@ -1,5 +1,5 @@
 /*
- * A replicated counter, as a state-based CRDT on replication.h. nodes/pn-counter.c
+ * A replicated counter, as a state-based CRDT on replication.h. nodes/crdts/pn-counter.c
  * says why it works and what it promises. nodes/g-counter.c is the same counter for
  * clients that only add.
  *

@@ -25,8 +25,8 @@
  *	swim_free(s->swim);             in stop()
  *
  * Source: Das, Gupta and Motivala, SWIM: Scalable Weakly-consistent Infection-style
- * Process Group Membership Protocol (DSN 2002). nodes/swim/probe.c is its failure
- * detector, and nodes/swim/news.c its dissemination.
+ * Process Group Membership Protocol (DSN 2002). nodes/failure-detection/swim/probe.c is its failure
+ * detector, and nodes/failure-detection/swim/news.c its dissemination.
  */
 #ifndef SWIM_H
 #define SWIM_H

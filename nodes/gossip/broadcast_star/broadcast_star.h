@@ -1,6 +1,6 @@
 /*
  * Broadcast over a star, on replication.h, with or without direct mail. nodes/broadcast.c
- * and nodes/broadcast-direct.c say why it works and what it promises.
+ * and nodes/gossip/broadcast-direct.c say why it works and what it promises.
  *
  * A program needs only what is declared here.
  */

@@ -1,6 +1,7 @@
 /*
- * Plumtree broadcasts along spanning trees, and uses the other links only to repair them. nodes/broadcast-plumtree.c
- * says why it works and what it promises, and nodes/plumtree/README.md is a tour of the files.
+ * Plumtree broadcasts along spanning trees, and uses the other links only to repair them.
+ *nodes/gossip/broadcast-plumtree.c says why it works and what it promises, and nodes/gossip/plumtree/README.md is a
+ *tour of the files.
  *
  *	s->plumtree = plumtree_new(n, deliver);			in start()
  *	plumtree_restore(s->plumtree, sender, value);		then for each stored value, in the order of delivery

@@ -1,7 +1,7 @@
 /*
  * Chord, a distributed hash table: any node finds a key in O(log n) hops, although it keeps track of only O(log n)
- * other nodes. nodes/register-chord.c says why it works and what it promises, and nodes/chord/README.md is a tour of
- *the files.
+ * other nodes. nodes/partitioning/register-chord.c says why it works and what it promises, and
+ *nodes/partitioning/chord/README.md is a tour of the files.
  *
  * The table holds a version for each key: the array [time, value]. Of two versions the later one stays.
  *

@@ -12,7 +12,7 @@
  *	kademlia_free(s->dht);                           in stop()
  *
  * Source: Maymounkov and Mazières, Kademlia: A Peer-to-peer Information System Based on the XOR Metric (IPTPS 2002).
- * nodes/kademlia/README.md is a tour through this folder.
+ * nodes/partitioning/kademlia/README.md is a tour through this folder.
  */
 #ifndef KADEMLIA_H
 #define KADEMLIA_H

@@ -18,7 +18,8 @@
  * that joins: give commands a limit with capacity_bound(). A chain that has outgrown a message takes no new members.
  *
  * Sources: van Renesse and Schneider, Chain Replication for Supporting High Throughput and Availability (OSDI 2004);
- * Terrace and Freedman, Object Storage on CRAQ (USENIX ATC 2009). Begin to read at nodes/chain/chain_internal.h.
+ * Terrace and Freedman, Object Storage on CRAQ (USENIX ATC 2009). Begin to read at
+ * nodes/quorums/chain/chain_internal.h.
  */
 #ifndef CHAIN_H
 #define CHAIN_H

@@ -1,7 +1,7 @@
 /*
  * A broker of Kafka: partitioned logs with leaders, in-sync replicas and failover. It answers the four requests of the
- * workload kafka, and needs the service lin-kv. nodes/kafka-isr.c is a complete program and says why it works, and
- * nodes/isr/README.md has a tour of the files.
+ * workload kafka, and needs the service lin-kv. nodes/quorums/kafka-isr.c is a complete program and says why it works,
+ * and nodes/quorums/isr/README.md has a tour of the files.
  */
 #ifndef ISR_H
 #define ISR_H

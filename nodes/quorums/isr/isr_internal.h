@@ -1,6 +1,6 @@
 /*
  * The state of a broker, its messages, and what the files of this folder call in each other. The first comment of
- * nodes/kafka-isr.c says why it works.
+ * nodes/quorums/kafka-isr.c says why it works.
  *
  * An "offset" here is a place in a partition's log, as in Kafka. The workload has a log for each key, so clients see
  * a "key offset": the number of earlier messages with the same key.

@@ -3,7 +3,7 @@
  * may become the master. All that lasts is in the service lin-kv.
  *
  * Source: Chang et al., Bigtable: A Distributed Storage System for Structured Data (OSDI 2006), whose sections comments
- * name. nodes/bigtable/README.md is a tour through this folder.
+ * name. nodes/systems/bigtable/README.md is a tour through this folder.
  */
 #ifndef BIGTABLE_H
 #define BIGTABLE_H

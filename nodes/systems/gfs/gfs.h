@@ -14,7 +14,7 @@
  * With --data-dir any node may be killed and started again. Without it, none may be started again.
  *
  * Source: Ghemawat, Gobioff and Leung, The Google File System (SOSP 2003), whose sections comments name.
- * nodes/gfs/README.md is a tour through this folder.
+ * nodes/systems/gfs/README.md is a tour through this folder.
  */
 #ifndef GFS_H
 #define GFS_H

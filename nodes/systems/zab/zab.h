@@ -13,7 +13,7 @@
  * started again, and the program has nothing to store itself. Without it, no node may be started again.
  *
  * Source: Junqueira, Reed and Serafini, Zab: High-performance broadcast for primary-backup systems (DSN 2011), as the
- * ZooKeeper project has specified it in TLA+. nodes/zab/README.md is a tour through this folder.
+ * ZooKeeper project has specified it in TLA+. nodes/systems/zab/README.md is a tour through this folder.
  */
 #ifndef ZAB_H
 #define ZAB_H

@@ -11,7 +11,7 @@
  *	zookeeper_free(s->server);           in stop()
  *
  * Source: Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems (USENIX ATC
- * 2010). nodes/zookeeper/README.md is a tour through this folder.
+ * 2010). nodes/systems/zookeeper/README.md is a tour through this folder.
  */
 #ifndef ZOOKEEPER_H
 #define ZOOKEEPER_H

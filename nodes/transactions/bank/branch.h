@@ -1,7 +1,7 @@
 /*
  * A branch of a bank: what nodes of the workload bank have in common, however they do
  * a transfer. Each keeps some of the accounts, talks to the others over channels
- * (channel.h), and takes part in snapshots. nodes/bank-saga.c is an example.
+ * (channel.h), and takes part in snapshots. nodes/transactions/bank-saga.c is an example.
  *
  * `struct branch` is the first member of the node's state, BRANCH_ROUTES is in its table
  * of routes, and branch_stop() and branch_describe() fit its struct program. A transfer
@@ -68,8 +68,9 @@ json_t *branch_describe(struct node *);
 /* Returns a part of the state, borrowed, or NULL if there is none. The step stores your changes to it. */
 json_t *branch_part(struct node *, const char *name);
 /*
- * For a node that keeps its parts in structs, as nodes/bank-2pc.c does. After branch_start() it calls this, and
- * decodes what branch_part() has. From then on each step stores the parts in the object that the function returns.
+ * For a node that keeps its parts in structs, as nodes/transactions/bank-2pc.c does. After branch_start() it calls
+ * this, and decodes what branch_part() has. From then on each step stores the parts in the object that the function
+ * returns.
  */
 void branch_save_with(struct node *, channel_save_fn *);
 
@@ -111,7 +112,7 @@ void branch_defer(struct node *, const struct message *, json_t *id);
 void branch_reply(struct node *, const char *id, json_t *body);
 void branch_error(struct node *, const char *id, enum error, const char *text);
 
-/* ---- snapshots (nodes/bank/chandy_lamport.c) --------------------------------------------- */
+/* ---- snapshots (nodes/transactions/bank/chandy_lamport.c) --------------------------------------------- */
 
 /* The handler of a client's "snapshot". It is in BRANCH_ROUTES. */
 handler_fn branch_snapshot;

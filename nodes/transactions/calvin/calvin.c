@@ -1,7 +1,7 @@
 /*
  * A Calvin node as a whole: its beginning and end, and how Raft and time reach the layers.
  *
- * Read on in sequencer.c; nodes/calvin/README.md is a tour through all files.
+ * Read on in sequencer.c; nodes/transactions/calvin/README.md is a tour through all files.
  */
 #include <stdlib.h>
 

@@ -2,11 +2,12 @@
  * Calvin: transactions over lists (txn.h) whose keys are partitioned among the nodes, without a commit protocol.
  *
  * A program keeps a struct calvin in its state, adds CALVIN_ROUTES to its routes, and hands its clients' transactions
- * to calvin_submit() at any node. nodes/txn-list-append-calvin.c does that, and lists the promises and assumptions.
- * With --data-dir a node may be killed and started again, and the program has nothing to store itself.
+ * to calvin_submit() at any node. nodes/transactions/txn-list-append-calvin.c does that, and lists the promises and
+ * assumptions. With --data-dir a node may be killed and started again, and the program has nothing to store itself.
  *
  * Source: Thomson, Diamond, Weng, Ren, Shao and Abadi, Calvin: Fast Distributed Transactions for Partitioned Database
- * Systems, 2012, whose sections comments name as (Calvin §3.2). nodes/calvin/README.md is a tour through this folder.
+ * Systems, 2012, whose sections comments name as (Calvin §3.2). nodes/transactions/calvin/README.md is a tour through
+ * this folder.
  */
 #ifndef CALVIN_H
 #define CALVIN_H

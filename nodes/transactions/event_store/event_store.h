@@ -5,8 +5,8 @@
  * A command decides from the projection, and its event is appended only if the log has not grown meanwhile. A query
  * waits until the projection has reached the end of the log. So both are linearizable. A node stores nothing itself.
  *
- * nodes/bank-events.c is an example, and names the sources. nodes/event_store/README.md is a tour through
- * this folder.
+ * nodes/transactions/bank-events.c is an example, and names the sources. nodes/transactions/event_store/README.md is a
+ * tour through this folder.
  */
 #ifndef EVENT_STORE_H
 #define EVENT_STORE_H

@@ -216,7 +216,8 @@ handle_forget(struct group *group, struct record *record)
 
 /*
  * If it is too late, the reply has s as its "timestamp". The coordinator claims nothing: its abort is the decision
- * itself, and a replica may apply an entry just before it dies with the only other copy (nodes/raft/safety.c).
+ * itself, and a replica may apply an entry just before it dies with the only other copy
+ * (nodes/consensus/raft/safety.c).
  */
 static json_t *
 handle_abort(struct group *group, struct record *record, int64_t id)

@@ -2,11 +2,12 @@
  * Spanner: strict serializable transactions over lists whose keys are split over several Raft groups (raft.h).
  *
  * A program keeps a struct spanner in its state, adds SPANNER_ROUTES to its routes, and hands its clients' transactions
- * (txn.h) to task_spanner_run() at any node. nodes/txn-list-append-spanner.c is an example, and lists promises and
- * assumptions. Every node has a replica of every group. Stable storage is Raft's: the program stores nothing itself.
+ * (txn.h) to task_spanner_run() at any node. nodes/transactions/txn-list-append-spanner.c is an example, and lists
+ * promises and assumptions. Every node has a replica of every group. Stable storage is Raft's: the program stores
+ * nothing itself.
  *
  * Source: Corbett and others, Spanner: Google's Globally-Distributed Database, OSDI 2012, whose sections comments name
- * as (Spanner §4.2.1). nodes/spanner/README.md is a tour through this folder.
+ * as (Spanner §4.2.1). nodes/transactions/spanner/README.md is a tour through this folder.
  */
 #ifndef SPANNER_H
 #define SPANNER_H

@@ -1,5 +1,5 @@
 /*
- * What the files of Spanner share. nodes/txn-list-append-spanner.c says why it works.
+ * What the files of Spanner share. nodes/transactions/txn-list-append-spanner.c says why it works.
  *
  * The node that has a client's request is the paper's client: it drives the transaction. It talks to a group by
  * proposing commands to the group's log, and Raft performs each proposal at most once.

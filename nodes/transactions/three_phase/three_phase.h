@@ -3,8 +3,8 @@
  * transactions of its own clients. If it dies, the participants elect another coordinator and finish them.
  *
  * A `struct three_phase *` is the first member of the node's state, and THREE_PHASE_ROUTES is in its table of routes.
- * nodes/bank-3pc.c is an example, and lists the promises, the assumptions and the sources. nodes/three_phase/README.md
- * is a tour through this folder.
+ * nodes/transactions/bank-3pc.c is an example, and lists the promises, the assumptions and the sources.
+ * nodes/transactions/three_phase/README.md is a tour through this folder.
  */
 #ifndef THREE_PHASE_H
 #define THREE_PHASE_H

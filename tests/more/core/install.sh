@@ -17,7 +17,7 @@ make_it() { ${MAKE:-make} -s -C "$tree" -o all BUILD="$build" PREFIX="$prefix" "
 check 'make install' make_it install
 mkdir "$scratch/work" "$scratch/tmp" && cd "$scratch/work" || exit 1
 export PATH="$prefix/bin:$PATH" PKG_CONFIG_PATH="$prefix/lib/pkgconfig" TMPDIR="$scratch/tmp"
-sed 's/g_set_program/my_node_program/' "$tree/nodes/g-set.c" >my-node.c
+sed 's/g_set_program/my_node_program/' "$tree/nodes/crdts/g-set.c" >my-node.c
 sed 's/"echo", value)/"echo", json_null())/' "$tree/nodes/echo.c" >echo.c
 
 # ---- a node in C ------------------------------------------------------------

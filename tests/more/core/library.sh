@@ -67,7 +67,7 @@ lacking() {
 
 links_all_nodes() {
 	pkg-config --libs eddy-node |
-		xargs "${CC:-cc}" -o all $(cd "$tree" && printf '%s\n' nodes/*.c | sed "s,^,$built/obj/,; s,c\$,o,")
+		xargs "${CC:-cc}" -o all $(cd "$tree" && printf '%s\n' nodes/*.c nodes/*/*.c | sed "s,^,$built/obj/,; s,c\$,o,")
 }
 
 names --defined-only "$prefix/lib/libeddy-node.a" >exported
@@ -80,7 +80,7 @@ check 'all built-in nodes link' links_all_nodes
 understands() { clangd --check-lines=1 --check="$1" ${2:+"--compile-commands-dir=$2"}; }
 
 if has clangd; then
-	check 'clangd in the checkout' understands "$tree/nodes/lin-kv.c" "$built"
+	check 'clangd in the checkout' understands "$tree/nodes/consensus/lin-kv.c" "$built"
 	check 'a lab starts' "$eddy" lab start echo --lang c --out lab
 	check 'clangd in its folder' understands lab/node.c
 fi

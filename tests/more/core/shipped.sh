@@ -7,7 +7,7 @@ set -u
 cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib.sh
 
-cksum nodes/*.c tests/broken/*.c | LC_ALL=C sort -k 3 >"$scratch/shipped"
+cksum nodes/*.c nodes/*/*.c tests/broken/*.c | LC_ALL=C sort -k 3 >"$scratch/shipped"
 [ -z "${REWRITE:-}" ] || cp "$scratch/shipped" harness/make/shipped
 check 'the shipped nodes are listed; if not: make renew ONLY=more/shipped' diff harness/make/shipped "$scratch/shipped"
 finish

@@ -298,7 +298,8 @@ check 'make handout' "${MAKE:-make}" -s BUILD="$build" handout
 tar -xzf "$build/eddy-handout.tar.gz" -C "$scratch"
 eddy=$scratch/eddy-handout/bin/eddy
 check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-handout" &&
-	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes -o \
+	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes \
+		! -path ./include/eddy/common/compat/nodes -o \
 		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'nor the tutorial, whose pages have solutions' test -z "$(find "$scratch/eddy-handout" -name tutorial)"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \

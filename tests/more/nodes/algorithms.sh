@@ -53,12 +53,12 @@ compares_truly() { # FILE
 
 can_be_broken() { # NODE
 	grep -q -F -e " --node $1 " "$scratch/commands" && return
-	echo "nodes/$1.c needs a record with .breaks, as common/node_about.h describes it"
+	echo "$1.c needs a record with .breaks, as common/node_about.h describes it"
 	return 1
 }
 
 export LC_ALL=C
-for file in nodes/*.c; do
+for file in nodes/*.c nodes/*/*.c; do
 	node=$(basename "$file" .c)
 	check "$node says what breaks it" can_be_broken "$node"
 	check "eddy sim $node" says 0 '^Valid' "$eddy" sim "$node"

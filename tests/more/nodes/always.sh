@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# The nodes that nodes/README.md calls always available answer every request, also when requests are rare and the network
+# The nodes that the catalogue calls always available answer every request, also when requests are rare and the network
 # is slow. SEEDS (10) is the number of runs at each rate.
 
 set -u
@@ -28,7 +28,7 @@ swarm_demands_it() {
 		grep '^drawn: .* --availability total'
 }
 
-awk -F ' *[|] *' '$5 ~ /^always(,|$)/ { split($2, name, /[][]/); print name[2] }' nodes/README.md >"$scratch/nodes"
+awk -F ' *[|] *' '$5 ~ /^always(,|$)/ { split($2, name, /[][]/); print name[2] }' nodes/README.md nodes/*/README.md >"$scratch/nodes"
 check 'the manual names such nodes' grep -qx broadcast "$scratch/nodes"
 while read -r node; do
 	workload=$("$eddy" cases --list --no-broken | awk -v node="$node" '$2 == node { print $1; exit }')

@@ -80,7 +80,7 @@ def main():
     table = HEAD
     for node in [node["name"] for node in listed if node["workload"] == "kafka"]:
         figures = [messages(node, 2), messages(node, 5), successes(node), recovery(node)]
-        table += f"| [{node}](../../nodes/{node}.c) | {' | '.join(figures)} |\n"
+        table += f"| [{node}](../../{next(Path('nodes').rglob(node + '.c'))}) | {' | '.join(figures)} |\n"
     print(table)
     page = PAGE.read_text()
     renewed, found = re.subn(re.escape(HEAD) + r"(\|.*\n)*", table, page)

@@ -52,6 +52,7 @@ check 'a C file without a record needs a workload' says 254 'eddy sim WORKLOAD n
 
 # ---- in the tree ------------------------------------------------------------
 
+sed 's/json_t \*value;/& assert(perch());/; s/^#include.*/&\n#include <assert.h>/' parrot.c >parrot.c.in
 mv parrot.c nodes
 echo 'parrot valid --node-count 1 --time-limit 3' >>workloads/echo/cases
 check 'it builds' make all build/gen/nodes.json
@@ -65,11 +66,22 @@ check "the playground's menu has its cluster" has_line '"play": .* --node parrot
 
 check 'the manual is outdated' says 1 'make renew' tests/catalogue.py "$eddy"
 check 'it can be renewed' env REWRITE=1 tests/catalogue.py "$eddy"
-sed -n '/^## Gossip/,/^## /p' nodes/README.md >topic
-check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(parrot.c\) \| repeats \(Polly 1719\) ' topic
+check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(\.\./parrot.c\) \| repeats \(Polly 1719\) ' nodes/gossip/README.md
 check 'the list has its reach' says 0 'up to 3 nodes .*a perch is short' unwrapped "$eddy" list parrot
 check 'it says what a kill does' has_line 'after a kill it stays dead'
 check 'it says what breaks it' has_line ' --node parrot --nemesis kill '
+
+# ---- written for the layout of earlier releases ---------------------------------
+
+mkdir nodes/perch && echo 'int perch(void);' >nodes/perch/perch.h
+printf '#include "perch.h"\nint perch(void) { return 1; }\n' >nodes/perch/perch.c
+printf '#include "%s"\n' perch.h raft/raft.h nodes/raft/raft.h raft.h | cat - parrot.c.in >nodes/parrot.c
+check 'a folder in nodes/ is an algorithm, and earlier includes work' make all
+check 'also in the checked build' says 0 '^Valid' "$eddy" sim echo nodes/parrot.c --time-limit 1
+check 'the earlier path of a node leads to it' says 0 '^Valid' "$eddy" sim g-set nodes/g-set-plain.c --time-limit 1
+sed 's/summary = "/&mine: /' nodes/crdts/g-set-plain.c >nodes/g-set-plain.c
+check "a file in nodes/ replaces a topic's" make all
+check 'in eddy, too' says 0 'mine: ' "$eddy" list g-set-plain
 
 # edited CODE: simulates our echo node with this code in line 12.
 edited() { sed "12s/.*/$1/" echo.c >nodes/echo.c && make all && "$eddy" sim echo --minimise-budget 0; }

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../../.." || exit 1
 about='plain: '
 eddy=$build/bin/eddy
 
-for file in nodes/*-plain.c; do
+for file in nodes/*-plain.c nodes/*/*-plain.c; do
 	check "$file includes only node.h" test "$(grep '#include "' "$file")" = '#include "node.h"'
 done
 

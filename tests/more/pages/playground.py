@@ -150,7 +150,7 @@ def test_the_menu_has_all_nodes(page: Page) -> None:
     page.load(PLAYGROUND)
     equal(page.text("#play"), "Pause")
     page.wait("document.querySelector('#flights g')")
-    equal(sorted(page.each("optgroup option", "value")), sorted(file.stem for file in ROOT.glob("nodes/*.c")))
+    equal(sorted(page.each("optgroup option", "value")), sorted(file.stem for file in [*ROOT.glob("nodes/*.c"), *ROOT.glob("nodes/*/*.c")]))
     six = ["echo", "unique-ids", "broadcast", "g-counter", "kafka", "txn-rw-register"]
     first = page.each("optgroup:first-of-type option", "value")
     workloads = [found(f"^({'|'.join(six)})", node) for node in first]

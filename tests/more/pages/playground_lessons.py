@@ -62,9 +62,9 @@ def test_the_handler_of_raft_is_in_its_library(page: Page) -> None:
     page.load(f"{PLAYGROUND}#node=lin-kv")
     page.seek(0.3)
     step_to(page, "raft_append from")
-    equal((page.text("#code-file"), handler(page)), ("nodes/raft/follower.c", "follower_append"))
+    equal((page.text("#code-file"), handler(page)), ("nodes/consensus/raft/follower.c", "follower_append"))
     page.browser.click_on("#entered option")
-    equal((page.text("#code-file"), handler(page)), ("nodes/lin-kv.c", "handle_raft"))
+    equal((page.text("#code-file"), handler(page)), ("nodes/consensus/lin-kv.c", "handle_raft"))
 
 
 # ---- lessons and the tutorial
@@ -91,7 +91,7 @@ def test_a_lesson_opens_its_runs(page: Page) -> None:
 def test_each_run_of_a_lesson_is_that_of_its_command(page: Page) -> None:
     page.load(f"{PLAYGROUND}#puzzle=drop-a-message")
     commands = page.browser.run("catalogue.flatMap((facts) => new Lesson(facts).commands)")
-    assert len(commands) > len(list(ROOT.glob("nodes/*.c")))
+    assert len(commands) > len([*ROOT.glob("nodes/*.c"), *ROOT.glob("nodes/*/*.c")])
     wrong = []
     for command in commands:
         opened = f"page.background.open(scenarioOfCommand({json.dumps(command)}))"

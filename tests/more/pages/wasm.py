@@ -96,7 +96,8 @@ class Tests:
     def right_nodes(self) -> None:
         (table,) = re.findall(r"--swarm\):\n((?:  .*\n)+)", self.native("list")["text"])
         promises = [row.split() for row in table.splitlines()]
-        missing = {path.stem for path in Path("nodes").glob("*.c")} - {node for _, node, _ in promises}
+        sources = [*Path("nodes").glob("*.c"), *Path("nodes").glob("*/*.c")]
+        missing = {path.stem for path in sources} - {node for _, node, _ in promises}
         self.expect("nodes that are not compared", missing, set())
         for workload, node, faults in promises:
             disks = "--data-dir data" if "kill" in faults else ""

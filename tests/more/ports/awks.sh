@@ -24,7 +24,8 @@ registers() {
 }
 
 lists_uses() {
-	harness/make/uses.sh nodes/*.c nodes/*/*.[ch] >"$work/gen/uses" && grep -x lin-kv:obj/nodes/raft.a "$work/gen/uses"
+	harness/make/uses.sh nodes/consensus/raft nodes/*/*.c >"$work/gen/uses" &&
+		grep -x lin-kv:obj/nodes/consensus/raft.a "$work/gen/uses"
 }
 
 # Other tests use the build meanwhile, so it is taken as it is.

@@ -69,7 +69,7 @@ declares_truly() {
 # The page has an entry for each public header, and for no other.
 lists_headers() {
 	diff <(sed -n 's/^\.It Pa \(.*\.h\)$/\1/p' "$1" | sort) \
-		<(printf '%s\n' "$tree"/common/*.h "$tree"/nodes/*/*.h | sed 's,.*/,,; /_internal\.h$/d; /^raft_state/d' | sort)
+		<(printf '%s\n' "$tree"/common/*.h "$tree"/nodes/*/*/*.h | sed 's,.*/,,; /_internal\.h$/d; /^raft_state/d' | sort)
 }
 
 check 'eddy-node(3) lists the public headers' lists_headers "$share/man/man3/eddy-node.3"

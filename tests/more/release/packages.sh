@@ -32,7 +32,7 @@ prepare() {
 	rm -rf "$root"
 	new_root "$1" "$root" && inside "$root" "$apt -d gcc libc6-dev pkg-config libjansson-dev libbsd-dev zlib1g-dev $tools $2" &&
 		cp "$build"/deb/*.deb "$build"/eddy-[0-9]*.tar.gz "$scratch"/eddy-linux-*.tar.gz "$root/tmp" &&
-		sed 's/g_set_program/my_node_program/' nodes/g-set.c >"$root/root/my-node.c"
+		sed 's/g_set_program/my_node_program/' nodes/crdts/g-set.c >"$root/root/my-node.c"
 }
 
 use_packages() {

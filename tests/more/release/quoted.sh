@@ -61,7 +61,7 @@ new_folder() {
 	folder=$(mktemp -d "$scratch/page.XXXXXX")
 	ln -s "$built" "$folder/build"
 	ln -s "$root"/{docs,examples,nodes,tests,workloads} "$folder"
-	sed 's/g_set_plain_program/my_node_program/' nodes/g-set-plain.c >"$folder/my-node.c"
+	sed 's/g_set_plain_program/my_node_program/' nodes/crdts/g-set-plain.c >"$folder/my-node.c"
 	cut_out python docs/reference/protocol.md 'class Node' >"$folder/my-node.py" && chmod +x "$folder/my-node.py"
 }
 
@@ -138,7 +138,7 @@ follow() { # PAGE
 
 # The chapters of the labs have tests/more/labs/chapters.sh.
 [ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md examples/*/*.md \
-	{nodes,tests,workloads}/*/README.md nodes/*.c
+	{nodes,tests,workloads}/*/README.md nodes/*/*/README.md nodes/*.c nodes/*/*.c
 for page; do
 	follow "$page"
 done

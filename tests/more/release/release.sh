@@ -86,7 +86,7 @@ grep -q '^program_libs := -static ' "$build/config.mk" || skip_rest 'the archive
 check 'make archive packs one that has not doubled in size' unpacks
 check 'it is stripped' is_stripped
 check 'all of it has one version' has_one_version
-check 'it simulates a node from its source' "$home/bin/eddy" sim -q -w g-set --node nodes/g-set.c --time-limit 3
+check 'it simulates a node from its source' "$home/bin/eddy" sim -q -w g-set --node nodes/crdts/g-set.c --time-limit 3
 unshare --root=/ true 2>/dev/null || unshare --map-root-user --root=/ true 2>/dev/null ||
 	skip_rest 'an empty root: it takes root, or user namespaces'
 check 'the main job runs in an empty root' runs_main_job

@@ -1,2 +1,2 @@
 /* An earlier name of "branch.h", for nodes that still use it. */
-#include "nodes/bank/branch.h"
+#include "nodes/transactions/bank/branch.h"

@@ -1,2 +1,2 @@
 /* An earlier name of "percolator.h", for nodes that still use it. */
-#include "nodes/percolator/percolator.h"
+#include "nodes/transactions/percolator/percolator.h"

@@ -1,2 +1,2 @@
 /* An earlier name of "txn_replica.h", for nodes that still use it. */
-#include "nodes/raft/txn_replica.h"
+#include "nodes/consensus/raft/txn_replica.h"
