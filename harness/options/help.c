@@ -13,7 +13,7 @@ static const struct {
 	const char *usage; /* it begins both kinds of help */
 	const char *examples;
 } commands[] = {
-    [COMMAND_TEST] = {"usage: eddy test NODE [flags]              one of ours, held to what it promises\n"
+    [COMMAND_TEST] = {"usage: eddy test NODE [flags]              a built-in node and its guarantees\n"
 		      "       eddy test WORKLOAD PROGRAM [flags]  any program or source\n"
 		      "       eddy test -w WORKLOAD --bin FILE    as in Maelstrom\n"
 		      "Tests a program with real processes in real time. Words after -- go to the node.\n"
@@ -24,7 +24,7 @@ static const struct {
 	"  eddy test broadcast ./my-node --time-limit 20 --rate 10 --nemesis partition\n"
 	"  # Show what the nodes write to stderr, and every message.\n"
 	"  eddy test broadcast ./my-node --time-limit 5 --log-stderr --log-net-send\n"},
-    [COMMAND_SIM] = {"usage: eddy sim NODE [flags]              one of ours, held to what it promises\n"
+    [COMMAND_SIM] = {"usage: eddy sim NODE [flags]              a built-in node and its guarantees\n"
 		     "       eddy sim WORKLOAD PROGRAM [flags]  any program or source\n"
 		     "       eddy sim FILE|RUN [flags]          a scenario, or a real run's test\n"
 		     "Tests a program in simulated time, so that a seed gives the same run again.\n"
@@ -131,7 +131,7 @@ put_flags(struct selection selection, struct buffer *text)
 	}
 	if (selection.help == HELP_SHORT)
 		buffer_append_string(
-		    text, "\n--help-all has all flags. `eddy list [NAME]` shows our nodes and workloads.\n");
+		    text, "\n--help-all has all flags. `eddy list [NAME]` shows the nodes and workloads.\n");
 	else
 		buffer_append_string(text, "\nDefaults are in [brackets].\n");
 }

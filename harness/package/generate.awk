@@ -12,7 +12,7 @@ in_flag && sub(/^                +/, "") {
 { in_flag = 0 }
 
 # "eddy sim ...  what it does", or in the help of a command "eddy lab start ..."
-sub(/^(usage:)? +eddy /, "") {
+sub(/^([a-z]+:)? +eddy /, "") {
 	if (command == "" && !($1 in summary)) {
 		name = $1
 		sub(/.*  /, "")

@@ -22,7 +22,7 @@
 #include "play_reload.h"
 #include "program_files.h"
 
-static const char usage[] = "usage: eddy play NODE [flags]              one of ours, held to what it promises\n"
+static const char usage[] = "usage: eddy play NODE [flags]              a built-in node and its guarantees\n"
 			    "       eddy play WORKLOAD PROGRAM [flags]  any program or source\n"
 			    "       eddy play FILE [flags]              a scenario\n"
 			    "       eddy play [RUN]                     a stored run, or the last failure\n"

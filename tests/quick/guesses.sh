@@ -22,7 +22,8 @@ fits() {
 }
 
 check 'eddy help' fits 80 help
-for command in $("$eddy" --help | sed 's/.* eddy \([a-z]*\) .*/\1/' | uniq); do
+check 'it begins with what eddy is' test "$(sed -n '1s/ for .*//p' "$said")" = 'eddy is a test harness'
+for command in $("$eddy" --help | sed -n 's/.* eddy \([a-z][a-z]*\) .*/\1/p' | uniq); do
 	check "eddy help $command" fits 120 help "$command"
 	check "eddy $command --help-all" says 0 '^usage: eddy' "$eddy" "$command" --help-all
 done

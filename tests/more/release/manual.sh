@@ -53,7 +53,7 @@ mentions() {
 
 describes_commands() {
 	local command
-	for command in $(eddy --help | grep -o 'eddy [a-z]\+' | cut -c 6-); do
+	for command in $(eddy --help | grep -o ' eddy [a-z]\+' | cut -c 7-); do
 		grep -qx ".Ss eddy $command" "$1" || ! echo "no section: $command" || return
 		mentions "$1" "$command" $(eddy "$command" --help-all | grep '^ *-' | grep -o -e '--[a-z][a-z-]*') || return
 	done
