@@ -4,6 +4,7 @@
 
 #if TRACER
 #include <fnmatch.h>
+#include <limits.h>
 
 #include "harness/cluster/compile/node_source.h"
 
