@@ -2,6 +2,7 @@
 #include "checked_build.h"
 
 #include <err.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -135,12 +136,29 @@ give_up(const struct c_object *o, const char *reason)
 	return tool_fail(EXIT_CRASH, "%s is not checked for errors in C, since %s", o->program->name, reason);
 }
 
+/*
+ * Returns whether the program brings its own node.h and its own main(). This must be known before the wrappers are
+ * tried: they include eddy's node.h, which would silently replace a header with the same include guard.
+ */
+static bool
+has_own_runtime(struct c_object *o)
+{
+	const struct c_list *files = &o->program->files;
+
+	for (size_t i = 0; i < files->count; i++)
+		if (fnmatch("*/node.h", files->items[i], 0) == 0)
+			return c_object_compile(o, "-w") == 0 && o->has_main;
+	return false;
+}
+
 int
 checked_build(struct c_object *o, const char *output)
 {
 	enum checked_kind kind = o->program->uses_runtime ? CHECKED_KIND_RUNTIME : CHECKED_KIND_SANITIZERS;
 
 	o->tool.quiet = true;
+	if (kind == CHECKED_KIND_RUNTIME && has_own_runtime(o))
+		kind = CHECKED_KIND_SANITIZERS;
 	for (const struct attempt *a = attempts; a < attempts + sizeof(attempts) / sizeof(attempts[0]); a++) {
 		int status;
 
