@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# The six plain nodes, unchanged, on the runtime in one file that chapter 8 of the tutorial builds.
+# The six plain nodes and the steps of chapters 1 to 6, unchanged, on the single-file runtime that chapter 8 builds.
 # tests/more/core/tutorial.sh follows the chapter itself.
 
 set -u
@@ -11,17 +11,17 @@ root=$PWD real=$(cd "$build/bin" && pwd) runtime=$PWD/docs/tutorial/steps/8.10
 eddy=$real/eddy
 mkdir "$scratch/small" "$scratch/real" && cd "$scratch/small" || exit 1
 
-# builds NODE PROGRAM FLAG...
+# builds SOURCE PROGRAM ARGUMENT...
 builds() {
-	node=$1 program=$2
+	source=$1 program=$2
 	shift 2
 	# shellcheck disable=SC2046 # a list of flags
-	"${CC:-cc}" -g -Wall -Wextra -Werror "$@" -I"$runtime" -DPROGRAM="$(echo "$node" | tr - _)_program" \
-		"$root/nodes/$node.c" -o "$program" $(pkg-config --cflags --libs jansson libbsd-overlay)
+	"${CC:-cc}" -std=c11 -g -Wall -Wextra -Werror "$@" -I"$runtime" \
+		-DPROGRAM="$(basename "$source" .c | tr - _)_program" "$source" -o "$program" $(pkg-config --cflags --libs jansson libbsd-overlay)
 }
 
 for node in echo unique-ids broadcast-plain g-counter-plain kafka-plain txn-rw-register-plain; do
-	check "$node builds" builds $node $node
+	check "$node builds" builds "$root/nodes/$node.c" $node
 	ln -s "$real/$node" ../real
 done
 
@@ -38,13 +38,71 @@ to_n0() { printf '{"src":"c1","dest":"n0","body":%s}\n' "$@"; }
 		'{"type":"poll","msg_id":5,"offsets":{}}'
 	printf '{"half'
 } >bad
-builds kafka-plain sanitized -fsanitize=address,undefined -fno-sanitize-recover=all 2>/dev/null || cp kafka-plain sanitized
+builds "$root/nodes/kafka-plain.c" sanitized -fsanitize=address,undefined -fno-sanitize-recover=all 2>/dev/null ||
+	cp kafka-plain sanitized
 check 'a node survives bad lines' says 0 '"poll_ok".*"in_reply_to":5' env ASAN_OPTIONS=detect_leaks=0 sh -c './sanitized <bad'
-check 'and names them' has_line 'ignoring a line that is no message: .*near end of file'
+check 'and names them' has_line 'ignoring a line that is not a message: .*near end of file'
 check 'also one that is too long' has_line 'ignoring a line of more than 16777216 bytes'
 check 'a bad request gets an error' has_line '"code":12.*"in_reply_to":2'
 
+# ---- the ends of input and output
+
+printf '%s' "$init" >unended
+check 'a last line needs no newline' says 0 '"init_ok"' sh -c './echo <unended'
+check 'a failed write ends the node' says 1 'cannot write a message' sh -c './echo <unended >&-'
+
+# ---- a project of several files
+
+cat >slow.c <<'END'
+#include <stdlib.h>
+
+#include "node.h"
+#include "slow.h"
+
+static const struct route routes[] = {{"who", handle_who}, {NULL, NULL}};
+const struct program slow_program = {.name = "slow", .routes = routes};
+END
+cat >slow.h <<'END'
+#include "node.h"
+
+void handle_who(struct node *, const struct message *);
+END
+cat >who.c <<'END'
+#include "slow.h"
+
+static void
+answer(struct node *n, void *request)
+{
+	request_reply(request, json_pack("{s:s, s:s}", "type", "who_ok", "name", node_id(n)));
+}
+
+void
+handle_who(struct node *n, const struct message *m)
+{
+	node_after(n, 0, answer, node_defer(n, m), NULL);
+}
+END
+{ echo "$init" && to_n0 '{"type":"who","msg_id":2}'; } >asked
+check 'a project of two files builds' builds slow.c slow who.c
+check 'and the main loop runs a timer that the other file set' says 0 '"who_ok","name":"n0"' sh -c './slow <asked'
+
 needs_tracing
+
+# ---- the steps of chapters 1 to 6
+
+# Step 1.3 uses freed memory on purpose, so it only has to build.
+for step in "$root"/docs/tutorial/steps/[1-6].*/*.c; do
+	number=$(basename "${step%/*}") node=$(basename "$step" .c)
+	rm -f step
+	check "step $number builds" builds "$step" step -Wno-unused-parameter
+	[ "$number" != 1.3 ] || continue
+	set -- sim "${node%-plain}" --node-count 2 --rate 50 --time-limit 2 --minimise=false
+	[ "$node" != txn-rw-register-plain ] || set -- "$@" --consistency-models read-uncommitted
+	case $number in
+	2.1 | 3.1 | 4.1 | 5.1) check "step $number fails on two nodes, as in its chapter" expect 1 "$eddy" "$@" ./step ;;
+	*) check "step $number passes" "$eddy" "$@" ./step ;;
+	esac
+done
 
 # ---- challenges and swarms
 

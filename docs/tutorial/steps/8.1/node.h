@@ -1,4 +1,7 @@
 /* A runtime in the making. Chapter 8 of the tutorial shows what this step still lacks. */
+#ifndef NODE_H
+#define NODE_H
+
 #include <err.h>
 #include <jansson.h>
 #include <stdarg.h>
@@ -11,7 +14,7 @@
 
 struct node;
 
-/* All of a message is gone when its handler returns. */
+/* A message and all its parts are freed when its handler returns. */
 struct message {
 	const char *src, *dest, *type;
 	json_int_t msg_id, in_reply_to; /* -1 if absent */
@@ -42,19 +45,19 @@ struct node {
 /* ---- sending ------------------------------------------------------------------ */
 
 /* Writes a message as one line. */
-void
+static inline void
 node_send(struct node *n, const char *dest, json_t *body)
 {
 	json_auto_t *message = json_pack("{s:s, s:s, s:o}", "src", n->id, "dest", dest, "body", body);
 
 	if (message == NULL)
 		errx(1, "a message has no body: the arguments of json_pack() were wrong");
-	json_dumpf(message, stdout, JSON_COMPACT);
-	putchar('\n');
+	if (json_dumpf(message, stdout, JSON_COMPACT) == -1 || putchar('\n') == EOF)
+		err(1, "cannot write a message");
 }
 
-/* A reply names the msg_id of its request. Whoever sends none does not want a reply. */
-void
+/* A reply names the msg_id of its request. A request without a msg_id gets no reply. */
+static inline void
 node_reply(struct node *n, const struct message *m, json_t *body)
 {
 	if (m->msg_id < 0) {
@@ -71,14 +74,14 @@ error_body(enum error code, const char *text)
 	return json_pack("{s:s, s:i, s:s}", "type", "error", "code", code, "text", text);
 }
 
-void
+static inline void
 node_error(struct node *n, const struct message *m, enum error code, const char *text)
 {
 	node_reply(n, m, error_body(code, text));
 }
 
 /* Reads members of the body, as json_unpack() does. If they do not fit, the sender gets an error. */
-bool
+static inline bool
 node_unpack(struct node *n, const struct message *m, const char *format, ...)
 {
 	json_error_t error;
@@ -103,7 +106,7 @@ dispatch(struct node *n, const struct message *m)
 	PROGRAM.routes[0].handler(n, m);
 }
 
-/* Turns a line into a message, and frees it after its handler. A bad line must not end the node. */
+/* Turns a line into a message, and frees it after its handler. A bad line must not stop the node. */
 static void
 receive(struct node *n, const char *line, size_t length)
 {
@@ -115,12 +118,13 @@ receive(struct node *n, const char *line, size_t length)
 	    json_unpack_ex(json, &error, 0, "{s:s, s:s, s:o}", "src", &m.src, "dest", &m.dest, "body", &m.body) != 0 ||
 	    json_unpack_ex(m.body, &error, 0, "{s:s, s?I, s?I}", "type", &m.type, "msg_id", &m.msg_id, "in_reply_to",
 		&m.in_reply_to) != 0)
-		warnx("ignoring a line that is no message: %s", error.text);
+		warnx("ignoring a line that is not a message: %s", error.text);
 	else
 		dispatch(n, &m);
 }
 
-int
+/* Each file that includes this header gets a main(). It is weak, so the linker keeps only one. */
+__attribute__((weak)) int
 main(void)
 {
 	static struct node node;
@@ -133,3 +137,5 @@ main(void)
 	free(line);
 	return 0;
 }
+
+#endif

@@ -1,4 +1,7 @@
 /* A runtime in the making. Chapter 8 of the tutorial shows what this step still lacks. */
+#ifndef NODE_H
+#define NODE_H
+
 #include <err.h>
 #include <errno.h>
 #include <jansson.h>
@@ -16,7 +19,7 @@
 
 struct node;
 
-/* All of a message is gone when its handler returns. */
+/* A message and all its parts are freed when its handler returns. */
 struct message {
 	const char *src, *dest, *type;
 	json_int_t msg_id, in_reply_to; /* -1 if absent */
@@ -66,15 +69,15 @@ enum error {
 
 struct node {
 	const char *id; /* NULL before init */
-	json_t *ids;    /* an array with those of all nodes, in the same order everywhere */
+	json_t *ids;    /* the ids of all nodes, in the same order everywhere */
 	void *state;
 
-	struct timer *timers; /* a list, from the earliest on */
+	struct timer *timers; /* a list, earliest first */
 };
 
-/* Returns zeroed memory. A node without memory can do nothing useful, so it ends. */
-static void *
-allocate(size_t size)
+/* Returns zeroed memory. A node without memory can do nothing useful, so it exits. */
+static inline void *
+memory_alloc(size_t size)
 {
 	void *memory = calloc(1, size > 0 ? size : 1);
 
@@ -83,27 +86,33 @@ allocate(size_t size)
 	return memory;
 }
 
-void *
+static inline void *
 node_state(struct node *n)
 {
 	return n->state;
 }
 
-int
+static inline const char *
+node_id(const struct node *n)
+{
+	return n->id;
+}
+
+static inline int
 node_count(const struct node *n)
 {
 	return (int)json_array_size(n->ids);
 }
 
 /* Returns the id of the node with this index. */
-const char *
+static inline const char *
 node_peer(const struct node *n, int index)
 {
 	return json_string_value(json_array_get(n->ids, (size_t)index));
 }
 
 /* Returns the index of the node with this id, or -1 for a client or a service. */
-int
+static inline int
 node_find(const struct node *n, const char *id)
 {
 	for (int i = 0; i < node_count(n); i++)
@@ -112,21 +121,28 @@ node_find(const struct node *n, const char *id)
 	return -1;
 }
 
-int
+static inline int
 node_index(const struct node *n)
 {
 	return node_find(n, n->id);
 }
 
+/* Maelstrom's clients are called c1, c2 and so on. */
+static inline bool
+is_client(const char *id)
+{
+	return id[0] == 'c';
+}
+
 /* Returns a zeroed array with an item for each node. */
-void *
+static inline void *
 node_array(struct node *n, size_t size)
 {
-	return allocate((size_t)node_count(n) * size);
+	return memory_alloc((size_t)node_count(n) * size);
 }
 
 /* A value that lives as long as the node needs no bookkeeping, since it is never freed. */
-json_t *
+static inline json_t *
 node_keep(struct node *n, json_t *value)
 {
 	(void)n;
@@ -134,7 +150,7 @@ node_keep(struct node *n, json_t *value)
 }
 
 /* Returns a number below the bound, or with 0 any number. The system seeds it, so it differs after a restart. */
-uint64_t
+static inline uint64_t
 node_random(struct node *n, uint64_t bound)
 {
 	uint64_t bits;
@@ -146,21 +162,20 @@ node_random(struct node *n, uint64_t bound)
 
 /* ---- sending ------------------------------------------------------------------ */
 
-/* Writes a message as one line. stdio holds back what goes into a pipe, so each line is flushed. */
-void
+/* Writes a message as one line. stdio buffers output to a pipe, so each line is flushed. */
+static inline void
 node_send(struct node *n, const char *dest, json_t *body)
 {
 	json_auto_t *message = json_pack("{s:s, s:s, s:o}", "src", n->id, "dest", dest, "body", body);
 
 	if (message == NULL)
 		errx(1, "a message has no body: the arguments of json_pack() were wrong");
-	json_dumpf(message, stdout, JSON_COMPACT);
-	putchar('\n');
-	fflush(stdout);
+	if (json_dumpf(message, stdout, JSON_COMPACT) == -1 || putchar('\n') == EOF || fflush(stdout) == EOF)
+		err(1, "cannot write a message");
 }
 
-/* A reply names the msg_id of its request. Whoever sends none does not want a reply. */
-void
+/* A reply names the msg_id of its request. A request without a msg_id gets no reply. */
+static inline void
 node_reply(struct node *n, const struct message *m, json_t *body)
 {
 	if (m->msg_id < 0) {
@@ -171,7 +186,7 @@ node_reply(struct node *n, const struct message *m, json_t *body)
 	node_send(n, m->src, body);
 }
 
-void
+static inline void
 node_reply_type(struct node *n, const struct message *m, const char *type)
 {
 	node_reply(n, m, json_pack("{s:s}", "type", type));
@@ -183,14 +198,26 @@ error_body(enum error code, const char *text)
 	return json_pack("{s:s, s:i, s:s}", "type", "error", "code", code, "text", text);
 }
 
-void
+static inline void
 node_error(struct node *n, const struct message *m, enum error code, const char *text)
 {
 	node_reply(n, m, error_body(code, text));
 }
 
+/* Returns the index of the peer that sent a message. Any other sender gets an error, and the result is -1. */
+static inline int
+node_sender(struct node *n, const struct message *m)
+{
+	const int peer = node_find(n, m->src);
+
+	if (peer != -1 && peer != node_index(n))
+		return peer;
+	node_error(n, m, ERROR_NOT_SUPPORTED, "only other nodes may send this type");
+	return -1;
+}
+
 /* Reads members of the body, as json_unpack() does. If they do not fit, the sender gets an error. */
-bool
+static inline bool
 node_unpack(struct node *n, const struct message *m, const char *format, ...)
 {
 	json_error_t error;
@@ -208,7 +235,7 @@ node_unpack(struct node *n, const struct message *m, const char *format, ...)
 /* ---- timers ------------------------------------------------------------------- */
 
 typedef void timer_fn(struct node *, void *arg);
-typedef void drop_fn(void *arg); /* would free `arg` if its callback were cancelled; nothing is, here */
+typedef void drop_fn(void *arg); /* frees the `arg` of a cancelled callback; this runtime cancels none */
 
 struct timer {
 	struct timer *next;
@@ -217,7 +244,13 @@ struct timer {
 	void *arg;
 };
 
-/* Somebody may set the date at any time, but this clock never jumps. */
+/* With -std=c11, Linux hides this clock. A feature macro here would be too late: nodes include headers first. */
+#if !defined(CLOCK_MONOTONIC) && defined(__linux__) && defined(__LP64__)
+#define CLOCK_MONOTONIC 1
+int clock_gettime(int, struct timespec *);
+#endif
+
+/* Reads the monotonic clock, which does not jump when somebody sets the date. */
 static int64_t
 now_ms(void)
 {
@@ -227,11 +260,11 @@ now_ms(void)
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* Puts a timer into the list, behind all that are due no later. */
+/* Inserts a timer into the list. Timers with the same due time keep their order. */
 static void
 add_timer(struct node *n, int64_t delay_ms, int64_t period_ms, timer_fn *callback, void *arg)
 {
-	struct timer *timer = allocate(sizeof(*timer)), **link = &n->timers;
+	struct timer *timer = memory_alloc(sizeof(*timer)), **link = &n->timers;
 
 	*timer =
 	    (struct timer){.due_ms = now_ms() + delay_ms, .period_ms = period_ms, .callback = callback, .arg = arg};
@@ -241,8 +274,16 @@ add_timer(struct node *n, int64_t delay_ms, int64_t period_ms, timer_fn *callbac
 	*link = timer;
 }
 
+/* Calls callback(n, arg) once, after delay_ms. */
+static inline void
+node_after(struct node *n, int64_t delay_ms, timer_fn *callback, void *arg, drop_fn *drop)
+{
+	(void)drop;
+	add_timer(n, delay_ms, 0, callback, arg);
+}
+
 /* Calls callback(n, arg) every period_ms. */
-void
+static inline void
 node_every(struct node *n, int64_t period_ms, timer_fn *callback, void *arg, drop_fn *drop)
 {
 	(void)drop;
@@ -285,7 +326,7 @@ wait_for_input(const struct node *n)
 
 /* ---- receiving ---------------------------------------------------------------- */
 
-/* Returns whether the ids of an init are an array of strings that has the node's own. */
+/* Returns whether an init's node_ids are an array of strings that contains its node_id. */
 static bool
 is_cluster(json_t *ids, json_t *own)
 {
@@ -313,13 +354,13 @@ handle_init(struct node *n, const struct message *m)
 	}
 	n->id = json_string_value(json_incref(id));
 	n->ids = json_incref(ids);
-	n->state = allocate(PROGRAM.state_size);
+	n->state = memory_alloc(PROGRAM.state_size);
 	node_reply_type(n, m, "init_ok");
 	if (PROGRAM.start != NULL)
 		PROGRAM.start(n);
 }
 
-/* Gives a message to the function that is meant for it. */
+/* Passes a message to the function that handles it. */
 static void
 dispatch(struct node *n, const struct message *m)
 {
@@ -335,7 +376,7 @@ dispatch(struct node *n, const struct message *m)
 		node_error(n, m, ERROR_NOT_SUPPORTED, "this node has no handler for that type");
 }
 
-/* Turns a line into a message, and frees it after its handler. A bad line must not end the node. */
+/* Turns a line into a message, and frees it after its handler. A bad line must not stop the node. */
 static void
 receive(struct node *n, const char *line, size_t length)
 {
@@ -347,12 +388,13 @@ receive(struct node *n, const char *line, size_t length)
 	    json_unpack_ex(json, &error, 0, "{s:s, s:s, s:o}", "src", &m.src, "dest", &m.dest, "body", &m.body) != 0 ||
 	    json_unpack_ex(m.body, &error, 0, "{s:s, s?I, s?I}", "type", &m.type, "msg_id", &m.msg_id, "in_reply_to",
 		&m.in_reply_to) != 0)
-		warnx("ignoring a line that is no message: %s", error.text);
+		warnx("ignoring a line that is not a message: %s", error.text);
 	else
 		dispatch(n, &m);
 }
 
-int
+/* Each file that includes this header gets a main(). It is weak, so the linker keeps only one. */
+__attribute__((weak)) int
 main(void)
 {
 	static struct node node;
@@ -370,3 +412,5 @@ main(void)
 	free(line);
 	return 0;
 }
+
+#endif
