@@ -61,6 +61,7 @@
  * (fencing by the group's generation).
  */
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "kv_log.h"
@@ -394,21 +395,36 @@ start(struct node *n)
 	node_every(n, HEARTBEAT_MS, beat, NULL, NULL);
 }
 
+/* Returns the index of the first member that seems alive, as in rebalance(). This member itself is never silent. */
+static int
+leader_of(const struct member *me)
+{
+	int leader = 0;
+
+	while (me->silence[leader] >= SESSION_BEATS)
+		leader++;
+	return leader;
+}
+
 /* The state as the report of a simulated run shows it. */
 static json_t *
 describe(struct node *n)
 {
 	const struct member *me = node_state(n);
-	json_t *positions = json_object();
+	const int leader = leader_of(me);
+	json_t *assignment = json_object(), *positions = json_object();
 
-	for (int i = 0; i < PARTITIONS; i++) {
-		const char name[] = {(char)('0' + i), '\0'};
+	for (int i = 0; i < PARTITIONS && owner_of(me, i) != NULL; i++) {
+		char name[32];
 
+		snprintf(name, sizeof(name), "partition %d", i);
+		json_object_set_new(assignment, name, json_string(owner_of(me, i)));
 		if (is_me(n, owner_of(me, i)))
 			json_object_set_new(positions, name, json_integer(me->consumers[i].position));
 	}
-	return json_pack(
-	    "{s:I, s:o, s:o}", "generation", me->generation, "members", json_copy(me->members), "positions", positions);
+	return json_pack("{s:s, s:s, s:I, s:o, s:o, s:o}", "role", leader == node_index(n) ? "leader" : "member",
+	    "leader", node_peer(n, leader), "generation", me->generation, "members", json_copy(me->members),
+	    "assignment", assignment, "positions", positions);
 }
 
 static const struct route routes[] = {

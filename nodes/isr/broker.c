@@ -133,16 +133,17 @@ isr_free(struct isr_broker *b)
 
 /* ---- for people ---------------------------------------------------------- */
 
+/* Only the leader shows the ISR. Nobody tells a follower when it changes, so a follower's copy is often outdated. */
 static json_t *
 describe_state(const struct isr_partition *p)
 {
 	const struct node *n = p->broker->node;
-	json_t *isr = json_array();
+	json_t *isr = p->state.leader == node_index(n) ? json_array() : NULL;
 
-	for (int r = 0; r < ISR_REPLICAS_MAX; r++)
+	for (int r = 0; isr != NULL && r < ISR_REPLICAS_MAX; r++)
 		if (p->state.isr[r] != 0)
 			json_array_append_new(isr, shape_node(n, isr_replica_node(p, r)));
-	return json_pack("{s:i, s:o, s:I, s:o}", "partition", p->index, "leader", shape_node(n, p->state.leader),
+	return json_pack("{s:i, s:o, s:I, s:o*}", "partition", p->index, "leader", shape_node(n, p->state.leader),
 	    "epoch", (json_int_t)p->state.leader_epoch, "isr", isr);
 }
 
@@ -150,7 +151,8 @@ static json_t *
 describe_entry(const struct isr_entry *entry)
 {
 	json_t *described = json_pack("{s:I}", "epoch", (json_int_t)entry->epoch);
-	json_auto_t *message = entry->key != NULL ? json_pack("[s, O]", entry->key, entry->msg) : json_string("commit");
+	json_auto_t *message =
+	    entry->key != NULL ? json_pack("[s, O]", entry->key, entry->msg) : json_string("offsets");
 
 	json_object_set_new(described, "op", shape_brief(message));
 	return described;
@@ -160,11 +162,14 @@ static json_t *
 describe_log(const struct isr_log *log)
 {
 	int64_t first = shape_log_first(0, log->end_offset - 1);
-	json_t *entries = json_array();
+	json_t *entries = json_array(), *described;
 
 	for (int64_t offset = first; offset < log->end_offset; offset++)
 		json_array_append_new(entries, describe_entry(&log->slots[offset].entry));
-	return shape_log(entries, first, log->high_watermark - 1);
+	described = shape_log(entries, first, log->high_watermark - 1);
+	json_object_set_new(described, "labels",
+	    json_pack("{s:s, s:s, s:s}", "index", "offset", "op", "key, msg", "committed", "high watermark"));
+	return described;
 }
 
 json_t *

@@ -13,10 +13,11 @@ def as_list(value: Any) -> list[Any]:
 
 
 def check_log(log: dict[str, Any], node: str) -> None:
-    assert set(log) <= {"entries", "first", "committed"}, "a log has a further member"
+    assert set(log) <= {"entries", "first", "committed", "labels"}, "a log has a further member"
     assert isinstance(log["entries"], list), "a log has no list of entries"
     assert len(log["entries"]) <= 10 or node in WHOLE_LOGS, "a log is long"
     assert all(isinstance(log.get(name, 0), int) for name in ("first", "committed")), "an index is no integer"
+    assert all(isinstance(label, str) for label in log.get("labels", {}).values()), "a label is no text"
     for entry in log["entries"]:
         values = list(entry.values()) if isinstance(entry, dict) else [entry]
         assert values and not any(isinstance(value, (dict, list)) for value in values), "an entry is not flat"

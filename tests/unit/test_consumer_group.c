@@ -96,6 +96,40 @@ described(struct world *w, int node, const char *member)
 	return json_integer_value(json_object_get(description, member));
 }
 
+/* Asserts on a member of the state that a node describes, as compact JSON. */
+static void
+assert_described(struct world *w, int node, const char *member, const char *expected)
+{
+	json_auto_t *description = NULL;
+	char *text;
+
+	world_call(w, node, take_description, &description);
+	text = json_dumps(json_object_get(description, member), JSON_COMPACT | JSON_ENCODE_ANY);
+	assert_non_null(text);
+	assert_string_equal(text, expected);
+	free(text);
+}
+
+static void
+the_state_names_the_leader_and_the_assignment(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, NULL);
+	expect_results(&w, 0, 0, 10000);
+	assert_described(&w, 0, "role", "\"leader\"");
+	assert_described(&w, 2, "role", "\"member\"");
+	assert_described(&w, 2, "leader", "\"n0\"");
+	world_pause(&w, 0, 3500);
+	world_run(&w, 3400);
+	assert_described(&w, 1, "role", "\"leader\"");
+	assert_described(&w, 2, "leader", "\"n1\"");
+	assert_described(&w, 2, "assignment",
+	    "{\"partition 0\":\"n1\",\"partition 1\":\"n2\",\"partition 2\":\"n1\",\"partition 3\":\"n2\"}");
+	world_free(&w);
+}
+
 static void
 only_a_change_of_members_begins_a_generation(void **state)
 {
@@ -221,6 +255,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_others_take_over_from_a_dead_member),
+	    cmocka_unit_test(the_state_names_the_leader_and_the_assignment),
 	    cmocka_unit_test(only_a_change_of_members_begins_a_generation),
 	    cmocka_unit_test(each_order_fails_in_its_own_way),
 	    cmocka_unit_test(a_full_producer_refuses_and_a_long_log_has_every_offset),

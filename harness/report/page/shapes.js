@@ -4,7 +4,7 @@
  * Draws a value from a node's state by its structure alone: as a log, a ring, a set, a vector or a table. docs/reference/play.md
  * describes these shapes. Any JSON is drawn in some way.
  *
- * @typedef {{ entries: unknown[], first?: unknown, committed?: unknown }} Log
+ * @typedef {{ entries: unknown[], first?: unknown, committed?: unknown, labels?: unknown }} Log
  * @typedef {{ ring: Record<string, unknown> } & Record<string, unknown>} Ring
  */
 
@@ -25,7 +25,7 @@ const isObject = (value) => isCollection(value) && !Array.isArray(value);
 const isLog = (value) =>
   isObject(value) &&
   Array.isArray(value.entries) &&
-  Object.keys(value).every((key) => ["entries", "first", "committed"].includes(key));
+  Object.keys(value).every((key) => ["entries", "first", "committed", "labels"].includes(key));
 
 /**
  * @param {unknown} value
@@ -88,12 +88,36 @@ function drawEntry(index, item, isOpen) {
   return whole;
 }
 
-/** @param {Log} log */
+/**
+ * Names the three rows of a log's entries: the index, the first member, and the other members.
+ * @param {Record<string, unknown>} labels
+ * @param {unknown} item one of the entries
+ */
+function drawLogKey(labels, item) {
+  const renamed = new Map(Object.entries(labels));
+  const labelOf = (/** @type {string} */ name) => plain(renamed.get(name) ?? name);
+  const [large = "", ...small] = isObject(item) ? Object.keys(item).map(labelOf) : [];
+  return html("span", "log-key", ...[labelOf("index"), large, small.join(" ")].map((row) => drawWords(row, "")));
+}
+
+/**
+ * Only a log with labels gets a key, and a named line behind its committed entries.
+ * @param {Log} log
+ */
 function drawLog(log) {
   const committed = typeof log.committed === "number" ? log.committed : Infinity;
   const entries = entriesOf(log).slice(-SHOWN.entries);
-  const boxes = entries.map(([index, item]) => drawEntry(index, item, index > committed));
-  return html("span", "log", ...(boxes.length > 0 ? boxes : [html("span", "omitted", "no entries")]));
+  if (entries.length === 0) return html("span", "log", html("span", "omitted", "no entries"));
+
+  /** @type {(HTMLElement | string)[]} */
+  const parts = entries.map(([index, item]) => drawEntry(index, item, index > committed));
+  if (!isObject(log.labels)) return html("span", "log", ...parts);
+  const [[firstIndex, firstItem]] = entries;
+  if (log.labels.committed !== undefined) {
+    const place = entries.filter(([index]) => index <= committed).length;
+    parts.splice(place, 0, drawWords(log.labels.committed, "boundary"), drawOmitted(firstIndex - committed - 1));
+  }
+  return html("span", "log", drawLogKey(log.labels, firstItem), ...parts);
 }
 
 // ---- rings
