@@ -13,7 +13,9 @@ const ROOMY_NODES = 6;
 const BORDER = { x: 70, y: 79 }; // from the outer nodes' centres to the edge, for their clients
 const DETOUR = 64; // how far a way bends to avoid a node
 const RELAXATIONS = 100;
-/** From the middle of the nodes. A service takes the first one that is free. */
+const SERVICE_CORNER = { x: 36, y: 18 }; // of a service's box, from its centre
+const LINK_SAMPLES = 50; // points of a link that must lie outside such a box
+/** From the middle of the nodes. A service takes the first one that is free, if possible one that no link crosses. */
 const SERVICE_SPOTS = [0, 100, -100].flatMap((y) => [0, 84, -84].map((x) => ({ x, y })));
 
 /** @param {Point} point */
@@ -149,7 +151,23 @@ class Places {
     const middle = this.nodes.size > 2 ? middleOf([...this.nodes.values()]) : { x: 0, y: 130 };
     const taken = [...this.nodes.values(), ...this.services.values()];
     const spots = SERVICE_SPOTS.map(({ x, y }) => ({ x: middle.x + x, y: middle.y + y }));
-    return spots.find((spot) => taken.every((place) => distanceOf(place, spot) > 2 * NODE_RADIUS)) ?? middle;
+    const free = spots.filter((spot) => taken.every((place) => distanceOf(place, spot) > 2 * NODE_RADIUS));
+    return free.find((spot) => !this.isOnLink(spot)) ?? free[0] ?? middle;
+  }
+
+  /**
+   * Returns whether a link between two nodes would run through a service at this spot.
+   * @param {Point} spot
+   * @returns {boolean}
+   */
+  isOnLink(spot) {
+    const nodes = [...this.nodes.keys()];
+    const shares = Array.from({ length: LINK_SAMPLES }, (_, i) => i / LINK_SAMPLES);
+    const isInside = (/** @type {Point} */ { x, y }) =>
+      Math.abs(x - spot.x) <= SERVICE_CORNER.x && Math.abs(y - spot.y) <= SERVICE_CORNER.y;
+    return nodes.some((src, i) =>
+      nodes.slice(0, i).some((dest) => shares.some((share) => isInside(this.along({ src, dest }, share)))),
+    );
   }
 
   /**

@@ -175,7 +175,8 @@ class Stage {
     this.film = film;
     for (const [name, place] of [...this.places.services].slice(this.serviceCount)) {
       const group = draw(byId("nodes"), "g", { class: "service", transform: movedTo(place) });
-      draw(group, "rect", { x: -36, y: -18, width: 72, height: 36, rx: 4, class: "body" });
+      const { x, y } = SERVICE_CORNER;
+      draw(group, "rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: 4, class: "body" });
       draw(group, "text", {}, name);
       for (const node of this.places.nodes.keys()) draw(byId("wires"), "path", { d: this.pathOf(node, name) });
       this.serviceCount++;
