@@ -2,7 +2,7 @@
 
 /**
  * A node's lesson is its first comment, and the assumptions in its record. Each command `eddy sim` in them becomes a
- * link to its run.
+ * link to its run. If the command replays a scenario, that file's comments tell the story of the run.
  */
 
 /** In a comment, only a command with a prompt is complete. */
@@ -23,6 +23,15 @@ function scenarioOfCommand(command) {
     const [oldFlags, oldArgs] = line.split(" -- ");
     return [oldFlags + flags, args ?? oldArgs].filter(Boolean).join(" -- ");
   });
+}
+
+/**
+ * Returns the paragraphs of a scenario's comments. Only a line with nothing but "#" ends a paragraph.
+ * @param {string} scenario
+ */
+function storyOf(scenario) {
+  const lines = [...scenario.matchAll(/^# ?(.*)/gm)].map(([, text]) => text);
+  return lines.join("\n").split("\n\n").filter(Boolean);
 }
 
 /**
@@ -88,6 +97,18 @@ class Lesson {
       html("p", "", ...breaks.map((one) => this.drawBreak(one))),
       ...puzzles.map((one) => html("p", "", "A puzzle: ", pageLink(one.field("title"), `puzzle=${one.name}`))),
     ];
+  }
+
+  /**
+   * Returns nothing for a random run.
+   * @param {string} number
+   */
+  drawStory(number) {
+    return storyOf(this.runs.get(number) ?? "").map((paragraph) => this.drawParagraph(paragraph));
+  }
+
+  drawWayBack() {
+    return pageLink(`Back to ${this.facts.title}`, `node=${this.facts.name}`);
   }
 
   /**

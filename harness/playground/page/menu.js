@@ -4,7 +4,7 @@
  * Starts the playground. What it shows follows the end of its address:
  *
  *   #node=NAME                        the cluster of `eddy play NAME`
- *   #node=NAME&lesson=N               a run of its lesson
+ *   #node=NAME&lesson=N               a run of its lesson: one with a story from its start, any other at its end
  *   #tutorial=CHAPTER-N               one of tutorial/
  *   #puzzle=NAME                      one of puzzles/
  *   #at=SECONDS&scenario=PACKED       a scenario of link.js; with puzzle=NAME, an attempt at that puzzle
@@ -62,6 +62,7 @@ class Playground {
       menu.addEventListener("change", () => (location.hash = `${kind}=${menu.value}`));
     }
     page.on("link", "click", ({ player }) => this.share(player));
+    page.on("to-end", "click", ({ player }) => player.seek(AFTER_THE_END));
     page.on("hint", "click", () => say(this.path.present?.field("hint") ?? ""));
     page.on("solution", "click", ({ player }) => this.path.present?.reveal(player));
     page.on("fold", "click", ({ cards }) => {
@@ -80,8 +81,11 @@ class Playground {
    * @param {Origin} origin
    * @param {Lesson} [lesson]
    */
-  advice({ lesson: run, tutorial }, lesson) {
-    const watch = "You see its end. Press Play to watch it from the start, or Diagram to read it.";
+  advice({ time, lesson: run, tutorial }, lesson) {
+    const watch =
+      time === AFTER_THE_END
+        ? "You see its end. Press Play to watch it from the start, or Diagram to read it."
+        : 'Press Play to watch it, or click on a time under "Scenario" to jump there.';
     const breaks = lesson?.facts.breaks.slice(0, 1).map((one) => lesson.drawBreak(one)) ?? [];
     if (tutorial !== undefined) return [html("b", "", `${this.tutorial.field(tutorial, "title")}. `), watch];
     if (lesson && run !== undefined) return [...lesson.drawRun(run), watch];
@@ -93,11 +97,16 @@ class Playground {
    * @param {Origin} origin
    */
   showGuide({ program }, origin) {
-    const facts = this.nodes.get(program);
+    const name = origin.node ?? program; // a lesson may run another program, such as a planted bug
+    const facts = this.nodes.get(name);
     const lesson = facts && new Lesson(facts);
-    const puzzles = this.path.puzzles.filter(({ solved }) => solved.head.includes(`--node ${program} `));
+    const story = lesson?.drawStory(origin.lesson ?? "") ?? [];
+    const puzzles = this.path.puzzles.filter(({ solved }) => solved.head.includes(`--node ${name} `));
     byId("guide").hidden = this.path.present !== undefined || !byId("own-run").hidden;
     byId("advice").replaceChildren(...this.advice(origin, lesson));
+    byId("story").replaceChildren(...story);
+    byId("to-end").hidden = story.length === 0;
+    byId("way-back").replaceChildren(lesson && origin.lesson ? lesson.drawWayBack() : "");
     byId("begin").replaceChildren((origin.lesson ?? origin.tutorial) ? "" : this.path.drawNext());
     byId("read-lesson").hidden = !lesson;
     byId("lesson-text").replaceChildren(...(lesson?.draw(puzzles) ?? []));
@@ -149,7 +158,8 @@ class Playground {
       return this.open(choiceNamed(this.tutorial.runs, tutorial), { time: AFTER_THE_END, tutorial });
     const facts = choiceNamed(this.nodes, node);
     if (lesson === undefined) return this.open(`format 2\nrun ${facts.play}\n`, { node });
-    return this.open(choiceNamed(new Lesson(facts).runs, lesson), { time: AFTER_THE_END, node, lesson });
+    const run = choiceNamed(new Lesson(facts).runs, lesson);
+    return this.open(run, { time: storyOf(run).length > 0 ? 0 : AFTER_THE_END, node, lesson });
   }
 
   /** A bad link leaves the page as it is, or opens the first node. */

@@ -79,6 +79,7 @@ def test_a_lesson_opens_its_runs(page: Page) -> None:
     fits_the_width(page)
     page.browser.click_on("#lesson pre a")
     page.await_text("#advice", "edge -- --fixed")
+    page.click("#to-end")
     contains(page.verdict(), "clients got 40 tokens")
     equal(page.each("#lesson", "open"), [False])
     choose(page, "node", "g-counter-plain")
@@ -86,6 +87,73 @@ def test_a_lesson_opens_its_runs(page: Page) -> None:
     page.browser.click_on("#advice a")
     page.await_text("#advice", "assumes that no node is killed. This run breaks")
     contains(page.verdict(), "✗ The run fails")
+    equal(page.browser.sees("#story, #to-end"), [])
+
+
+def test_each_bug_of_kafka_opens_at_its_start_with_its_story(page: Page) -> None:
+    page.browser.resize(1366, 768)
+    page.load(PLAYGROUND)
+    for node, number, story, title in (
+        ("kafka-isr", 4, "truncates its log to its high watermark", "Kafka's in-sync replicas"),
+        ("kafka-isr", 5, "n1 keeps message 2 at offset 0", "Kafka's in-sync replicas"),
+        ("kafka-isr", 6, "shrinks the ISR to itself", "Kafka's in-sync replicas"),
+        ("kafka-isr", 7, "A poll through n3 shows it", "Kafka's in-sync replicas"),
+        ("consumer-group", 4, "n0 wakes up with the record", "Kafka's consumer group"),
+    ):
+        page.browser.run(f"location.hash = 'node={node}&lesson={number}'")
+        page.await_text("#story", story)
+        assert "✗" not in page.verdict(), "the run has failed before it began"
+        equal(page.now(), 0)
+        contains(page.text("#program"), "broken:")
+        contains(" ".join(page.browser.sees("#story")), story)
+        contains(page.browser.sees("#advice")[0], "Press Play")
+        page.click("#to-end")
+        contains(page.verdict(), "✗ The run fails")
+        page.click("#read-lesson")
+        contains(page.text("#lesson[open] h2"), title)
+        page.browser.click_on("#lesson button")
+    page.click("#way-back a", "Back to Kafka's consumer group")
+    page.await_text("#advice", "Try it")
+    equal((page.text("#program"), page.browser.sees("#story, #to-end, #way-back")), ("consumer-group", []))
+
+
+def card_has(page: Page, node: int, selector: str) -> list[str]:
+    return page.each(f"#cards .card:nth-child({node + 1}) {selector}")
+
+
+def test_the_high_watermark_is_named(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#node=kafka-isr&lesson=7")
+    page.seek(3.6)
+    equal(card_has(page, 0, ".log-key > *"), ["offset", "epoch", "key, msg"])
+    equal(card_has(page, 0, ".log :is(.boundary, .open .index)"), ["high watermark", "0", "1"])
+    equal(card_has(page, 0, ".box small")[1], "offsets")
+    equal(["isr" in card_has(page, node, "th") for node in range(3)], [True, False, False])
+    page.seek(7)  # the next leader has committed two entries
+    equal(card_has(page, 1, ".log :is(.boundary, .entry:not(.open) .index)"), ["0", "1", "high watermark"])
+
+
+def test_no_link_runs_through_a_service(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#node=kafka-isr&lesson=7")
+    page.seek(3.6)
+    crossings = """[...document.querySelectorAll("#links .wire")].filter((wire) => {
+      const box = document.querySelector(".service rect").getBoundingClientRect();
+      return Array.from({ length: wire.getTotalLength() }, (_, i) => wire.getPointAtLength(i))
+        .map((point) => point.matrixTransform(wire.getScreenCTM()))
+        .some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
+    }).length"""
+    equal((len(page.each("#links .wire")), page.browser.run(crossings)), (6, 0))
+
+
+def test_a_group_names_its_leader_and_its_assignment(page: Page) -> None:
+    page.load(f"{PLAYGROUND}#node=consumer-group&lesson=4")
+    for moment, roles, owners in (
+        (0.29, ["leader", "member"], "n0 n1 n0 n1"),
+        (3, ["paused", "leader"], "n1 n1 n1 n1"),
+    ):
+        page.seek(moment)
+        equal([page.role("n0"), page.role("n1")], roles)
+        assignment = "".join(f"partition {i}{owner}" for i, owner in enumerate(owners.split()))
+        assert f"assignment{assignment}" in card_has(page, 1, ".member"), card_has(page, 1, ".member")
 
 
 def test_each_run_of_a_lesson_is_that_of_its_command(page: Page) -> None:
