@@ -75,11 +75,11 @@ check 'it says what breaks it' has_line ' --node parrot --nemesis kill '
 
 mkdir nodes/perch && echo 'int perch(void);' >nodes/perch/perch.h
 printf '#include "perch.h"\nint perch(void) { return 1; }\n' >nodes/perch/perch.c
-printf '#include "%s"\n' perch.h raft/raft.h nodes/consensus/raft/raft.h raft.h | cat - parrot.c.in >nodes/parrot.c
+printf '#include "%s"\n' perch.h raft/raft.h nodes/raft/raft.h raft.h | cat - parrot.c.in >nodes/parrot.c
 check 'a folder in nodes/ is an algorithm, and earlier includes work' make all
 check 'also in the checked build' says 0 '^Valid' "$eddy" sim echo nodes/parrot.c --time-limit 1
-check 'the earlier path of a node leads to it' says 0 '^Valid' "$eddy" sim g-set nodes/crdts/g-set-plain.c --time-limit 1
-sed 's/summary = "/&mine: /' nodes/crdts/g-set-plain.c >nodes/crdts/g-set-plain.c
+check 'the earlier path of a node leads to it' says 0 '^Valid' "$eddy" sim g-set nodes/g-set-plain.c --time-limit 1
+sed 's/summary = "/&mine: /' nodes/crdts/g-set-plain.c >nodes/g-set-plain.c
 check "a file in nodes/ replaces a topic's" make all
 check 'in eddy, too' says 0 'mine: ' "$eddy" list g-set-plain
 
