@@ -60,7 +60,8 @@ algorithms_h := $(filter-out $(wildcard $(topics:%=%/*.h)),$(wildcard nodes/*/*.
 algorithms := $(call folders_of,$(algorithms_h))
 public	:= common common/compat $(algorithms)
 # The algorithms once lay in nodes/ itself, where a program could include "raft/raft.h".
-override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -iquote common/compat/nodes -I$(BUILD)/gen
+earlier_nodes := common/compat/nodes
+override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -iquote $(earlier_nodes) -I$(BUILD)/gen
 ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
@@ -147,8 +148,7 @@ $(BUILD)/config.mk: Makefile harness/make/deps.sh harness/make/config.sh
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -I$(1) $(public:%=-I$(1)/%) -idirafter$(1)/common/compat/nodes \
-	$(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
+node_cflags = -I$(1) $(public:%=-I$(1)/%) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
 	$(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
@@ -158,7 +158,7 @@ $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/g
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
-	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home") -I"$$home"/$(earlier_nodes)' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
 $(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),$(compat)/compat.h)

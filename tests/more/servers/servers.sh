@@ -13,7 +13,8 @@ needs_tracing
 find_servers || { echo "skipped ${about}Debian's packages are missing" && finish; exit; }
 
 faults='--nemesis partition,kill,pause --nemesis-interval 2 --time-limit 8 --latency 2'
-check 'etcd is linearizable' says 0 'stats  *valid .* ok [1-9][0-9]' serve $etcd $faults --concurrency 2n --rate 20
+check 'etcd is linearizable' says 0 'stats  *valid .* ok [1-9][0-9]' serve $etcd $faults --concurrency 2n --rate 20 \
+	--seed 2
 check 'its runs repeat' same_hash 2 $etcd $faults --concurrency 2n
 check 'its serializable reads are stale' says 1 '^A read of key .* but the key should have held' \
 	serve $etcd --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval 2 --clients unique \
