@@ -31,7 +31,7 @@
 
 #include "node.h"
 
-#define TASK_CANCELLED (-2) /* the node is ending: clean up and return */
+#define TASK_CANCELLED (-2) /* the node is ending, or task_limit() has passed: clean up and return */
 #define TASK_OK        (-1)
 
 /*
@@ -90,5 +90,17 @@ void task_wake(struct task *);
  * in this one, before the next is started.
  */
 void task_each(struct node *, task_fn *, void *items, size_t count, size_t size);
+
+/*
+ * Keeps a task from working for clients that are gone. Maelstrom stops its nodes after the last answer, and may crash
+ * if a request to a service is still in flight then.
+ *
+ * Just after `until_ms` (node_now_ms()), task_call() and task_sleep() return TASK_CANCELLED, also in the calls of
+ * task_each(). A request that would arrive later, judging by the last round trip, is not sent at all. A cancelled
+ * request that was sent may still take effect. Another call of task_limit() replaces the limit.
+ */
+void task_limit(struct node *, int64_t until_ms);
+/* Returns a time after which a deferred request is certainly closed; INT64_MAX if no client has sent it. */
+int64_t request_latest_deadline(const struct request *);
 
 #endif

@@ -31,6 +31,8 @@
  * Sources: Hickey, The Architecture of Datomic (InfoQ 2012); Maelstrom's guide,
  * chapter 5; Kung and Robinson, On Optimistic Methods for Concurrency Control.
  */
+#include <sys/param.h>
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,7 +91,7 @@ bucket_of(const struct node *n, const char *key)
 
 /* ---- segments ----------------------------------------------------------------------- */
 
-/* The functions of this part wait for the service. They return false if the node is ending. */
+/* The functions of this part wait for the service. They return false if the task is cancelled. */
 
 static bool
 write_segment(struct node *n, json_t *name, struct segment segment)
@@ -227,8 +229,8 @@ copy_recent(const struct datomic *d)
 
 /*
  * Performs a batch on the database as we know it, and leaves the outcome of each transaction in its result. Only lists
- * that are read must be loaded: the others are incomplete here, but nobody sees them. Returns false if the node is
- * ending.
+ * that are read must be loaded: the others are incomplete here, but nobody sees them. Returns false if the task is
+ * cancelled.
  */
 static bool
 run_batch(struct node *n, struct batch *batch, json_t *recent)
@@ -304,17 +306,30 @@ perform_writes(struct node *n, struct batch *batch)
 	return batch_done(n, batch);
 }
 
-/* Tries once to perform the transactions that wait. */
+static int64_t
+last_deadline(const struct batch *batch)
+{
+	int64_t last_ms = 0;
+
+	for (size_t i = 0; i < batch->count; i++)
+		last_ms = MAX(last_ms, request_latest_deadline(batch->works[i]->request));
+	return last_ms;
+}
+
+/* Tries once to perform the transactions that wait, but only until the last of their clients has got an error. */
 static int
 perform(struct node *n, void *arg, struct batch *batch)
 {
 	struct datomic *d = arg;
+	int outcome;
 
 	if (json_object_size(d->segments) > node_limit(n, "segments", SEGMENTS_MAX, 4))
 		json_object_clear(d->segments);
-	if (only_reads(batch))
-		return perform_reads(n, batch);
-	return perform_writes(n, batch);
+	task_limit(n, last_deadline(batch));
+	outcome = only_reads(batch) ? perform_reads(n, batch) : perform_writes(n, batch);
+	if (outcome == TASK_CANCELLED && request_closed(batch->works[0]->request))
+		return ERROR_TIMEOUT; /* the queue goes on with later clients */
+	return outcome;
 }
 
 static json_t *

@@ -11,8 +11,9 @@
  *	   that is the moment of the commit. Then it does so with the other locks.
  *
  * A node that meets another's lock waits, and looks into the primary row, which
- * tells how to finish it. After two seconds it takes the primary's lock away,
- * and the transaction cannot commit any more. So nodes may die at any point.
+ * tells how to finish it. Once the lock is two seconds old, the node takes the
+ * primary's lock away, and the transaction cannot commit any more. So nodes may
+ * die at any point.
  *
  * Why it works: one compare-and-set of the primary row decides the fate of the whole
  * transaction, so it is atomic. A writer has all its locks before it takes its commit

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "core.h"
+#include "task.h"
 
 /*
  * A turn may come late for a deadline. If it is late by more than a stall, the request may be dropped. Otherwise the
@@ -243,6 +244,12 @@ request_deadline(struct request *request, int64_t ms, enum error code)
 	due = ms < INT64_MAX - request->read_ms ? request->read_ms + ms : INT64_MAX;
 	request->code = code;
 	alarm_set(request->node, &request->alarm, due < request->latest_ms ? due : request->latest_ms);
+}
+
+int64_t
+request_latest_deadline(const struct request *request)
+{
+	return request->latest_ms;
 }
 
 bool

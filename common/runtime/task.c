@@ -6,6 +6,7 @@
 #include "task.h"
 
 #include <sys/mman.h>
+#include <sys/param.h>
 
 #include <assert.h>
 #include <err.h>
@@ -18,11 +19,21 @@
 
 #define STACKS_KEPT 16 /* free stacks that a node keeps for its next tasks */
 
+/* A request is taken to arrive after half a round trip and some jitter. A longer way was a pause. */
+#define JITTER_MS  20
+#define WAY_MS_MAX 600
+
 struct task_stack {
 	struct task_stack *next;
 	char *bytes; /* the guard page comes first */
 	size_t size;
 	unsigned valgrind_id;
+};
+
+/* See task_limit(). */
+struct task_time {
+	int64_t until_ms; /* INT64_MAX: there is no limit */
+	int64_t way_ms;   /* how long the next request will probably take to arrive */
 };
 
 struct task {
@@ -36,6 +47,7 @@ struct task {
 	uint64_t handle; /* of the RPC or timer it waits for */
 	int outcome;     /* what the wait returns */
 	json_t *reply;
+	struct task_time time;
 
 	/* For ASan: */
 	void *fake_stack;
@@ -191,6 +203,7 @@ node_task(struct node *node, task_fn *fn, void *arg)
 	task->node = node;
 	task->fn = fn;
 	task->arg = arg;
+	task->time.until_ms = INT64_MAX;
 	task->stack = stack_take(node);
 	TAILQ_INSERT_TAIL(&node->tasks, task, entry);
 	node->task_count++;
@@ -270,18 +283,51 @@ task_woken(struct node *node, void *arg)
 	resume(task);
 }
 
+void
+task_limit(struct node *node, int64_t until_ms)
+{
+	assert(node->task != NULL && "only a task has a limit");
+	node->task->time.until_ms = until_ms;
+}
+
+static bool
+is_in_time(const struct task *task, int64_t delay_ms)
+{
+	return task->time.until_ms == INT64_MAX || delay_ms <= task->time.until_ms - task->node->now_ms;
+}
+
+/* Waits until the limit has passed. All deadlines up to it have fired then, so a cancelled task answers nobody. */
+static int
+run_out(struct task *task)
+{
+	struct node *node = task->node;
+
+	if (may_wait(node))
+		wait_for(
+		    task, node_after(node, MAX(task->time.until_ms + 1 - node->now_ms, 0), task_woken, task, NULL));
+	return TASK_CANCELLED;
+}
+
 int
 task_call(struct node *node, const char *dest, json_t *body, int64_t timeout_ms, json_t **reply)
 {
 	struct task *task = node->task;
+	const int64_t sent_ms = node->now_ms;
+	bool is_cut_short;
 	int outcome;
 
 	*reply = NULL;
-	if (!may_wait(node)) {
+	if (!may_wait(node) || !is_in_time(task, task->time.way_ms + 1)) {
 		json_decref(body);
-		return TASK_CANCELLED;
+		return run_out(task);
 	}
+	is_cut_short = !is_in_time(task, timeout_ms);
+	if (is_cut_short)
+		timeout_ms = task->time.until_ms - sent_ms;
 	outcome = wait_for(task, node_rpc(node, dest, body, timeout_ms, task_replied, task, NULL));
+	if (is_cut_short && outcome == ERROR_TIMEOUT && !is_in_time(task, 1))
+		return run_out(task);
+	task->time.way_ms = MIN((node->now_ms - sent_ms) / 2 + JITTER_MS, WAY_MS_MAX);
 	*reply = task->reply;
 	task->reply = NULL;
 	return outcome;
@@ -290,8 +336,8 @@ task_call(struct node *node, const char *dest, json_t *body, int64_t timeout_ms,
 int
 task_sleep(struct node *node, int64_t delay_ms)
 {
-	if (!may_wait(node))
-		return TASK_CANCELLED;
+	if (!may_wait(node) || !is_in_time(node->task, delay_ms))
+		return run_out(node->task);
 	return wait_for(node->task, node_after(node, delay_ms, task_woken, node->task, NULL));
 }
 
@@ -334,6 +380,7 @@ do_part(struct node *node, void *arg)
 	const struct part *part = arg;
 	struct join *join = part->join;
 
+	node->task->time = join->task->time;
 	join->fn(node, part->item);
 	join->unfinished--;
 	if (join->unfinished == 0 && join->waiting)

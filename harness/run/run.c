@@ -64,7 +64,6 @@ struct test {
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
 	const char *why_cut;   /* how a budget has cut it short */
 	const char *warning;   /* of a storm in real time, or a crash off the record; NULL: there is none */
-	const char *in_flight; /* the warning of note_service_request(), or NULL */
 	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
 	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
 	bool probing;          /* the history is complete, and storm_probe() is at work */
@@ -651,9 +650,8 @@ note_service_request(struct test *test)
 	const char *node, *service;
 
 	if (!test->options->workload->maelstrom_lacks && net_find_service_request(test->net, &node, &service))
-		test->in_flight = arena_printf(&test->run->history.arena,
-		    "a request from %s to %s was in flight as the run ended: Maelstrom may crash there, if the service "
-		    "answers a node that has been stopped",
+		test->run->in_flight = arena_printf(&test->run->history.arena,
+		    "a request from %s to %s " RUN_IN_FLIGHT ", if the service answers a node that has been stopped",
 		    node, service);
 }
 
@@ -919,8 +917,8 @@ judge(struct test *test)
 		judge_further(run, test->options, &test->inspection);
 		if (test->warning != NULL)
 			judge_warn(run, test->warning);
-		if (test->in_flight != NULL)
-			judge_warn(run, test->in_flight);
+		if (run->in_flight != NULL)
+			judge_warn(run, run->in_flight);
 	}
 }
 

@@ -16,6 +16,8 @@
 #include "node_warnings.h"
 #include "test.h"
 
+#define RUN_IN_FLIGHT "was in flight as the run ended: Maelstrom may crash there" /* a part of `in_flight` */
+
 /* The first thing that `report` tells of: why the run crashed, or a node that never answered. */
 struct mishap {
 	struct ending ending;   /* ENDING_NONE: there is none, and all else is zero */
@@ -49,6 +51,7 @@ struct run {
 	const struct value *storm;     /* a message storm has ended the run: the same holds; NULL: none has */
 	enum run_cut cut;              /* the same again, and the verdict is unknown */
 	uint64_t late;                 /* replies to closed clients that were excused, since faults may stall nodes */
+	const char *in_flight;         /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */

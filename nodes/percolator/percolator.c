@@ -1,6 +1,8 @@
 /* Rows of versions and locks, and the two phases in which a transaction changes them. */
 #include "percolator.h"
 
+#include <sys/param.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,13 +15,14 @@
 
 #define VALUES_MAX 32   /* versions of a row that have their value */
 #define POLL_MS    5    /* a locked row is read again after this long, and later less and less often */
-#define LOOK_MS    200  /* if a lock has been seen for this long, the primary row tells what became of it ... */
+#define LOOK_MS    200  /* if a lock is this old, the primary row tells what became of it ... */
 #define LOCK_MS    2000 /* ... and after this long its transaction is ended */
 #define PAUSE_MS   40   /* the longest pause before a transaction is tried again; twice as long each time */
+#define ANSWER_MS  20   /* a commit is reported so long before the deadline, even if some locks are left */
 
 /*
  * A row holds its versions, the newest first: [commit, start, value]. A transaction is known by its start. A lock is a
- * version that is not committed yet: [LOCKED, start, value, primary key]. Old versions lose their value.
+ * version that is not committed yet: [LOCKED, start, value, primary key, wall time]. Old versions lose their value.
  */
 #define LOCKED ((json_int_t)INT64_MAX)
 
@@ -27,6 +30,7 @@ struct version {
 	json_int_t commit, start; /* timestamps */
 	json_t *value;            /* borrowed */
 	json_t *primary;          /* of a lock: the key of its transaction's primary row; borrowed */
+	json_int_t wall_ms;       /* of a lock: when it was sent */
 };
 
 static size_t
@@ -69,6 +73,7 @@ version_at(const struct kv_cell *row, size_t i)
 	    .start = json_integer_value(json_array_get(json, 1)),
 	    .value = json_array_get(json, 2),
 	    .primary = json_array_get(json, 3),
+	    .wall_ms = json_integer_value(json_array_get(json, 4)),
 	};
 }
 
@@ -142,11 +147,20 @@ finish_lock(struct node *n, struct kv_cell *row, bool by_force)
 	return outcome;
 }
 
+/* Returns the age of a row's lock, up to LOCK_MS. A wrong clock may cost an abort, but never keeps a lock for ever. */
+static int64_t
+lock_age(const struct node *n, const struct kv_cell *row)
+{
+	const int64_t now = node_wall_ms(n), then = version_at(row, 0).wall_ms;
+
+	return then > now - LOCK_MS && then < now + LOCK_MS ? MAX(now - then, 0) : LOCK_MS;
+}
+
 /* Waits until a transaction's lock is gone, and finishes it if it was left behind. */
 static int
 await_unlock(struct node *n, struct kv_cell *row, int64_t start)
 {
-	int64_t began = node_now_ms(n), seen = 0;
+	int64_t began = node_now_ms(n) - lock_age(n, row), seen = 0;
 	int outcome = TASK_OK;
 
 	while (outcome == TASK_OK && locked_by(row) == start) {
@@ -196,8 +210,9 @@ lock_row(struct node *n, void *arg)
 	int outcome = TASK_OK;
 
 	while (outcome != TASK_CANCELLED && row->writes && version_at(&row->cell, 0).commit < t->start) {
-		json_t *next = json_pack("[[I, I, O, O]]", LOCKED, (json_int_t)t->start,
-		    json_object_get(t->values, json_string_value(row->cell.key)), t->primary->cell.key);
+		json_t *next = json_pack("[[I, I, O, O, I]]", LOCKED, (json_int_t)t->start,
+		    json_object_get(t->values, json_string_value(row->cell.key)), t->primary->cell.key,
+		    (json_int_t)node_wall_ms(n));
 
 		json_array_extend(next, kv_cell_value(&row->cell));
 		outcome = kv_cell_change(n, &row->cell, next);
@@ -240,22 +255,38 @@ run(struct node *n, struct transaction *t)
 	return true;
 }
 
-/* Tries once. Returns false if others were faster: then nothing has happened. */
+/* A transaction that is cancelled between its first lock and its commit would hold up others for LOCK_MS. */
+static bool
+has_time_to_commit(const struct node *n, const struct transaction *t, int64_t round_trip)
+{
+	int trips = 3; /* the primary's lock, a timestamp, the commit */
+
+	for (size_t i = 0; i < t->count; i++)
+		if (t->rows[i].writes && &t->rows[i] != t->primary)
+			trips = 4;
+	return trips * round_trip < request_latest_deadline(t->work->request) - node_now_ms(n);
+}
+
+/* Tries once. Returns false if others were faster or time is short: then nothing has happened. */
 static bool
 attempt(struct node *n, struct transaction *t)
 {
+	const int64_t began = node_now_ms(n);
 	bool locked = true;
-	int64_t time;
+	int64_t time, round_trip;
 
 	t->commit = 0;
 	if (task_kv_timestamp(n, KV_CELL_PATIENCE_MS, &time) != KV_OK)
 		return false;
 	t->start = time + 1; /* they begin with 0 */
+	round_trip = node_now_ms(n) - began;
 	each_row(n, t, read_row);
 	if (!run(n, t))
 		return false;
 	if (t->primary == NULL)
 		return true;
+	if (!has_time_to_commit(n, t, round_trip))
+		return false;
 	lock_row(n, t->primary);
 	if (locked_by(&t->primary->cell) == t->start)
 		each_row(n, t, lock_row);
@@ -313,12 +344,15 @@ transact(struct node *n, struct percolator *p, struct work *work)
 {
 	struct transaction t = {.work = work, .values = json_object()};
 	struct percolator_open open = {.transaction = &t};
+	const int64_t deadline_ms = request_latest_deadline(work->request);
 
 	LIST_INSERT_HEAD(&p->open, &open, entry);
 	make_rows(&t, json_object_get(t.work->body, "txn"));
+	task_limit(n, deadline_ms);
 	for (uint64_t pause = PAUSE_MS; !attempt(n, &t) && !request_closed(t.work->request); pause *= 2)
 		if (task_sleep(n, (int64_t)node_random(n, pause)) == TASK_CANCELLED)
 			break;
+	task_limit(n, deadline_ms - ANSWER_MS);
 	if (t.commit != 0)
 		each_row(n, &t, end_row);
 	work_ready(n, t.work); /* only now, since Maelstrom may crash if a run ends with a request in flight */

@@ -140,6 +140,43 @@ waits_for_replies(void **state)
 	buffer_free(&seen);
 }
 
+static void
+call_until_1100(struct node *node, void *arg)
+{
+	task_limit(node, 1100);
+	task_each(node, call, arg, 1, sizeof(struct note));
+	sleep_twice(node, arg);
+}
+
+static void
+ends_waits_at_its_limit(void **state)
+{
+	struct buffer seen = {0};
+	struct note a = {&seen, "a", 500}, b = {&seen, "b", 500};
+	struct fake fake;
+	int64_t first;
+
+	(void)state;
+	fake_init(&fake, &program);
+	node_task(fake.node, call_until_1100, &a);
+	node_task(fake.node, call_until_1100, &b);
+	first = next_msg_id(&fake);
+	next_msg_id(&fake);
+	fake_until(&fake, 1080);
+	answer(&fake, first, "'type':'ask_ok','x':7"); /* a further request would arrive at 1120 */
+	assert_null(fake_next(&fake));
+	fake_until(&fake, 1100);
+	assert_string_equal(buffer_string(&seen), "a0:-1:7 ");
+	fake_until(&fake, 1110);
+	assert_non_null(strstr(buffer_string(&seen), "a1:-2:0 "));
+	assert_non_null(strstr(buffer_string(&seen), "b0:-2:0 "));
+	assert_non_null(strstr(buffer_string(&seen), "b:-2@1101 "));
+	assert_null(fake_next(&fake));
+	assert_int_equal(fake.node->task_count, 0);
+	buffer_free(&seen);
+	fake_close(&fake);
+}
+
 /* ---- tasks within tasks --------------------------------------------------------- */
 
 static void
@@ -418,6 +455,7 @@ main(void)
 	    cmocka_unit_test(interleaves),
 	    cmocka_unit_test(is_woken_once_and_later),
 	    cmocka_unit_test(waits_for_replies),
+	    cmocka_unit_test(ends_waits_at_its_limit),
 	    cmocka_unit_test(a_task_may_start_another),
 	    cmocka_unit_test(has_stack_enough_for_deep_values),
 	    cmocka_unit_test(limits_the_tasks),

@@ -139,6 +139,7 @@ seed_loop_measure(struct workers_figures *figures, const struct run *run, const 
 	figures->messages = run->net.all.received;
 	figures->late = run->late > 0;
 	figures->silent = value_get(value_get(run->results, "workload"), SILENCE_KEY) != NULL;
+	figures->in_flight = run->in_flight != NULL;
 	figures->workload_failed = run->workload_failed;
 	figures->tried = tried_of_run(run, test);
 	if (run->results != NULL)

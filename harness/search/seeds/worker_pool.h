@@ -23,6 +23,7 @@ struct workers_figures {
 	bool workload_failed; /* as in struct run */
 	bool late;            /* the run had late replies that its faults excuse */
 	bool silent;          /* it had time-outs that no fault explains */
+	bool in_flight;       /* it ended with a request to a service in flight */
 	enum run_cut cut;     /* a budget has cut the run short, so it tells nothing; `warning` says how */
 	char warning[256];    /* the beginning of its first warning; empty: there is none */
 	bool is_rejected;     /* by a lab's stage. That is no status, since the worker need not be replaced */

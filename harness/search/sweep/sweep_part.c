@@ -40,6 +40,7 @@ static const struct member members[] = {
     {"workload_failed", TRUTH, AT(workload_failed)},
     {"late", TRUTH, AT(late)},
     {"silent", TRUTH, AT(silent)},
+    {"in_flight", TRUTH, AT(in_flight)},
     {0},
 };
 

@@ -3,10 +3,12 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/run/run.h"
 
 static void
 put_command(struct buffer *text, const struct totals *totals, uint64_t seed)
@@ -82,6 +84,7 @@ totals_add(struct totals *totals, struct seed_result *result)
 	count_if(is_valid && figures->warning[0] != '\0', &totals->warned, result);
 	count_if(is_valid && figures->late, &totals->late, result);
 	count_if(is_valid && figures->silent, &totals->silent, result);
+	count_if(is_valid && figures->in_flight, &totals->in_flight, result);
 	count_if(result->status != 0, &totals->failed, result);
 	if (result->status != 0)
 		add_failure(totals, result);
@@ -97,13 +100,22 @@ totals_are_final(const struct totals *totals)
 }
 
 static void
+print_warning(const struct totals *totals, const struct seed_count *seeds, const char *text, FILE *out)
+{
+	fprintf(out, "warning in %" PRIu64 " of %" PRIu64 " runs, first in seed %" PRIu64 ": %s\n", seeds->count,
+	    totals->runs, seeds->first, text);
+}
+
+/* A run that ends with a request in flight has often timed out, too, and that warning comes first. */
+static void
 print_warnings(struct totals *totals, FILE *out)
 {
 	struct seed_count *warned = &totals->warned, *cut = &totals->cut;
 
 	if (warned->count > 0)
-		fprintf(out, "warning in %" PRIu64 " of %" PRIu64 " runs, first in seed %" PRIu64 ": %s\n",
-		    warned->count, totals->runs, warned->first, buffer_string(&warned->remark));
+		print_warning(totals, warned, buffer_string(&warned->remark), out);
+	if (totals->in_flight.count > 0 && strstr(buffer_string(&warned->remark), RUN_IN_FLIGHT) == NULL)
+		print_warning(totals, &totals->in_flight, "a request to a service " RUN_IN_FLIGHT, out);
 	if (cut->count > 0)
 		fprintf(out, "%" PRIu64 " %s seed %" PRIu64 ": %s\n", cut->count,
 		    cut->count == 1 ? "run has no verdict;" : "runs have no verdict; the first is", cut->first,
@@ -274,8 +286,8 @@ void
 totals_free(struct totals *totals)
 {
 	struct buffer *const texts[] = {&totals->screen, &totals->in_vain, &totals->later_failures.cases,
-	    &totals->late.remark, &totals->silent.remark, &totals->warned.remark, &totals->cut.remark,
-	    &totals->outgrown.remark, &totals->failed.remark, NULL};
+	    &totals->late.remark, &totals->silent.remark, &totals->in_flight.remark, &totals->warned.remark,
+	    &totals->cut.remark, &totals->outgrown.remark, &totals->failed.remark, NULL};
 
 	for (struct buffer *const *text = texts; *text != NULL; text++)
 		buffer_free(*text);

@@ -34,9 +34,9 @@ struct totals {
 	uint64_t taken, runs;    /* all results, and those that were not cut short */
 	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
 	struct tried tried;
-	struct seed_count late, silent, warned; /* valid, but as in struct workers_figures */
-	struct seed_count cut;                  /* by a budget: neither valid nor failures */
-	struct seed_count outgrown;             /* of them, by the limit on messages, which may hide a bug */
+	struct seed_count late, silent, in_flight, warned; /* valid, but as in struct workers_figures */
+	struct seed_count cut;                             /* by a budget: neither valid nor failures */
+	struct seed_count outgrown;                        /* of them, by the limit on messages, which may hide a bug */
 	struct seed_count failed;
 	struct seed_result first_failure;
 	struct junit later_failures;

@@ -14,16 +14,19 @@ is_quiet() { says 0 'all valid' sweep "$@" && lacks 'in flight'; }
 warning='a request from n. to lin-kv was in flight .* Maelstrom may crash'
 check 'a lease gets a warning' says 0 "$warning" sweep lin-kv-chain --latency 100
 check 'which does not fail --strict' says 0 "$warning" sweep lin-kv-chain --latency 100 --strict
+check 'another warning does not hide it' says 0 'a request to a service was in flight' sweep lin-kv-bigtable --latency 50 --rate 20
 
 for node in g-counter-seq-kv kafka-isr kafka-lin-kv lin-kv-proxy; do
 	for latency in 0 100 250 500; do
 		check "$node at $latency ms" is_quiet "$node" --concurrency 2n --rate 20 --latency "$latency"
 	done
 done
-# A single client has no conflicts, so no transaction reaches its deadline.
-for node in txn-list-append-datomic:500 txn-list-append-mvcc:250 txn-rw-register-mvcc:250; do
-	for latency in 0 "${node#*:}"; do
-		check "${node%:*} at $latency ms" is_quiet "${node%:*}" --node-count 1 --concurrency 1 --latency "$latency"
+# In a slow network, conflicts make many transactions reach their deadlines.
+for node in txn-list-append-datomic:500 txn-list-append-mvcc:300 txn-rw-register-mvcc:300; do
+	for latency in 0 70 130 230 "${node#*:}"; do
+		check "${node%:*} at $latency ms" is_quiet "${node%:*}" --concurrency 2n --rate 20 --latency "$latency"
 	done
 done
+check 'a commit is reported, although its last lock outlasts the deadline' says 0 'stats .* info 0' \
+	"$build/bin/eddy" sim txn-list-append-mvcc --node-count 1 --concurrency 1 --latency 300 --key-count 1000
 finish
