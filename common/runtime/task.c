@@ -364,6 +364,7 @@ task_wake(struct task *task)
 /* A call of task_each(): its task waits until all parts are done. */
 struct join {
 	struct task *task;
+	struct task_time time; /* its parts inherit it */
 	task_fn *fn;
 	size_t unfinished;
 	bool waiting;
@@ -380,7 +381,7 @@ do_part(struct node *node, void *arg)
 	const struct part *part = arg;
 	struct join *join = part->join;
 
-	node->task->time = join->task->time;
+	node->task->time = join->time;
 	join->fn(node, part->item);
 	join->unfinished--;
 	if (join->unfinished == 0 && join->waiting)
@@ -394,6 +395,7 @@ task_each(struct node *node, task_fn *fn, void *items, size_t count, size_t size
 	struct part *parts = memory_zero((count > 0 ? count : 1) * sizeof(*parts));
 
 	assert(node->task != NULL && "a node may wait only inside a task");
+	join.time = node->task->time;
 	for (size_t i = 0; i < count; i++) {
 		parts[i] = (struct part){&join, (char *)items + i * size};
 		if (!node_task(node, do_part, &parts[i]))

@@ -13,9 +13,8 @@
 #include "healthy_core.h"
 
 #define LASTING_REPAIR_S 15
-#define LASTING_ONSET_MS                                                                             \
-	500 /* the events of one fault lie within this time: a dying node may lose its last messages \
-	     */
+/* The events of one fault lie within this time: a dying node may lose its last messages. */
+#define LASTING_ONSET_MS 500
 
 enum lasting_kind {
 	LASTING_DEATH,        /* one node is killed or paused */
