@@ -398,8 +398,10 @@ task_each(struct node *node, task_fn *fn, void *items, size_t count, size_t size
 	join.time = node->task->time;
 	for (size_t i = 0; i < count; i++) {
 		parts[i] = (struct part){&join, (char *)items + i * size};
-		if (!node_task(node, do_part, &parts[i]))
-			do_part(node, &parts[i]);
+		if (!node_task(node, do_part, &parts[i])) {
+			fn(node, parts[i].item);
+			join.unfinished--;
+		}
 	}
 	join.waiting = join.unfinished > 0;
 	if (join.waiting)
