@@ -100,7 +100,8 @@ harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_
 		$(wildcard harness/*/*.c harness/*/*/*.c harness/*/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
-harness_o += $(patsubst %,$(BUILD)/gen/%.o,gdb_jansson_py python_loader_py python_probe_py javascript_probe_js play_html)
+harness_o += $(patsubst %,$(BUILD)/gen/%.o,gdb_jansson_py python_loader_py python_probe_py python_state_py \
+	javascript_probe_js play_html)
 
 # Without it eddy shows no source lines of compiled programs. It may be installed at any time.
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
@@ -270,7 +271,7 @@ $(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
 	@$(embed)
-$(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe): $(BUILD)/gen/%_py.c: \
+$(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe python_state): $(BUILD)/gen/%_py.c: \
 	harness/source/languages/%.py harness/make/embed.sh
 	@$(embed)
 $(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh

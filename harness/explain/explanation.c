@@ -186,6 +186,22 @@ put_sources(struct arena *arena, struct value *map, const struct explanation *e,
 	put_value(arena, map, "reply-changes", shown->reply_changes);
 }
 
+/* Returns NULL if there are none. */
+static const struct value *
+changes_value(struct arena *arena, const struct explanation_change *first)
+{
+	struct value *list = value_collection(arena, VALUE_VECTOR);
+
+	for (const struct explanation_change *change = first; change != NULL; change = change->next) {
+		struct value *map = value_collection(arena, VALUE_MAP);
+
+		put_text(arena, map, "text", change->text);
+		put_text(arena, map, "place", change->place);
+		value_push(arena, list, map);
+	}
+	return first != NULL ? list : NULL;
+}
+
 static const struct value *
 row_value(struct arena *arena, const struct explanation *e, const struct explanation_row *row)
 {
@@ -202,6 +218,7 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 	put_text(arena, map, "outcome", row->outcome);
 	put_text(arena, map, "notes", row->notes);
 	put_text(arena, map, "place", row->place);
+	put_value(arena, map, "state", changes_value(arena, row->changes));
 	return map;
 }
 

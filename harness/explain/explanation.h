@@ -18,16 +18,24 @@
 #define EXPLANATION_FILE    "explanation.json"
 #define EXPLANATION_SOON_NS 20000000 /* "right after": Go's runtime may sleep for 10 ms before a handler runs */
 
-/* A row in words. No text but the last is NULL. */
+/* What a step has changed in the variables of a node. */
+struct explanation_change {
+	const char *text;  /* "n0: logs[\"7\"] = [3, 3], was [3]" */
+	const char *place; /* "node.c:265"; NULL: unknown */
+	const struct explanation_change *next;
+};
+
+/* A row in words. No text but its place is NULL. */
 struct explanation_row {
 	const struct slice_row *shown; /* NULL: it is a moment of the finding, or a step */
 	const struct trace_step *step; /* NULL: it is none */
 	int64_t time_ns;
-	const char *who;     /* "c1 -> n1"; "c1" for a step; empty for a fault or a moment */
-	const char *what;    /* "read {key: 1}" */
-	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
-	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
-	const char *place;   /* "node.py:31" (harness/source/source.h); NULL: unknown */
+	const char *who;                          /* "c1 -> n1"; "c1" for a step; empty for a fault or a moment */
+	const char *what;                         /* "read {key: 1}" */
+	const char *outcome;                      /* "read_ok {value: 3}", "lost (partition)" */
+	const char *notes;                        /* "on a timer; 12 times until 3.200 s" */
+	const char *place;                        /* "node.py:31" (harness/source/source.h); NULL: unknown */
+	const struct explanation_change *changes; /* they stand under it; NULL: there are none */
 };
 
 /* It points into itself, so do not move it. */

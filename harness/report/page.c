@@ -81,6 +81,12 @@ write_transcript(const struct screen *screen, FILE *out)
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
 		if (!screen_is_row(line->kind))
 			continue;
+		if (line->kind == SCREEN_CHANGE) {
+			fputs("<div class=\"change\">", out);
+			write_row(&arena, line->text, out);
+			fputs("</div>\n", out);
+			continue;
+		}
 		fprintf(out, "<button data-time=\"%" PRId64 "\"%s>", line->time / 1000,
 		    line->kind == SCREEN_WITNESS ? " class=\"witness\"" : "");
 		write_row(&arena, line->text, out);

@@ -22,6 +22,7 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_FAULT] = "fault",
     [SCREEN_EXTENT] = "extent",
     [SCREEN_WITNESS] = "witness",
+    [SCREEN_CHANGE] = "change",
     [SCREEN_MESSAGE] = "message",
     [SCREEN_PRINTED] = "printed",
     [SCREEN_CAUSE] = "cause",

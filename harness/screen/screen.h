@@ -33,6 +33,7 @@ enum screen_kind {
 	SCREEN_EXTENT, /* how much of the run the rows are */
 	SCREEN_FAULT,  /* the rows; a tab stands before the place in the source */
 	SCREEN_WITNESS,
+	SCREEN_CHANGE, /* of a node's variables, under its row */
 	SCREEN_MESSAGE,
 
 	SCREEN_PRINTED, /* never broken into lines */

@@ -14,6 +14,8 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
+#define CHANGE_MARGIN 16 /* beside the column of numbers */
+
 struct columns {
 	int number, who, what;
 };
@@ -77,6 +79,16 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		screen_add_at(screen, is_event ? SCREEN_FAULT : SCREEN_MESSAGE, row->time_ns, text);
 }
 
+/* They are indented under the sender's column. */
+static void
+add_changes(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths)
+{
+	for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
+		screen_add_at(screen, SCREEN_CHANGE, row->time_ns,
+		    words_join(arena, arena_printf(arena, "%*s%s", widths.number + CHANGE_MARGIN, "", change->text),
+			"\t", change->place));
+}
+
 /* Returns what a run with steps has beside its rows, or NULL. */
 static const char *
 omission_words(struct arena *arena, const struct slice *slice)
@@ -138,8 +150,10 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_EXTENT, omission_words(&arena, &e->slice));
 	if (e->transcript.count > 0 && (e->costs == NULL || e->is_whole))
 		screen_add(screen, SCREEN_EXTENT, extent_words(&arena, e));
-	for (size_t i = 0; i < e->row_count; i++)
+	for (size_t i = 0; i < e->row_count; i++) {
 		add_row(screen, &arena, &e->rows[i], widths, short_place(&arena, &e->rows[i], &last_place));
+		add_changes(screen, &arena, &e->rows[i], widths);
+	}
 	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
 	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);
 	screen_add(screen, SCREEN_CAUSE, e->trail.words);

@@ -76,8 +76,8 @@ is_lab_helper(const char *path)
 	       fnmatch("*/helper/*.go", path, 0) == 0;
 }
 
-static const struct code_file *
-find_file(struct execution *x, const char *path)
+const struct code_file *
+execution_file(struct execution *x, const char *path)
 {
 	struct code_file *file = execution_object(x, fnv_text(FNV_BASIS, path), sizeof(*file));
 
@@ -102,7 +102,7 @@ find_file(struct execution *x, const char *path)
 struct code_line *
 execution_line(struct execution *x, const char *path, int64_t number, const char *name, int first)
 {
-	const struct code_file *file = find_file(x, path);
+	const struct code_file *file = execution_file(x, path);
 	const uint64_t key = fnv_text(digest_number(fnv_text(FNV_BASIS, path), (uint64_t)first), name);
 	struct code_function *function = execution_object(x, key, sizeof(*function));
 	struct code_line *line;
@@ -427,7 +427,7 @@ execution_print(
 {
 	struct code_node *node = &x->nodes[strand->node];
 	struct buffer *text = &node->printing;
-	struct code_sending ended = {.visits = x->visit_count, .stack = *stack};
+	struct code_sending ended = {.visits = x->visit_count, .state_step = node->state_step, .stack = *stack};
 
 	current_step(x, strand);
 	ended.step = x->step_count;

@@ -70,6 +70,7 @@ struct code_visit {
 struct code_turn {
 	int64_t time_ns;
 	const struct trace_message *after; /* the message that has just arrived; NULL: none has */
+	bool is_arrival;                   /* that message has begun this very turn */
 	bool is_watched, is_start;         /* `is_start`: the node has not answered init before */
 	size_t number, visits;
 	size_t gaps; /* how many earlier turns of its node were not watched to their end */
@@ -84,6 +85,7 @@ struct code_step {
 
 struct code_sending {
 	size_t step, visits; /* the number of its step, and how many visits came before it */
+	size_t state_step;   /* as in its node */
 	struct code_stack stack;
 	bool is_batched;  /* it was written together with other lines */
 	bool is_queued;   /* it has waited in the startup queue of eddy's runtime */
@@ -99,6 +101,7 @@ struct code_node {
 	struct buffer printing;      /* the beginning of a line */
 	struct code_sending begun;   /* who wrote that */
 	size_t gaps;                 /* as in a turn, with the present one */
+	size_t state_step;           /* the number of its latest one (state_steps.h); 0: it has had none */
 	size_t strays;               /* its lines that were no messages */
 	struct code_crash {
 		struct code_stack stack; /* empty: it has no frame of the user's */
@@ -120,6 +123,7 @@ struct execution {
 	const char *strand_word;             /* "thread" */
 	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
+	bool watches_all;                    /* turns, up to the end of the replay */
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */
@@ -135,6 +139,8 @@ void execution_begin(struct execution *, const struct trace *);
 /* Returns the object that has this key, which is a digest. For a new key it makes a zeroed one of this size. */
 void *execution_object(struct execution *, uint64_t key, size_t size);
 
+/* Returns a file. It has no lines if it cannot be read. */
+const struct code_file *execution_file(struct execution *, const char *path);
 /* Returns a line, or NULL if its file cannot be read or is too short. */
 struct code_line *execution_line(struct execution *, const char *path, int64_t number, const char *function, int first);
 /* Notes that a line has code of its own, so that eddy would see it run. Tell all such lines of a file, or none. */

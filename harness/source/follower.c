@@ -145,7 +145,7 @@ static void
 see_turn(struct follower *f, int node, int64_t time_ns, bool has_message)
 {
 	const struct followed_node *n = &f->nodes[node];
-	struct code_turn turn = {.time_ns = time_ns, .is_start = !n->has_started};
+	struct code_turn turn = {.time_ns = time_ns, .is_arrival = has_message, .is_start = !n->has_started};
 
 	if (has_message || (f->has_threads && time_ns - n->arrived_ns < f->slack_ns))
 		turn.after = n->arrived;

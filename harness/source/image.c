@@ -14,7 +14,6 @@
 #include "harness/os/os.h"
 #include "harness/value/digest.h"
 
-#define FIELDS      4
 #define STACK_BYTES (256 << 10) /* that are unwound */
 #define PAGE_BYTES  4096
 
@@ -67,15 +66,24 @@ ask_with(struct image *image, const char *question, const struct buffer *stack)
 	return answer;
 }
 
-#define ask(image, ...) ask_with(image, arena_printf(&(image)->execution->arena, __VA_ARGS__), NULL)
+char *
+image_ask(struct image *image, const char *format, ...)
+{
+	const char *question;
+	va_list arguments;
 
-/* Splits off the next line of an answer. Missing fields are empty. */
-static bool
-next_fields(char **answer, const char *fields[FIELDS])
+	va_start(arguments, format);
+	question = arena_vprintf(&image->execution->arena, format, arguments);
+	va_end(arguments);
+	return ask_with(image, question, NULL);
+}
+
+bool
+image_next(char **answer, const char *fields[IMAGE_FIELDS])
 {
 	char *line = strsep(answer, "\n");
 
-	for (int i = 0; i < FIELDS; i++)
+	for (int i = 0; i < IMAGE_FIELDS; i++)
 		fields[i] = line != NULL ? strsep(&line, "\t") : "";
 	return *fields[0] != '\0';
 }
@@ -89,10 +97,10 @@ image_number(struct image *image, const char *question)
 const char *
 image_source_of(struct image *image, const char *function)
 {
-	char *answer = ask(image, "where %llu", strtoull(ask(image, "symbol %s", function), NULL, 10));
-	const char *fields[FIELDS], *path = "";
+	char *answer = image_ask(image, "where %llu", strtoull(image_ask(image, "symbol %s", function), NULL, 10));
+	const char *fields[IMAGE_FIELDS], *path = "";
 
-	while (next_fields(&answer, fields))
+	while (image_next(&answer, fields))
 		path = fields[3];
 	return path;
 }
@@ -130,12 +138,12 @@ add_address(struct image *image, uint64_t address)
 static void
 add_lines(struct image *image, const struct source_language *language, const char *unit)
 {
-	char *answer = ask(image, "lines %s", unit);
-	const char *fields[FIELDS], *path = "";
+	char *answer = image_ask(image, "lines %s", unit);
+	const char *fields[IMAGE_FIELDS], *path = "";
 	struct stat source;
 	bool is_own = false, was_own = false;
 
-	while (next_fields(&answer, fields)) {
+	while (image_next(&answer, fields)) {
 		if (strcmp(fields[0], "0") == 0) {
 			path = fields[1];
 			is_own = owns_file(image, language, path) && stat(path, &source) == 0;
@@ -144,6 +152,7 @@ add_lines(struct image *image, const struct source_language *language, const cha
 			(*fields[1] == '-' ? execution_note_shared : execution_note_code)(
 			    image->execution, path, abs(atoi(fields[1])));
 			image->language = language;
+			image->is_optimised |= is_own && *fields[1] == '-';
 			was_own = is_own;
 		}
 	}
@@ -155,16 +164,21 @@ add_units(struct image *image, const struct source_language *language, const cha
 {
 	struct arena *arena = &image->execution->arena;
 	char *answer = arena_printf(arena, "%s", units);
-	const char *fields[FIELDS];
+	const char *fields[IMAGE_FIELDS];
 
 	image->of_language = NULL;
-	while (next_fields(&answer, fields)) {
-		const struct image_unit unit = {.language = atoi(fields[1]),
+	image->unit_count = 0;
+	while (image_next(&answer, fields)) {
+		const struct image_unit unit = {.number = strtoull(fields[0], NULL, 10),
+		    .language = atoi(fields[1]),
 		    .name = fields[3],
 		    .path = *fields[3] == '/' ? fields[3] : arena_printf(arena, "%s/%s", fields[2], fields[3])};
 
-		if (language->owns_unit(image, &unit))
-			add_lines(image, language, fields[0]);
+		if (!language->owns_unit(image, &unit))
+			continue;
+		add_lines(image, language, fields[0]);
+		ARRAY_GROW(image->units, image->unit_count, image->unit_capacity);
+		image->units[image->unit_count++] = unit;
 	}
 }
 
@@ -174,24 +188,35 @@ by_address(const void *a, const void *b)
 	return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
+/* Returns the address of a function of eddy's runtime, or 0. */
+static uint64_t
+add_hook(struct image *image, const char *function)
+{
+	const uint64_t address = strtoull(image_ask(image, "symbol %s", function), NULL, 10);
+
+	if (address != 0)
+		add_address(image, address);
+	return address;
+}
+
 static void
 load(struct image *image, pid_t pid)
 {
 	const char *units;
 
 	start_symbols(image, pid);
-	units = ask(image, "units");
+	units = image_ask(image, "units");
 	for (size_t i = 0; image->count == 0 && source_languages[i] != NULL; i++)
 		if (source_languages[i]->owns_unit != NULL)
 			add_units(image, source_languages[i], units);
 	if (image->count == 0)
 		return;
-	if ((image->hook = image_number(image, "symbol send_observed")) != 0) {
-		add_address(image, image->hook);
-		add_address(image, image_number(image, "symbol send_line")); /* a stop between two of the hook */
+	if ((image->hook = add_hook(image, "send_observed")) != 0) {
+		add_hook(image, "send_line"); /* a stop between two of the hook */
+		image->queue_hook = add_hook(image, "startup_queue_take");
+		image->turn_hook = add_hook(image, "node_turn");
+		image->receive_hook = add_hook(image, "node_receive");
 	}
-	if (image->hook != 0 && (image->queue_hook = image_number(image, "symbol startup_queue_take")) != 0)
-		add_address(image, image->queue_hook);
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }
 
@@ -274,12 +299,12 @@ look_up(struct image *image, uint64_t at)
 	const struct source_language *language = image->language;
 	struct address *address =
 	    execution_object(image->execution, digest_number(fnv_mix((uintptr_t)image), at), sizeof(*address));
-	const char *fields[FIELDS];
+	const char *fields[IMAGE_FIELDS];
 
 	if (address->is_known)
 		return address;
 	address->is_known = true;
-	for (char *answer = ask(image, "where %" PRIu64, at); next_fields(&answer, fields);) {
+	for (char *answer = image_ask(image, "where %" PRIu64, at); image_next(&answer, fields);) {
 		const char *name = plain_name(&image->execution->arena, fields[2]);
 		const bool is_foreign = is_library(image, language, fields[3]);
 		struct code_line *line = NULL;
@@ -320,7 +345,7 @@ image_unwind(struct image *image, const struct thread *t, bool takes_libraries)
 	const uint64_t top = thread_get(t, CPU_STACK);
 	struct code_stack stack = {0}, libraries = {0};
 	struct buffer copy = {0};
-	const char *fields[FIELDS];
+	const char *fields[IMAGE_FIELDS];
 	char page[PAGE_BYTES] = "", *answer;
 
 	for (size_t length = PAGE_BYTES - top % PAGE_BYTES; copy.length < STACK_BYTES; length = PAGE_BYTES) {
@@ -332,7 +357,7 @@ image_unwind(struct image *image, const struct thread *t, bool takes_libraries)
 	    arena_printf(&image->execution->arena, "frames %d %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %zu",
 		t->tid, thread_get(t, CPU_PC), top, thread_get(t, CPU_FRAME), thread_get(t, CPU_LINK), copy.length),
 	    copy.length > 0 ? &copy : NULL);
-	while (next_fields(&answer, fields)) {
+	while (image_next(&answer, fields)) {
 		const struct address *frame = look_up(image, strtoull(fields[0], NULL, 10));
 
 		push_all(&stack, &frame->stack);

@@ -10,7 +10,10 @@
 struct source_language;
 struct thread;
 
+#define IMAGE_FIELDS 6 /* of a line in an answer */
+
 struct image_unit {
+	uint64_t number;
 	int language; /* DWARF's DW_LANG_ */
 	const char *name, *path;
 };
@@ -21,18 +24,26 @@ struct image {
 	FILE *questions, *answers;              /* NULL: eddy-symbols does not work */
 	const struct source_language *language; /* NULL: it has none of the user's code, and is no interpreter */
 	void *of_language;
+	struct image_unit *units; /* those of the user */
+	size_t unit_count, unit_capacity;
+	bool is_optimised;   /* some lines share their code */
 	uint64_t *addresses; /* at which the user's lines begin, ascending */
 	size_t count, capacity;
 	time_t built;
-	const char *newer;   /* a source that has changed since it was built; NULL: none has */
-	uint64_t *code;      /* native.c: what stands at each address */
-	uint64_t hook;       /* the address of send_observed() in eddy's runtime; 0: it has none */
-	uint64_t queue_hook; /* that of startup_queue_take() */
+	const char *newer;                /* a source that has changed since it was built; NULL: none has */
+	uint64_t *code;                   /* native.c: what stands at each address */
+	uint64_t hook;                    /* the address of send_observed() in eddy's runtime; 0: it has none */
+	uint64_t queue_hook;              /* that of startup_queue_take() */
+	uint64_t turn_hook, receive_hook; /* those of node_turn() and node_receive() */
 };
 
 /* Returns the image of a thread's process, which all nodes share. NULL: it is a tool of the system. */
 struct image *image_of(struct execution *, const struct thread *);
 
+/* Asks a question, and returns the answer in the execution's arena. It is empty if there is none. */
+char *image_ask(struct image *, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Splits off the next line of an answer, and returns whether there is one. Missing fields are empty. */
+bool image_next(char **answer, const char *fields[IMAGE_FIELDS]);
 /* Asks a question, and returns the first number of the answer, or else 0. */
 uint64_t image_number(struct image *, const char *question);
 /* Returns the path of the source of a function, or "". */

@@ -4,6 +4,7 @@
 #if TRACER
 #include "common/toolkit/array.h"
 #include "fnv.h"
+#include "harness/source/state/c_watch.h"
 #include "harness/value/bisect.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -176,6 +177,24 @@ depth_of(const struct image *image, const struct thread *t)
 	return (int64_t)(base - thread_get(t, CPU_STACK));
 }
 
+static void
+note_address(struct native *n, const struct thread *t, int node, uint64_t address)
+{
+	struct image *image = n->image;
+	struct code_line *line;
+
+	if (address == image->hook) {
+		note_hook(image, t, node);
+	} else if (address == image->queue_hook) {
+		execution_queue(image->execution, node);
+	} else if (address == image->turn_hook || address == image->receive_hook) {
+		c_watch_runtime(image, t, node, address == image->receive_hook);
+	} else if ((line = image_line(image, address)) != NULL) {
+		c_watch_line(image, t, node, n->out_count == 0);
+		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
+	}
+}
+
 bool
 native_trapped(struct execution *x, const struct thread *stopped, int node)
 {
@@ -183,7 +202,6 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	struct native *n = native_of(x, stopped, false);
 	struct image *image = native_image(x, stopped);
 	struct thread t = *stopped; /* the scheduler's copy of the registers must stay */
-	struct code_line *line;
 	uint64_t address;
 	size_t i;
 
@@ -198,12 +216,8 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	leave_last(n, &t, is_watched);
 	thread_patch(&t, address, &image->code[i], cpu.trap.length);
 	n->last = i;
-	if (is_watched && address == image->hook)
-		note_hook(image, &t, node);
-	else if (is_watched && address == image->queue_hook)
-		execution_queue(x, node);
-	else if (is_watched && (line = image_line(image, address)) != NULL)
-		execution_visit(x, strand_of(image, &t, node), line, NULL, depth_of(image, &t));
+	if (is_watched)
+		note_address(n, &t, node, address);
 	return true;
 }
 
@@ -217,6 +231,7 @@ native_note_end(struct execution *x, const struct thread *stopped, int node, boo
 
 	if (image == NULL || image->language->stack != NULL || !thread_load(&t))
 		return;
+	c_watch_crash(x, node);
 	stack = image_unwind(image, &t, !is_exit);
 	(is_exit ? execution_exit : execution_crash)(x, strand_of(image, &t, node), &stack);
 }

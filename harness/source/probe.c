@@ -7,10 +7,11 @@
 #include "fnv.h"
 #include "harness/explain/finding.h"
 #include "harness/run/child/in_child.h"
+#include "harness/source/state/state_steps.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "harness/vtime/tracer/time/virtual_time.h"
 
-#define EVENT_BYTES   (1 << 20)
+#define EVENT_BYTES   (16 << 20)
 #define COMMAND_BYTES 4096
 
 /* What eddy knows of the probe in a thread. */
@@ -86,6 +87,26 @@ line_of(struct execution *x, const struct value *frame)
 	return execution_line(x, text_at(frame, 0), number_at(frame, 1), text_at(frame, 2), (int)number_at(frame, 3));
 }
 
+static struct code_stack
+stack_of(struct execution *x, const struct value *frames)
+{
+	struct code_stack stack = {0};
+
+	for (size_t i = 0; i < evidence_length(frames); i++)
+		execution_push(&stack, line_of(x, evidence_item(frames, i)));
+	return stack;
+}
+
+static void
+note_state(struct execution *x, int node, const struct value *event)
+{
+	const struct code_stack stack = stack_of(x, evidence_item(event, 2));
+	struct state_reading *reading = state_reading_new();
+
+	reading->variables = datum_of_value(&reading->arena, evidence_item(event, 3));
+	state_steps_see(x, node, reading, &stack);
+}
+
 static void
 note_event(struct execution *x, const struct thread *t, int node, const struct value *event)
 {
@@ -95,13 +116,11 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	struct strand *strand =
 	    execution_strand(x, node, (task != 0 ? task : ~probe_of(x, t->id)->jobs) << 32 | (uint64_t)t->id);
 	struct code_line *line = evidence_length(frames) > 0 ? line_of(x, evidence_item(frames, 0)) : NULL;
-	struct code_stack stack = {0};
+	const struct code_stack stack = stack_of(x, frames);
 
 	probe_of(x, t->id)->strand = strand;
 	if (task != 0)
 		x->strand_word = "task";
-	for (size_t i = 0; i < evidence_length(frames); i++)
-		execution_push(&stack, line_of(x, evidence_item(frames, i)));
 	probe_of(x, t->id)->jobs += task == 0 && strcmp(kind, "end") == 0;
 	if (strcmp(kind, "set") != 0 && strcmp(kind, "print") != 0)
 		strand->stack = stack;
@@ -158,6 +177,10 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 		probe_of(x, t->tracee->id)->epoch_address = (uint64_t)number_at(event, 1);
 	else if (strcmp(kind, "code") == 0)
 		note_code(x, text_at(event, 3), evidence_item(event, 2));
+	else if (strcmp(kind, "state") == 0)
+		note_state(x, node, event);
+	else if (strcmp(kind, "stale") == 0)
+		state_steps_lose(x, node);
 	else if (strcmp(kind, "aside") == 0)
 		probe_of(x, t->tracee->id)->readings = vclock_readings(t);
 	else if (strcmp(kind, "back") == 0)

@@ -7,6 +7,9 @@
  *	["at", TASK, STACK]          only the stack has changed; it is empty if it is unknown
  *	["end", TASK, []]            it has left the user's code, so its next job is another strand
  *	["print", TASK, STACK, TEXT] the program gives this to the buffer of its stdout
+ *	["state", 0, STACK, TREE]    the variables are now these (datum.h). The line of the first frame has changed them
+ *	["stale"]                    they may change untold, up to the next "state", which comes before a turn's first
+ *line
  *	["code", 0, LINES, PATH]     only the lines with these numbers have code of their own
  *	["epoch", ADDRESS, []]       eddy is to keep the execution's epoch there, and 0 while it does not watch
  *	["aside"], ["back"]          eddy takes back the readings of the clock between these two

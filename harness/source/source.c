@@ -9,12 +9,14 @@
 
 #include "code_listing.h"
 #include "harness/cluster/compile/node_source.h"
+#include "harness/options/checked_options.h"
 #include "harness/os/file_read.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
+#include "harness/source/state/state_rows.h"
 #include "harness/value/bisect.h"
 #include "image.h"
 #include "source_data.h"
@@ -35,7 +37,8 @@ struct plan {
 	struct explanation *explanation;
 	const struct deciding_point *points;
 	size_t point_count;
-	FILE *result; /* gets a map as JSON */
+	bool is_stand_in; /* the program is another build than that of the run */
+	FILE *result;     /* gets a map as JSON */
 };
 
 /* ---- before the replay -------------------------------------------------------------- */
@@ -238,6 +241,8 @@ finish_observing(struct source_replay *r)
 	struct buffer listing = {0};
 	struct passages passages;
 
+	if (p->is_stand_in && (r->difference != NULL || x->step_count == 0 || find_obstacle(r) != NULL))
+		return;
 	if (!has_lines(p, map))
 		return;
 	source_data_put(map, &all);
@@ -327,15 +332,35 @@ source_is_observable(const struct test_options *test)
 	return (setting == NULL || strcmp(setting, "off") != 0) && server_is_simulated(&test->cluster.node);
 }
 
-const struct value *
-source_observe(struct explanation *e, const struct test_options *test)
+/*
+ * Optimisation merges and moves lines. The checked build of a program in C has none, and is made to repeat its runs.
+ * Returns whether the replay has one now. Its nodes tell no claims, so they may go on beyond the end of the run.
+ */
+static bool
+use_unoptimised(struct source_replay *r)
 {
-	const double deadline = budget_deadline();
-	struct plan p = {.explanation = e};
-	const struct value *source;
+	struct options options;
 
-	if (!source_is_observable(test) || e->transcript.trace->message_count == 0)
-		return NULL;
+	if (r->test.repeat.options == NULL)
+		return false;
+	options = *r->test.repeat.options;
+	options.test = r->test;
+	options.test.repeat.options = NULL;
+	if (checked_options_program(&options) == NULL)
+		return false;
+	r->follower.may_be_longer |= r->test.cluster.node.program != NULL;
+	checked_options_use(&options);
+	r->test.cluster.node = options.test.cluster.node;
+	return true;
+}
+
+/* With `is_stand_in` it watches an unoptimised build, and returns NULL unless that has repeated the run exactly. */
+static const struct value *
+observe(struct explanation *e, const struct test_options *test, bool is_stand_in)
+{
+	struct plan p = {.explanation = e, .is_stand_in = is_stand_in};
+	const struct value *source = NULL;
+
 	p.points = deciding_points(&e->arena, e, &p.point_count);
 	begin_plan(&p, test);
 	if (e->finding.is_of_traffic && e->transcript.trace->message_count > SMALL_WHOLE_RUN)
@@ -343,8 +368,23 @@ source_observe(struct explanation *e, const struct test_options *test)
 	else
 		watch_rows(&p);
 	p.replay.follower.failure = e->failure != NULL ? e->failure : "";
+	if (budget_time_left() > 0 && (!is_stand_in || use_unoptimised(&p.replay)))
+		source = carry_out(&e->arena, &p, finish_observing);
+	free(p.replay.follower.windows);
+	return source;
+}
+
+const struct value *
+source_observe(struct explanation *e, const struct test_options *test)
+{
+	const double deadline = budget_deadline();
+	const struct value *source;
+
+	if (!source_is_observable(test) || e->transcript.trace->message_count == 0)
+		return NULL;
 	budget_set_deadline(stopwatch_seconds() + budget_time_left() * REPLAY_SHARE);
-	source = budget_time_left() > 0 ? carry_out(&e->arena, &p, finish_observing) : NULL;
+	if ((source = observe(e, test, true)) == NULL)
+		source = observe(e, test, false);
 	if (source == NULL && budget_time_left() <= 0) {
 		struct value *map = value_collection(&e->arena, VALUE_MAP);
 
@@ -352,7 +392,6 @@ source_observe(struct explanation *e, const struct test_options *test)
 		source = map;
 	}
 	budget_set_deadline(deadline);
-	free(p.replay.follower.windows);
 	return source;
 }
 
@@ -400,6 +439,7 @@ source_attach(struct explanation *e, const struct value *source)
 	const struct value *senders = value_get(source, "senders");
 
 	e->source = source;
+	state_rows_attach(e, value_get(source, "changes"));
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;
 		const char *request, *reply;

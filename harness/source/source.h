@@ -5,6 +5,7 @@
  *	source_replay.h   runs it; follower.h checks that it stays the same run
  *	native.h, probe.h watch the user's code, with what source_language.h knows
  *	execution.h       keeps what they see
+ *	state/            reads the nodes' variables, and finds what each step changes (state_steps.h)
  *	senders.h, episode.h, deciding.h, calls.h, passage.h, code_listing.h   choose and word the part that people get
  */
 #ifndef SOURCE_H
@@ -29,7 +30,8 @@ bool source_is_observable(const struct test_options *);
  * all functions that ran.
  */
 const struct value *source_observe(struct explanation *, const struct test_options *);
-/* Adds such a map to the explanation, and gives the rows their places. It may be NULL, or come from a damaged file. */
+/* Adds such a map to the explanation, and gives the rows their places and changes. It may be NULL, or come from a
+ * damaged file. */
 void source_attach(struct explanation *, const struct value *source);
 
 /* Replays a simulation for the places of the messages that its costs show, and sets them in the arena. */

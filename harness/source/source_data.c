@@ -1,6 +1,7 @@
 /* Writes what a replay has seen as data. Messages are named by their ids, and files by their places in "files". */
 #include "source_data.h"
 
+#include "harness/source/state/state_steps.h"
 #include "last_pass.h"
 
 static const char *const point_keys[] = {
@@ -119,6 +120,7 @@ source_data_put(struct value *map, const struct episodes *all)
 		value_push(&x->arena, steps, step_value(x, &x->steps[i]));
 	value_put_string(&x->arena, map, "files", files_value(x));
 	value_put_string(&x->arena, map, "steps", steps);
+	value_put_string(&x->arena, map, "changes", state_steps_value(x));
 }
 
 const struct value *

@@ -28,7 +28,7 @@ struct source_language {
 	const char *hindrance;   /* a flag that would keep it from loading the probe, and is left out; may be NULL */
 	struct probe_file {
 		const char *name, *text;
-	} probe[3]; /* up to one without a name */
+	} probe[4]; /* up to one without a name */
 	/* Returns the value of `variable` that loads the probe from a folder. `old` is its value so far, or NULL. */
 	const char *(*load_probe)(struct arena *, const char *folder, const char *old);
 	const char *variable;

@@ -7,6 +7,8 @@
 #include "harness/exit.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/judge/failure.h"
+#include "harness/source/state/c_watch.h"
+#include "harness/source/state/state_steps.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "harness/vtime/tracer/shim/shim_host.h"
 #include "harness/vtime/tracer/sockets/sockets.h"
@@ -50,11 +52,38 @@ note_waits(int64_t time_ns)
 	stuck = NULL;
 }
 
+static void
+end_step(int node)
+{
+	c_watch_settle(x, node);
+	state_steps_end(x, node);
+}
+
+/* Threads may need several turns for one message. */
+static void
+begin_turn(int node, struct code_turn turn)
+{
+	const struct code_turn *last = &x->nodes[node].turn;
+	const bool continues =
+	    turn.after != NULL && !turn.is_arrival && turn.after == last->after && turn.is_watched && last->is_watched;
+
+	if (!continues)
+		end_step(node);
+	turn.is_watched &= debugged == NULL;
+	execution_turn(x, running = node, turn);
+	if (!continues && turn.is_watched) {
+		state_steps_begin(x, node, turn.after);
+		c_watch_begin(x, node);
+	}
+}
+
 static _Noreturn void
 finish(void)
 {
 	if (debugged == NULL) {
 		note_waits(replay->waits_ns);
+		for (size_t node = 0; node < x->trace->endpoint_count; node++)
+			end_step((int)node);
 		replay->finish(replay);
 		in_child_exit(0);
 	}
@@ -97,10 +126,10 @@ take_news(const struct news *news)
 		}
 		if (news->turn.time_ns > replay->waits_ns)
 			note_waits(replay->waits_ns);
-		execution_turn(x, running = news->node, news->turn);
-		x->nodes[running].turn.is_watched &= debugged == NULL;
+		begin_turn(news->node, news->turn);
 		break;
 	case NEWS_DONE:
+		end_step(news->node);
 		x->nodes[news->node].turn.is_watched = false;
 		break;
 	case NEWS_SENT:
@@ -168,8 +197,11 @@ on_ending(struct machine *m)
 		finish();
 	if (m == stuck)
 		note_waits(loop_now(m->guest->server.loop) - replay->follower.origin_ns);
-	if (node_of(m) >= 0)
-		execution_kill(x, node_of(m));
+	if (node_of(m) < 0)
+		return;
+	end_step(node_of(m));
+	c_watch_forget(x, node_of(m));
+	execution_kill(x, node_of(m));
 }
 
 static void
@@ -258,6 +290,7 @@ observe(void)
 
 	x = &replay->execution;
 	x->has_lab_helper = test->cluster.node.cooperative;
+	x->watches_all = replay->follower.watches_all;
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

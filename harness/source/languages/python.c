@@ -2,7 +2,7 @@
 #include "harness/explain/words.h"
 #include "harness/source/source_language.h"
 
-extern const char python_loader_py[], python_probe_py[];
+extern const char python_loader_py[], python_probe_py[], python_state_py[];
 
 static const char *
 load_probe(struct arena *arena, const char *folder, const char *old)
@@ -12,6 +12,7 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 
 const struct source_language python_language = {.interpreter = "*/bin/python*",
     .hindrance = "-S",
-    .probe = {{"sitecustomize.py", python_loader_py}, {"python_probe.py", python_probe_py}},
+    .probe = {{"sitecustomize.py", python_loader_py}, {"python_probe.py", python_probe_py},
+	{"python_state.py", python_state_py}},
     .variable = "PYTHONPATH",
     .load_probe = load_probe};

@@ -13,6 +13,8 @@ import sys
 from _thread import get_ident
 from types import CodeType, FrameType, ModuleType
 
+import python_state
+
 TYPE_CHECKING = False  # importing typing would slow down each start
 if TYPE_CHECKING:
     from typing import Any
@@ -21,6 +23,7 @@ EDDY = 0x7EDD0000
 REPEATS = 32  # EXECUTION_REPEATS
 FRAMES = 12  # EXECUTION_FRAMES
 VALUE_CHARACTERS = 60
+STATE_ITEMS = 3000  # after so many in one epoch, a line gets no reading of the variables
 CO_COROUTINE = 0x80
 LIBRARY = os.path.dirname(os.__file__) + os.sep
 NAME = re.compile(r"(?<![\w.'\"])[^\W\d]\w*(?:\.\w+)*")
@@ -34,6 +37,7 @@ counts: dict[tuple[CodeType, int], int] = {}
 told_tasks: set[tuple[int, int]] = set()  # those whose stack eddy knows
 sources: dict[str, list[list[str]] | None] = {}  # the names in each line of a file; None: it is not the user's
 tasks = 0
+has_written = False  # the reply to init
 debugger: Any = None
 
 
@@ -52,7 +56,8 @@ def read_names(path: str) -> list[list[str]] | None:
     descriptor = libc.open(os.fsencode(path), os.O_RDONLY)
     libc.pread(descriptor, text, len(text) - 1, ctypes.c_long(0))  # eddy does not see this call
     libc.close(descriptor)
-    return [NAME.findall(line) for line in text.value.decode(errors="replace").split("\n")]
+    python_state.texts[path] = text.value.decode(errors="replace")
+    return [NAME.findall(line) for line in python_state.texts[path].split("\n")]
 
 
 def lines_with_code(code: CodeType) -> set[int]:
@@ -129,6 +134,43 @@ def shorten(new: str, old: str) -> str:
     return new if len(new) <= VALUE_CHARACTERS else new[:VALUE_CHARACTERS - 3] + "..."
 
 
+class State:
+    """Tells eddy the variables after each line. A large state is only read once in an epoch."""
+
+    def __init__(self) -> None:
+        self.told: object = None
+        self.is_stale = True
+        self.epoch = self.items = 0
+
+    def read(self, frame: FrameType | None, line: int) -> None:
+        tree, items = python_state.read()
+        self.items += items
+        if self.is_stale or tree != self.told:
+            callers = stack(frame.f_back, current_task()) if frame else []
+            tell("state", 0, [place(frame.f_code, line), *callers] if frame and line else callers, tree)
+        self.told, self.is_stale = tree, False
+
+    def lose(self) -> None:
+        if not self.is_stale:
+            tell("stale")
+        self.is_stale = True
+
+    def follow(self, frame: FrameType, line: int) -> None:
+        """This line of the frame has just run; 0: its caller's has."""
+        is_first = self.epoch != epoch.value
+        if is_first:
+            self.epoch, self.items = epoch.value, 0
+        if epoch.value and self.items < STATE_ITEMS:
+            self.read(frame, line)
+            return
+        if is_first and self.is_stale:  # the result of the last step that was watched
+            self.read(None, 0)
+        self.lose()
+
+
+state = State()
+
+
 # ---- pdb
 
 
@@ -176,6 +218,7 @@ class Call:
         self.line = 0  # the one that is running, if it is watched
         self.before: dict[str, str] = {}
         self.is_raising = False
+        self.last_line = 0  # the same, also if it is not watched
 
     def end_line(self, frame: FrameType, task: int) -> None:
         changes = [f"{name} = {shorten(value, self.before.get(name, ''))}"
@@ -220,6 +263,12 @@ class Call:
                 tell("at" if callers else "end", task, callers)
 
     def __call__(self, frame: FrameType, event: str, argument: Any) -> Call:
+        if not debugger and event != "call":
+            state.follow(frame, self.last_line)
+        if event == "line":
+            self.last_line = frame.f_lineno
+        elif event == "return" and not self.is_awaiting(frame):
+            python_state.note_return(frame)
         if not debugger and epoch.value:
             self.observe(frame, event, current_task())
         elif not debugger:
@@ -245,7 +294,10 @@ def trace(frame: FrameType, event: str, argument: object) -> Any:
     """A coroutine that is resumed keeps its Call."""
     if frame.f_code.co_name == "start" and frame.f_globals.get("__name__") == "threading":
         frame.f_globals["settrace"](trace)
-    return (frame.f_trace or Call())(frame, event, argument) if is_users(frame.f_code) else None
+    if not is_users(frame.f_code):
+        return None
+    python_state.note_call(frame, not has_written)
+    return (frame.f_trace or Call())(frame, event, argument)
 
 
 def observe_stdout(stdout: Any) -> None:
@@ -253,6 +305,8 @@ def observe_stdout(stdout: Any) -> None:
     write = stdout.write
 
     def observed_write(text: str) -> object:
+        global has_written
+        has_written = True
         if epoch.value and isinstance(text, str):
             tell("print", current_task(), stack(sys._getframe(), current_task()), text)
         return write(text)

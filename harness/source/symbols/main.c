@@ -11,6 +11,8 @@
  *	symbol NAME                  its address
  *	member TYPE NAME             its offset in that struct
  *	frames PID PC SP FP LR SIZE  an address in each frame. SIZE bytes of the stack follow the question
+ *
+ * types.h has the questions about variables and their types.
  */
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
@@ -22,7 +24,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "attributes.h"
 #include "stack_copy.h"
+#include "types.h"
 
 #define SCOPES_MAX 64
 
@@ -30,48 +34,6 @@ static char link_path[32], own_path[PATH_MAX]; /* of the program: in /proc, and 
 static Dwfl_Module *program;
 static Dwarf *dwarf; /* NULL: it has no symbols */
 static Dwarf_Addr bias;
-
-/* ---- attributes ------------------------------------------------------------------ */
-
-/* A name must not break the lines of an answer. */
-static const char *
-plain(const char *text)
-{
-	return text != NULL && strpbrk(text, "\t\n") == NULL ? text : "";
-}
-
-static const char *
-text_of(Dwarf_Die *die, unsigned name)
-{
-	return plain(dwarf_formstring(dwarf_attr_integrate(die, name, &(Dwarf_Attribute){0})));
-}
-
-static uint64_t
-number_of(Dwarf_Die *die, unsigned name)
-{
-	Dwarf_Word number = 0;
-
-	dwarf_formudata(dwarf_attr_integrate(die, name, &(Dwarf_Attribute){0}), &number);
-	return number;
-}
-
-static void
-print_path(Dwarf_Die *unit, const char *path)
-{
-	if (*plain(path) != '/')
-		printf("%s/", text_of(unit, DW_AT_comp_dir));
-	puts(plain(path));
-}
-
-/* `cursor` begins as NULL. */
-static bool
-next_unit(Dwarf_CU **cursor, Dwarf_Die *unit)
-{
-	return dwarf_get_units(dwarf, *cursor, cursor, NULL, NULL, unit, NULL) == 0;
-}
-
-#define EACH_CHILD(child, parent) \
-	for (int end = dwarf_child(parent, child); end == 0; end = dwarf_siblingof(child, child))
 
 /* The linker leaves the entries of the functions that it has dropped, with addresses from 0 or 1 on. */
 static bool
@@ -92,7 +54,7 @@ print_units(void)
 {
 	Dwarf_Die unit;
 
-	for (Dwarf_CU *cursor = NULL; next_unit(&cursor, &unit);)
+	for (Dwarf_CU *cursor = NULL; next_unit(dwarf, &cursor, &unit);)
 		printf("%" PRIu64 "\t%d\t%s\t%s\n", dwarf_dieoffset(&unit), dwarf_srclang(&unit),
 		    text_of(&unit, DW_AT_comp_dir), text_of(&unit, DW_AT_name));
 }
@@ -207,7 +169,7 @@ print_where(Dwarf_Addr address)
 	Dwarf_Die unit;
 	bool is_found = dwarf_addrdie(dwarf, address - bias, &unit) != NULL && covers(&unit, address - bias);
 
-	for (Dwarf_CU *cursor = NULL; !is_found && next_unit(&cursor, &unit);)
+	for (Dwarf_CU *cursor = NULL; !is_found && next_unit(dwarf, &cursor, &unit);)
 		is_found = covers(&unit, address - bias);
 	if (is_found)
 		print_where_in(&unit, address - bias);
@@ -239,7 +201,7 @@ print_member(const char *type_name, const char *name)
 {
 	Dwarf_Die unit, type, member;
 
-	for (Dwarf_CU *cursor = NULL; next_unit(&cursor, &unit);) {
+	for (Dwarf_CU *cursor = NULL; next_unit(dwarf, &cursor, &unit);) {
 		if (find_child(&unit, DW_TAG_structure_type, type_name, &type) &&
 		    find_child(&type, DW_TAG_member, name, &member)) {
 			printf("%" PRIu64 "\n", number_of(&member, DW_AT_data_member_location));
@@ -293,7 +255,7 @@ answer(Dwfl *dwfl, const char *question)
 	else if (sscanf(question, "member %63s %63s", type, name) == 2)
 		print_member(type, name);
 	else if (!stack_copy_answer(dwfl, question))
-		errx(2, "unknown question: %s", question);
+		types_answer(dwarf, bias, question);
 }
 
 int

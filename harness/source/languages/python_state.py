@@ -1,0 +1,264 @@
+"""Describes the variables of the user's program as a tree (harness/source/state/datum.h).
+
+They are the globals of its modules, and the locals of the functions that have run since its start, such as main(). No
+code of the program runs for that: no property, no __repr__ and no __iter__.
+"""
+from __future__ import annotations
+
+import ast
+import os
+import sys
+from collections import deque
+from itertools import islice
+from types import FrameType, FunctionType, MemberDescriptorType, ModuleType
+
+TYPE_CHECKING = False  # importing typing would slow down each start
+if TYPE_CHECKING:
+    from typing import Any, Iterable, Iterator
+
+DEPTH_MAX = 16  # DATUM_DEPTH_MAX
+ITEMS_MAX = 5000
+TEXT_MAX = 2000
+PLAIN = (type(None), bool, int, float, complex)
+# Their objects hold nothing of an algorithm.
+MACHINE_MODULES = {"_io", "_random", "_thread", "argparse", "builtins", "concurrent", "functools", "io", "logging",
+                   "random", "re", "selectors", "socket", "threading", "types", "typing", "__future__"}
+MACHINE_CLASSES = {"BoundedSemaphore", "Condition", "Lock", "Semaphore", "StreamReader", "StreamReaderProtocol",
+                   "StreamWriter", "Task", "TimerHandle", "_UnixSelectorEventLoop", "_UnixReadPipeTransport"}
+# Their objects are plain values, or say all in their repr().
+VALUE_MODULES = {"datetime", "decimal", "enum", "fractions", "itertools", "pathlib", "uuid"}
+
+texts: dict[str, str] = {}  # the user's files
+modules: dict[str, dict[str, Any]] = {}  # their globals
+lasting: list[FrameType] = []
+temporaries: dict[str, dict[str, set[str]]] = {}  # by files, and by the names of functions
+
+
+# ---- variables that only serve one pass of a main loop
+
+
+def names_of(node: ast.AST | None, kind: type) -> set[str]:
+    return {n.id for n in ast.walk(node) if isinstance(n, ast.Name) and isinstance(n.ctx, kind)} if node else set()
+
+
+class Scope:
+    """Finds the names that a function or module sets only in its loops, and in each pass before it uses them."""
+
+    def __init__(self, body: list[ast.stmt]) -> None:
+        self.in_loops: set[str] = set()
+        self.kept: set[str] = set()
+        self.follow(body, set(), False)
+
+    def note(self, node: ast.AST, known: set[str], in_loop: bool) -> None:
+        stored = names_of(node, ast.Store)
+        if isinstance(node, ast.AugAssign):
+            self.kept |= stored - known
+        if in_loop:
+            self.kept |= names_of(node, ast.Load) - known
+        (self.in_loops if in_loop else self.kept).update(stored)
+        known |= stored
+
+    def follow(self, body: list[ast.stmt], known: set[str], in_loop: bool) -> set[str]:
+        """Returns the names that are set after these statements."""
+        for statement in body:
+            if isinstance(statement, (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)):
+                continue
+            if isinstance(statement, ast.If):
+                self.note(statement.test, known, in_loop)
+                first, second = (self.follow(part, set(known), in_loop) for part in (statement.body, statement.orelse))
+                known |= first & second
+                continue
+            is_loop = isinstance(statement, (ast.For, ast.AsyncFor, ast.While))
+            inner = set() if is_loop and not in_loop else known
+            if not hasattr(statement, "body"):
+                self.note(statement, known, in_loop)
+                continue
+            for field, value in ast.iter_fields(statement):
+                for part in value if isinstance(value, list) else [value]:
+                    if field == "handlers":
+                        self.follow(part.body, set(inner), in_loop)
+                    elif isinstance(part, ast.stmt):
+                        self.follow([part], inner, in_loop or is_loop)
+                    elif isinstance(part, ast.AST):
+                        self.note(part, inner, in_loop or is_loop)
+        return known
+
+
+def find_temporaries(text: str) -> dict[str, set[str]]:
+    try:
+        tree = ast.parse(text)
+    except (SyntaxError, ValueError, RecursionError):
+        return {}
+    nodes = list(ast.walk(tree))
+    shared = {name for node in nodes if isinstance(node, (ast.Global, ast.Nonlocal)) for name in node.names}
+    scopes = {node.name: Scope(node.body) for node in nodes if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef))}
+    scopes["<module>"] = Scope(tree.body)
+    return {name: scope.in_loops - scope.kept - shared for name, scope in scopes.items()}
+
+
+def own_variables(path: str, scope: str, variables: dict[str, Any]) -> Iterator[tuple[str, Any]]:
+    if path not in temporaries:
+        temporaries[path] = find_temporaries(texts[path])
+    passing = temporaries[path].get(scope, set())
+    return ((name, value) for name, value in list(variables.items()) if name not in passing and name[:2] != "__")
+
+
+def is_helper(path: str) -> bool:
+    """The helper of the labs is a library, although it lies in the user's folder."""
+    return "EDDY_SEED" in os.environ and os.path.basename(path) in ("helper.py", "helper_check.py")
+
+
+def note_call(frame: FrameType, is_lasting: bool) -> None:
+    path = frame.f_code.co_filename
+    if is_helper(path):
+        return
+    if frame.f_code.co_name == "<module>":
+        modules[path] = frame.f_globals
+    elif is_lasting and frame not in lasting:
+        lasting.append(frame)
+
+
+def note_return(frame: FrameType) -> None:
+    if frame in lasting:
+        lasting.remove(frame)
+
+
+# ---- the tree
+
+
+def package_of(kind: type) -> str:
+    return str(kind.__module__).partition(".")[0]
+
+
+def is_own_class(kind: type) -> bool:
+    return getattr(sys.modules.get(kind.__module__), "__file__", None) in texts
+
+
+def is_machine(value: object) -> bool:
+    kind = type(value)
+    if issubclass(kind, (*PLAIN, str, bytes, bytearray, list, tuple, dict, set, frozenset)) or is_own_class(kind):
+        return False
+    if issubclass(kind, type):
+        return not is_own_class(value)  # type: ignore[arg-type]
+    if kind.__name__ in ("Event", "SimpleNamespace"):
+        return False
+    return package_of(kind) in MACHINE_MODULES or (package_of(kind) in ("asyncio", "_asyncio")
+                                                   and kind.__name__ in MACHINE_CLASSES)
+
+
+def attributes(value: object) -> Iterator[tuple[str, Any]] | None:
+    """Returns None for an object that hides its contents."""
+    if issubclass(type(value), type):
+        return ((k, v) for k, v in list(vars(value).items()) if k[:1] != "_" and not hasattr(type(v), "__get__"))
+    found, has_any = {}, False
+    for kind in type(value).__mro__:
+        for name, slot in vars(kind).items() if "__slots__" in vars(kind) else ():
+            has_any = True
+            try:
+                if isinstance(slot, MemberDescriptorType):
+                    found[name] = slot.__get__(value)
+            except AttributeError:
+                pass
+    try:
+        found.update(object.__getattribute__(value, "__dict__"))
+    except AttributeError:
+        if not has_any:
+            return None
+    return iter(found.items())
+
+
+class Reader:
+    def __init__(self) -> None:
+        self.items = 0
+        self.names: dict[int, str] = {}  # of the objects that were met, and of the collections around the present one
+
+    def leaf(self, value: Any) -> str | None:
+        kind = type(value)
+        if kind in PLAIN or kind is str or kind is bytes or kind is bytearray:
+            text = hex(value) if kind is int and value.bit_length() > TEXT_MAX else repr(value)
+            return text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}... ({len(text)}, {hash(text):x})"
+        if any(base.__module__ == "enum" for base in kind.__mro__):
+            return f"{kind.__name__}.{vars(value).get('_name_')}"
+        if kind.__module__ in VALUE_MODULES and " at 0x" not in repr(value):
+            return repr(value)
+        if kind is tuple and len(value) <= DEPTH_MAX and all(type(item) in (*PLAIN, str) for item in value):
+            return repr(value)
+        if is_machine(value):
+            return f"<{value.__name__ if kind in (FunctionType, ModuleType) else kind.__name__}>"
+        return None
+
+    def key(self, value: object, depth: int) -> str:
+        tree = self.read(value, "...", depth)
+        return tree if isinstance(tree, str) else words(tree)
+
+    def collect(self, kind: str, items: Iterable[tuple[Any, Any]], name: str, depth: int) -> list[Any]:
+        tree: list[Any] = [kind]
+        for key, value in items:
+            if self.items >= ITEMS_MAX:
+                return [*tree, True]
+            if kind == "list":
+                tree.append(self.read(value, f"{name}[{key}]", depth))
+            elif kind == "set":
+                tree.append(self.key(value, depth))
+            elif kind == "map":
+                key = self.key(key, depth)
+                tree += key, self.read(value, f"{name}[{key}]", depth)
+            elif not is_machine(value):
+                part = self.read(value, f"{name}.{key}" if name else str(key), depth)
+                if part != ["record"]:
+                    tree += str(key), part
+        return tree
+
+    def read(self, value: Any, name: str, depth: int) -> Any:
+        self.items += 1
+        text, kind = self.leaf(value), type(value)
+        if text is not None:
+            return text
+        if id(value) in self.names:
+            return f"<{self.names[id(value)]}>"
+        if depth >= DEPTH_MAX:
+            return None
+        self.names[id(value)] = name
+        for base, word in ((dict, "map"), (list, "list"), (tuple, "list"), (deque, "list"), (set, "set"),
+                           (frozenset, "set")):
+            if issubclass(kind, base):
+                items = dict.items(value) if base is dict else enumerate(base.__iter__(value))
+                tree = self.collect(word, list(islice(items, ITEMS_MAX + 1)), name, depth + 1)
+                del self.names[id(value)]
+                return tree
+        members = attributes(value)
+        if members is None or issubclass(kind, (*PLAIN, str, bytes)):
+            return ["opaque", f"<{kind.__name__}>"]
+        return self.collect("record", members, name, depth + 1)
+
+
+def words(tree: Any) -> str:
+    """Writes a key that is no plain value."""
+    if not isinstance(tree, list):
+        return tree if isinstance(tree, str) else "..."
+    return f"({', '.join(map(words, tree[1:]))})"
+
+
+def variables() -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for path, scope in modules.items():
+        prefix = "" if scope.get("__name__") == "__main__" else f"{scope.get('__name__')}."
+        found.update((prefix + name, value) for name, value in own_variables(path, "<module>", scope))
+    objects = {id(value) for value in found.values() if not isinstance(value, (*PLAIN, str))}
+    for frame in lasting:
+        code = frame.f_code
+        for name, value in own_variables(code.co_filename, code.co_name, frame.f_locals):
+            if id(value) not in objects:
+                found[f"{code.co_name}::{name}" if name in found else name] = value
+            if not isinstance(value, (*PLAIN, str)):
+                objects.add(id(value))
+    return found
+
+
+def read() -> tuple[Any, int]:
+    """Returns the tree, and how many items it has."""
+    reader = Reader()
+    try:
+        return reader.collect("record", variables().items(), "", 0), reader.items
+    except Exception:  # the program is near the limit of recursion, or an object is not complete yet
+        return None, reader.items

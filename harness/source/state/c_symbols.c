@@ -1,0 +1,291 @@
+/* Each type is asked for once, with all that it leads to. */
+#include "c_symbols.h"
+
+#if TRACER
+#include <ctype.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "common/toolkit/array.h"
+#include "fnv.h"
+#include "harness/value/digest.h"
+
+#define DIMENSIONS_MAX 16
+
+static const int c_languages[] = {0x01, 0x02, 0x0c, 0x1d, 0x2c}; /* DW_LANG_C89, _C, _C99, _C11 and _C17 */
+
+static const char *const kinds[] = {[C_SIGNED] = "signed",
+    [C_UNSIGNED] = "unsigned",
+    [C_CHAR] = "char",
+    [C_BOOL] = "bool",
+    [C_REAL] = "real",
+    [C_ENUM] = "enum",
+    [C_POINTER] = "pointer",
+    [C_ARRAY] = "array",
+    [C_STRUCT] = "struct",
+    [C_UNION] = "union",
+    [C_FUNCTION] = "function"};
+
+/* The types of the system that hold nothing of an algorithm, as patterns for their names. */
+static const char *const machine_types[] = {
+    "pthread_*", "mtx_t", "cnd_t", "sem_t", "_IO_FILE", "__dirstream", "__jmp_buf_tag", "ucontext_t", NULL};
+
+static uint64_t
+number(const char *field)
+{
+	return strtoull(field, NULL, 10);
+}
+
+/* ---- types ------------------------------------------------------------------------ */
+
+static enum c_kind
+kind_of(const char *word, const char *name, const char *path)
+{
+	if (strcmp(name, "json_t") == 0)
+		return C_JSON;
+	for (const char *const *pattern = machine_types; *pattern != NULL; pattern++)
+		if (fnmatch(*pattern, name, 0) == 0)
+			return C_MACHINE;
+	if (strstr(path, "common/runtime/") != NULL && strcmp(name, "buffer") != 0)
+		return C_MACHINE;
+	for (enum c_kind kind = C_SIGNED; kind <= C_FUNCTION; kind++)
+		if (strcmp(word, kinds[kind]) == 0)
+			return kind;
+	return C_UNKNOWN;
+}
+
+static const struct c_type *type_of(struct image *, uint64_t id);
+
+static void
+add_members(struct image *image, struct c_type *type, char *answer)
+{
+	const char *fields[IMAGE_FIELDS];
+	size_t capacity = 0;
+
+	while (image_next(&answer, fields)) {
+		struct c_member member = {.name = fields[1], .offset = number(fields[0])};
+
+		if (type->kind != C_ENUM)
+			member = (struct c_member){fields[3], type_of(image, number(fields[0])), number(fields[1]),
+			    (unsigned)number(fields[2])};
+		ARRAY_GROW(type->members, type->count, capacity);
+		type->members[type->count++] = member;
+	}
+}
+
+/* An array with several lengths is one of arrays. */
+static void
+add_dimensions(struct image *image, struct c_type *type, char *answer)
+{
+	const char *fields[IMAGE_FIELDS];
+	uint64_t count = image_next(&answer, fields) ? number(fields[0]) : 0;
+
+	for (int i = 0; i < DIMENSIONS_MAX && count > 0 && image_next(&answer, fields); i++) {
+		struct c_type *row = arena_alloc(&image->execution->arena, sizeof(*row));
+
+		*row = *type;
+		row->size /= count;
+		count = number(fields[0]);
+		type->target = row;
+		type = row;
+	}
+}
+
+static const struct c_type *
+type_of(struct image *image, uint64_t id)
+{
+	struct c_type *type =
+	    execution_object(image->execution, digest_number(fnv_text((uintptr_t)image, "type"), id), sizeof(*type));
+	const char *fields[IMAGE_FIELDS];
+	char *answer;
+
+	if (type->name != NULL)
+		return type;
+	type->name = "";
+	answer = id != 0 ? image_ask(image, "type %" PRIu64, id) : NULL;
+	if (answer == NULL || !image_next(&answer, fields))
+		return type;
+	*type = (struct c_type){.kind = kind_of(fields[0], fields[4], fields[5]),
+	    .name = fields[4],
+	    .size = number(fields[1]),
+	    .has_const_target = number(fields[3]) != 0};
+	if (type->kind == C_POINTER || type->kind == C_ARRAY)
+		type->target = type_of(image, number(fields[2]));
+	if (type->kind == C_ARRAY)
+		add_dimensions(image, type, answer);
+	if (type->kind == C_STRUCT || type->kind == C_UNION || type->kind == C_ENUM)
+		add_members(image, type, answer);
+	return type;
+}
+
+/* ---- globals ---------------------------------------------------------------------- */
+
+bool
+c_symbols_is_c(const struct image *image)
+{
+	size_t in_c = 0;
+
+	for (size_t i = 0; i < image->unit_count; i++)
+		for (size_t k = 0; k < sizeof(c_languages) / sizeof(c_languages[0]); k++)
+			in_c += image->units[i].language == c_languages[k];
+	return in_c > 0 && in_c == image->unit_count;
+}
+
+/* Returns a variable's name. If another one has it already, it gets its function or its file, as in gdb. */
+static const char *
+unique_name(struct arena *arena, const struct c_type *globals, const char *name, const char *scope)
+{
+	for (size_t i = 0; i < globals->count; i++)
+		if (strcmp(globals->members[i].name, name) == 0)
+			return unique_name(arena, globals, arena_printf(arena, "%s::%s", scope, name), scope);
+	return name;
+}
+
+/* A linked node has none: it would share them with the other nodes. */
+const struct c_type *
+c_symbols_globals(struct image *image)
+{
+	struct arena *arena = &image->execution->arena;
+	struct c_type *globals = arena_zero(arena, sizeof(*globals));
+	const char *fields[IMAGE_FIELDS];
+	size_t capacity = 0;
+
+	globals->kind = C_STRUCT;
+	for (size_t i = 0; i < image->unit_count && image->execution->linked == NULL; i++) {
+		const char *file = strrchr(image->units[i].path, '/') + 1;
+
+		for (char *answer = image_ask(image, "variables %" PRIu64, image->units[i].number);
+		     image_next(&answer, fields);) {
+			struct c_member member;
+
+			if (number(fields[2]) != 0)
+				continue;
+			member = (struct c_member){
+			    .name = unique_name(arena, globals, fields[3], *fields[4] != '\0' ? fields[4] : file),
+			    .type = type_of(image, number(fields[0])),
+			    .offset = 8 * number(fields[1])};
+			ARRAY_GROW(globals->members, globals->count, capacity);
+			globals->members[globals->count++] = member;
+		}
+	}
+	return globals;
+}
+
+/* ---- the state -------------------------------------------------------------------- */
+
+static bool
+defines(struct image *image, const struct image_unit *unit, uint64_t address)
+{
+	const char *fields[IMAGE_FIELDS];
+
+	for (char *answer = image_ask(image, "variables %" PRIu64, unit->number); image_next(&answer, fields);)
+		if (number(fields[1]) == address)
+			return true;
+	return false;
+}
+
+static bool
+is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || c == '_';
+}
+
+/* Returns whether a line has a type's name, and then ")" for its size or "*" for a pointer to it. */
+static bool
+names_state(const char *line, const char *type)
+{
+	const char next = strstr(line, "state_size") != NULL ? ')' : strstr(line, "node_state(") != NULL ? '*' : '\0';
+
+	for (const char *at = line; next != '\0' && (at = strstr(at, type)) != NULL; at++)
+		if ((at == line || !is_in_name(at[-1])) && *code_unindented(at + strlen(type)) == next)
+			return true;
+	return false;
+}
+
+/* Returns whether a line gives a variable the result of node_state(), perhaps with a cast. */
+static bool
+gets_state(const char *line, const char *variable)
+{
+	for (const char *at = line; (at = strstr(at, variable)) != NULL; at++) {
+		const char *value = code_unindented(at + strlen(variable));
+
+		if ((at > line && is_in_name(at[-1])) || *value != '=')
+			continue;
+		if (*(value = code_unindented(value + 1)) == '(' && strchr(value, ')') != NULL)
+			value = code_unindented(strchr(value, ')') + 1);
+		if (image_begins(value, "node_state("))
+			return true;
+	}
+	return false;
+}
+
+/* Looks for `struct kafka *k = node_state(n)`. With `is_array` the state may hold several such items. */
+static struct c_variable
+find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, bool is_array)
+{
+	const char *fields[IMAGE_FIELDS];
+
+	for (char *answer = image_ask(image, "pointers %" PRIu64, unit->number); image_next(&answer, fields);) {
+		const struct code_file *file = execution_file(image->execution, fields[3]);
+		const uint64_t line = number(fields[1]);
+		const struct c_type *type;
+		struct c_type *array;
+
+		if (line == 0 || line > (uint64_t)file->count || !gets_state(file->lines[line], fields[2]))
+			continue;
+		if ((type = type_of(image, number(fields[0])))->size == size)
+			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : fields[2], .type = type};
+		if (!is_array || type->size == 0 || size % type->size != 0)
+			continue;
+		array = arena_alloc(&image->execution->arena, sizeof(*array));
+		*array = (struct c_type){.kind = C_ARRAY, .name = "", .size = size, .target = type};
+		return (struct c_variable){.name = fields[2], .type = array};
+	}
+	return (struct c_variable){0};
+}
+
+/* Looks for `.state_size = sizeof(struct kafka)`, or for a cast of node_state(). */
+static struct c_variable
+find_named_type(struct image *image, const struct image_unit *unit, uint64_t size)
+{
+	const struct code_file *file = execution_file(image->execution, unit->path);
+	const char *fields[IMAGE_FIELDS];
+
+	for (char *answer = image_ask(image, "types %" PRIu64, unit->number); image_next(&answer, fields);) {
+		for (int i = 1; number(fields[1]) == size && i <= file->count; i++) {
+			const struct c_type *type;
+
+			if (!names_state(file->lines[i], fields[2]))
+				continue;
+			type = type_of(image, number(fields[0]));
+			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : "state", .type = type};
+		}
+	}
+	return (struct c_variable){0};
+}
+
+static struct c_variable
+find_state(struct image *image, const struct image_unit *unit, uint64_t size)
+{
+	struct c_variable state = find_pointer(image, unit, size, false);
+
+	if (state.type == NULL)
+		state = find_named_type(image, unit, size);
+	return state.type != NULL ? state : find_pointer(image, unit, size, true);
+}
+
+/* eddy has the algorithms of all built-in nodes in it, so the unit of the program comes first. */
+struct c_variable
+c_symbols_state(struct image *image, uint64_t program, uint64_t size)
+{
+	struct c_variable state = {0};
+	size_t own = 0;
+
+	while (own < image->unit_count && !defines(image, &image->units[own], program))
+		own++;
+	for (size_t i = 0; own < image->unit_count && i < image->unit_count && state.type == NULL; i++)
+		state = find_state(image, &image->units[(own + i) % image->unit_count], size);
+	return state.type != NULL ? state : (struct c_variable){.name = "node_state()", .type = type_of(image, 0)};
+}
+#endif

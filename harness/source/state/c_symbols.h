@@ -1,0 +1,19 @@
+/* Finds the variables of a program in C and their types, by asking eddy-symbols (symbols/types.h). */
+#ifndef C_SYMBOLS_H
+#define C_SYMBOLS_H
+
+#include "c_type.h"
+#include "harness/source/image.h"
+
+/* Returns whether all the user's code is in C. */
+bool c_symbols_is_c(const struct image *);
+/* Returns the user's global and static variables that are not const, as c_reader_read() takes them. */
+const struct c_type *c_symbols_globals(struct image *);
+/*
+ * Returns the type and the name of what node_state() returns, for the struct program at an address. That is a void
+ * pointer, so the source has to tell: the type has `size` bytes, and is named with node_state() or with .state_size.
+ * If none is, the type is C_UNKNOWN.
+ */
+struct c_variable c_symbols_state(struct image *, uint64_t program, uint64_t size);
+
+#endif

@@ -1,0 +1,24 @@
+/*
+ * Takes the readings of a program in C for state_steps.h. It does nothing for other languages.
+ *
+ * On eddy's runtime, a step is a call of node_turn() or of node_receive(). In any other program it is a turn.
+ */
+#ifndef C_WATCH_H
+#define C_WATCH_H
+
+#include "harness/source/image.h"
+
+/* To be called when a step has begun with a turn. */
+void c_watch_begin(struct execution *, int node);
+/* For a thread at the beginning of one of these two functions, with its registers loaded. */
+void c_watch_runtime(struct image *, const struct thread *, int node, bool receives);
+/* For a thread that is about to run a line. `has_seen_all`: no line has run unseen since the last visit. */
+void c_watch_line(struct image *, const struct thread *, int node, bool has_seen_all);
+/* To be called before a step ends, while the process is still there. */
+void c_watch_settle(struct execution *, int node);
+/* The same for a process that gets a fatal signal, or exits. That ends its step. */
+void c_watch_crash(struct execution *, int node);
+/* To be called when it is gone. */
+void c_watch_forget(struct execution *, int node);
+
+#endif

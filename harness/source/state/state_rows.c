@@ -1,0 +1,337 @@
+/* Several short changes share a line. A whole explanation leaves nothing out, and any other has limits. */
+#include "state_rows.h"
+
+#include <sys/param.h>
+
+#include <stdlib.h>
+
+#include "common/toolkit/array.h"
+#include "harness/value/bisect.h"
+
+#define COLUMNS      88 /* of a line with its place */
+#define STEP_LINES   3
+#define REPEAT_STEPS 3 /* of a node for a row that is repeated: the first ones, and the last */
+
+enum role {
+	ROLE_SENDS,   /* it has sent the row on a timer */
+	ROLE_REQUEST, /* it has got the row's message, */
+	ROLE_REPLY,   /* or the reply to that */
+	ROLE_TIMER,   /* it has run on a timer after the row, and has sent none that is shown */
+};
+
+struct placed {
+	const struct value *step;
+	const char *node;
+	enum role role;
+	const struct trace_message *message; /* NULL for ROLE_TIMER */
+	bool is_repeat;                      /* the message is one that is folded into the row, or a second copy */
+};
+
+struct row_steps {
+	struct placed *items;
+	size_t count, capacity;
+};
+
+struct writer {
+	struct explanation *e;
+	struct arena *arena;
+	struct explanation_row *row;
+	struct explanation_change *last;
+};
+
+static const struct value *
+changes_of(const struct placed *p)
+{
+	return evidence_field(p->step, "changed");
+}
+
+/* ---- the row of a step --------------------------------------------------------------- */
+
+static const struct trace_message *
+message_with(const struct trace *trace, const struct value *id)
+{
+	size_t i;
+
+	if (id->type != VALUE_INT)
+		return NULL;
+	BISECT(i, 0, trace->message_count, trace->messages[i].id >= id->integer);
+	return i < trace->message_count && trace->messages[i].id == id->integer ? &trace->messages[i] : NULL;
+}
+
+/* Returns the index of the row that stands for a message, or SIZE_MAX. `indices` has one more, by rows' numbers. */
+static size_t
+index_of(const struct explanation *e, const size_t *indices, const struct trace_message *m)
+{
+	const size_t number = m != NULL ? transcript_entry(&e->transcript, m)->row : 0;
+
+	return (number != 0 ? indices[e->slice.shown_as[number]] : 0) - 1;
+}
+
+/* Returns the index of the last row up to a time, or SIZE_MAX. What follows the very last one explains nothing. */
+static size_t
+index_before(const struct explanation *e, int64_t time_ns)
+{
+	size_t i;
+
+	BISECT(i, 0, e->row_count, e->rows[i].time_ns > time_ns);
+	return i < e->row_count || e->is_whole ? i - 1 : SIZE_MAX;
+}
+
+static size_t
+place_step(const struct explanation *e, const size_t *indices, struct placed *p)
+{
+	const struct value *sent = evidence_field(p->step, "sent");
+	const struct trace *trace = e->transcript.trace;
+
+	if (value_get(p->step, "after") != NULL) {
+		if ((p->message = message_with(trace, evidence_field(p->step, "after"))) == NULL)
+			return SIZE_MAX;
+		p->role = transcript_entry(&e->transcript, p->message)->request != NULL ? ROLE_REPLY : ROLE_REQUEST;
+		return index_of(e, indices, p->message);
+	}
+	p->role = ROLE_SENDS;
+	for (size_t i = 0; i < evidence_length(sent); i++)
+		if (index_of(e, indices, p->message = message_with(trace, evidence_item(sent, i))) != SIZE_MAX &&
+		    transcript_entry(&e->transcript, p->message)->request == NULL)
+			return index_of(e, indices, p->message);
+	p->role = ROLE_TIMER;
+	p->message = NULL;
+	return e->slice.left_out == 0 ? index_before(e, evidence_number(p->step, "time")) : SIZE_MAX;
+}
+
+static bool
+is_alike(const struct placed *a, const struct placed *b)
+{
+	return a->role == b->role && strcmp(a->node, b->node) == 0;
+}
+
+static void
+add_step(struct explanation *e, struct row_steps *rows, const size_t *indices, const struct value *step)
+{
+	struct placed p = {.step = step, .node = evidence_text(step, "node")};
+	const size_t index = place_step(e, indices, &p);
+	struct row_steps *row;
+
+	if (index == SIZE_MAX)
+		return;
+	row = &rows[index];
+	if (p.message != NULL)
+		p.is_repeat = transcript_entry(&e->transcript, p.message)->row != e->rows[index].shown->number;
+	for (size_t i = 0; i < row->count && !p.is_repeat && p.message != NULL; i++)
+		p.is_repeat = is_alike(&row->items[i], &p) && row->items[i].message == p.message;
+	ARRAY_GROW(row->items, row->count, row->capacity);
+	row->items[row->count++] = p;
+}
+
+/* ---- lines -------------------------------------------------------------------------- */
+
+/* Nodes that have got one message and have changed the same share their line. */
+static void
+add_line(struct writer *w, const char *who, const char *text, const char *place)
+{
+	struct explanation_change *change, *last = w->last;
+	const char *colon = last != NULL ? strstr(last->text, ": ") : NULL;
+
+	if (colon != NULL && *who != ' ' && strchr(who, ' ') == NULL && strcmp(colon + 2, text) == 0 &&
+	    strstr(last->text, " at ") == NULL && strstr(last->text, who) != last->text &&
+	    strcmp(last->place != NULL ? last->place : "", place != NULL ? place : "") == 0) {
+		last->text = arena_printf(w->arena, "%.*s, %s: %s", (int)(colon - last->text), last->text, who, text);
+		return;
+	}
+	change = arena_alloc(w->arena, sizeof(*change));
+	*change = (struct explanation_change){
+	    .text = arena_printf(w->arena, "%s%s %s", who, *who != ' ' ? ":" : " ", text), .place = place};
+	for (char *tab = (char *)(uintptr_t)change->text; (tab = strchr(tab, '\t')) != NULL;)
+		*tab = ' ';
+	if (last != NULL)
+		last->next = change;
+	else
+		w->row->changes = change;
+	w->last = change;
+}
+
+static const char *
+who_of(const struct writer *w, const struct placed *p, bool needs_time)
+{
+	const char *time = words_time(w->arena, evidence_number(p->step, "time"));
+
+	if (p->role == ROLE_TIMER)
+		return arena_printf(w->arena, "%s on a timer at %s", p->node, time);
+	if (p->role == ROLE_REPLY)
+		return arena_printf(
+		    w->arena, "%s at the reply%s%s", p->node, p->is_repeat ? " at " : "", p->is_repeat ? time : "");
+	return p->is_repeat || needs_time ? arena_printf(w->arena, "%s at %s", p->node, time) : p->node;
+}
+
+/* Returns "node.c:12, 14" for "node.c:12" and "node.c:14". Returns NULL if two changes cannot share a line. */
+static const char *
+join_places(struct arena *arena, const char *places, const char *place)
+{
+	const size_t file = strcspn(place, ":") + 1;
+	const char *last = strrchr(places, ' ') != NULL ? strrchr(places, ' ') + 1 : places + MIN(file, strlen(places));
+
+	if (*places == '\0' || *place == '\0' || file > strlen(place))
+		return strcmp(places, place) == 0 ? places : NULL;
+	if (strncmp(places, place, file) != 0)
+		return NULL;
+	return strcmp(last, place + file) == 0 ? places : arena_printf(arena, "%s, %s", places, place + file);
+}
+
+/* Adds one line with the changes from `*next` on. The function stands before the place if there is room for it. */
+static void
+add_packed(struct writer *w, const char *who, const struct value *changes, size_t *next)
+{
+	const struct value *first = evidence_item(changes, (*next)++);
+	const char *text = evidence_text(first, "text"), *places = evidence_text(first, "place"), *joined;
+	const char *function = evidence_text(first, "function");
+
+	for (; *next < evidence_length(changes); ++*next) {
+		const struct value *change = evidence_item(changes, *next);
+
+		if ((joined = join_places(w->arena, places, evidence_text(change, "place"))) == NULL ||
+		    strlen(who) + strlen(text) + strlen(evidence_text(change, "text")) + strlen(joined) + 6 > COLUMNS)
+			break;
+		text = words_join(w->arena, text, "; ", evidence_text(change, "text"));
+		places = joined;
+		function = strcmp(function, evidence_text(change, "function")) == 0 ? function : "";
+	}
+	if (*function != '\0' && strlen(who) + strlen(text) + strlen(function) + strlen(places) + 6 <= COLUMNS)
+		places = words_join(w->arena, function, ", ", places);
+	add_line(w, who, text, *places != '\0' ? places : NULL);
+}
+
+static void
+add_changes(struct writer *w, const struct placed *p, const struct value *changes)
+{
+	const char *who = who_of(w, p, false);
+	size_t next = 0, more;
+
+	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || w->e->is_whole); line++) {
+		add_packed(w, who, changes, &next);
+		who = arena_printf(w->arena, "%*s", (int)strlen(p->node), "");
+	}
+	more = evidence_length(changes) - next + (size_t)evidence_number(p->step, "more");
+	if (more > 0 && next > 0)
+		w->last->text = arena_printf(w->arena, "%s; and %zu more", w->last->text, more);
+}
+
+/* ---- the steps of a row -------------------------------------------------------------- */
+
+/* Returns how many steps like this one have changes, before or behind it. */
+static size_t
+count_alike(const struct row_steps *row, const struct placed *p, bool behind)
+{
+	size_t count = 0;
+
+	for (const struct placed *other = behind ? p + 1 : row->items; other < (behind ? row->items + row->count : p);
+	     other++)
+		count += is_alike(other, p) && evidence_length(changes_of(other)) > 0;
+	return count;
+}
+
+/* Returns the changes of a step on a timer that no later one of this row changes again, as those of a clock. */
+static const struct value *
+lasting_changes(struct arena *arena, const struct row_steps *row, const struct placed *p)
+{
+	struct value *lasting = value_collection(arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < evidence_length(changes_of(p)); i++) {
+		const struct value *change = evidence_item(changes_of(p), i);
+		bool is_last = true;
+
+		for (const struct placed *later = p + 1; is_last && later < row->items + row->count; later++)
+			for (size_t k = 0; is_alike(later, p) && k < evidence_length(changes_of(later)); k++)
+				is_last &= strcmp(evidence_text(change, "name"),
+					       evidence_text(evidence_item(changes_of(later), k), "name")) != 0;
+		if (is_last)
+			value_push(arena, lasting, change);
+	}
+	return lasting;
+}
+
+/* Returns how often a node has got the messages that a row stands for. */
+static size_t
+count_arrivals(const struct explanation *e, size_t number, int node)
+{
+	size_t count = 0;
+
+	for (; number != 0; number = e->slice.next[number])
+		for (size_t i = 0; i < e->transcript.rows[number].message_count; i++)
+			if (e->transcript.rows[number].message[i].dest == node)
+				count += (size_t)e->transcript.rows[number].message[i].copies;
+	return count;
+}
+
+/*
+ * Says that a peer's message has changed nothing, once for a row. A reply gets no such line, since its callback may
+ * keep what it learns in its own argument.
+ */
+static void
+add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
+{
+	const struct trace *trace = w->e->transcript.trace;
+	const char *words = evidence_text(p->step, "quiet");
+	size_t same = 0;
+
+	if (*words == '\0' || p->role != ROLE_REQUEST || trace->endpoints[p->message->src].kind != ENDPOINT_NODE)
+		return;
+	for (const struct placed *other = row->items; other < row->items + row->count; other++) {
+		if (!is_alike(other, p) || strcmp(evidence_text(other->step, "quiet"), words) != 0)
+			continue;
+		if (other < p)
+			return;
+		same++;
+	}
+	if (same == count_arrivals(w->e, w->row->shown->number, p->message->dest))
+		add_line(w, p->node, words, NULL);
+	else
+		add_line(w, who_of(w, p, true), words, NULL);
+}
+
+static void
+write_row(struct writer *w, const struct row_steps *row)
+{
+	for (const struct placed *p = row->items; p < row->items + row->count; p++) {
+		size_t before, behind;
+
+		if (evidence_length(changes_of(p)) == 0) {
+			add_quiet(w, row, p);
+			continue;
+		}
+		before = count_alike(row, p, false);
+		behind = count_alike(row, p, true);
+		if (p->role == ROLE_TIMER && !w->e->is_whole)
+			add_changes(w, p, lasting_changes(w->arena, row, p));
+		else if (w->e->is_whole || before + 1 < REPEAT_STEPS || behind == 0)
+			add_changes(w, p, changes_of(p));
+		else if (before + 1 == REPEAT_STEPS)
+			add_line(w, p->node,
+			    arena_printf(w->arena, "... %s with changes", words_count(w->arena, behind, "more step")),
+			    NULL);
+	}
+}
+
+void
+state_rows_attach(struct explanation *e, const struct value *steps)
+{
+	struct row_steps *rows;
+	size_t *indices;
+
+	if (evidence_length(steps) == 0 || e->row_count == 0)
+		return;
+	rows = memory_zero(e->row_count * sizeof(*rows));
+	indices = memory_zero((e->transcript.count + 1) * sizeof(*indices));
+	for (size_t i = 0; i < e->row_count; i++)
+		if (e->rows[i].shown != NULL)
+			indices[e->rows[i].shown->number] = i + 1;
+	for (size_t i = 0; i < evidence_length(steps); i++)
+		add_step(e, rows, indices, evidence_item(steps, i));
+	for (size_t i = 0; i < e->row_count; i++) {
+		e->rows[i].changes = NULL;
+		if (rows[i].count > 0)
+			write_row(&(struct writer){.e = e, .arena = &e->arena, .row = &e->rows[i]}, &rows[i]);
+		free(rows[i].items);
+	}
+	free(indices);
+	free(rows);
+}

@@ -1,0 +1,15 @@
+/*
+ * Puts what steps have changed under the rows of an explanation.
+ *
+ * A step belongs to the row of its message. One on a timer belongs to the first row that it has sent, or else it
+ * follows the last row before its time.
+ */
+#ifndef STATE_ROWS_H
+#define STATE_ROWS_H
+
+#include "harness/explain/explanation.h"
+
+/* Sets the `changes` of the rows from those of source.json, which may be NULL or damaged. */
+void state_rows_attach(struct explanation *, const struct value *steps);
+
+#endif
