@@ -151,20 +151,38 @@ checked_options_leave(struct options *o)
 	return true;
 }
 
-void
-checked_options_use(struct options *o)
+static void
+replace_node(struct node_options *node, const char *checked_program)
 {
-	struct node_options *node = &o->test.cluster.node;
-
-	node->bin = checked_options_program(o);
-	o->bin_source = o->in_c;
-	o->race_detector = false; /* it had no effect */
+	node->bin = checked_program;
 	node->checked = true;
 	if (node->program != NULL) {
 		node->program = NULL;
 		node->as_linked = node->cooperative = true;
 		node->simulator = vtime_cooperative;
 	}
+}
+
+void
+checked_options_use(struct options *o)
+{
+	replace_node(&o->test.cluster.node, checked_options_program(o));
+	o->bin_source = o->in_c;
+	o->race_detector = false; /* it had no effect */
 	if (o->test.repeat.options != NULL)
 		o->test.repeat.options = o;
+}
+
+bool
+checked_options_use_in_test(struct test_options *test)
+{
+	struct node_options *node = &test->cluster.node;
+	struct arena arena = {0};
+	const char *word = node->program != NULL ? bare_word_in_c(&arena, test->program_name) : node->bin;
+	const char *program = word != NULL && !node->checked ? bin_source_program(word, BIN_CHECKED) : NULL;
+
+	if (program != NULL)
+		replace_node(node, program);
+	arena_free(&arena);
+	return program != NULL;
 }

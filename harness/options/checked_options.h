@@ -29,6 +29,8 @@ const char *checked_options_program(const struct options *);
 
 /* Puts that program in place of the plain node, in such a way that a simulation stays the same run. */
 void checked_options_use(struct options *);
+/* The same for a test without its command line. Returns false if this command has made no such build. */
+bool checked_options_use_in_test(struct test_options *);
 /* Puts the plain program in place of a checked one. Returns false if the options have no such pair. */
 bool checked_options_leave(struct options *);
 

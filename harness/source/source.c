@@ -339,19 +339,8 @@ source_is_observable(const struct test_options *test)
 static bool
 use_unoptimised(struct source_replay *r)
 {
-	struct options options;
-
-	if (r->test.repeat.options == NULL)
-		return false;
-	options = *r->test.repeat.options;
-	options.test = r->test;
-	options.test.repeat.options = NULL;
-	if (checked_options_program(&options) == NULL)
-		return false;
 	r->follower.may_be_longer |= r->test.cluster.node.program != NULL;
-	checked_options_use(&options);
-	r->test.cluster.node = options.test.cluster.node;
-	return true;
+	return checked_options_use_in_test(&r->test);
 }
 
 /* With `is_stand_in` it watches an unoptimised build, and returns NULL unless that has repeated the run exactly. */

@@ -275,7 +275,7 @@ find_state(struct image *image, const struct image_unit *unit, uint64_t size)
 	return state.type != NULL ? state : find_pointer(image, unit, size, true);
 }
 
-/* eddy has the algorithms of all built-in nodes in it, so the unit of the program comes first. */
+/* eddy has the algorithms of all built-in nodes in it, so the unit of the program comes first, if it has one. */
 struct c_variable
 c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 {
@@ -284,7 +284,7 @@ c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 
 	while (own < image->unit_count && !defines(image, &image->units[own], program))
 		own++;
-	for (size_t i = 0; own < image->unit_count && i < image->unit_count && state.type == NULL; i++)
+	for (size_t i = 0; i < image->unit_count && state.type == NULL; i++)
 		state = find_state(image, &image->units[(own + i) % image->unit_count], size);
 	return state.type != NULL ? state : (struct c_variable){.name = "node_state()", .type = type_of(image, 0)};
 }
