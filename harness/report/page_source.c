@@ -16,14 +16,15 @@ struct copier {
 	const struct trace *trace;
 	const size_t *numbers;
 	const struct value *source;
-	struct buffer files, texts, turns, senders, rows; /* each item follows a comma */
+	struct buffer files, texts, turns, senders, changes, rows; /* each item follows a comma */
 	struct number_map known_files, known_texts, known_turns;
 };
 
 static bool
 is_full(const struct copier *c)
 {
-	return c->files.length + c->texts.length + c->turns.length + c->senders.length > SOURCE_BYTES;
+	return c->files.length + c->texts.length + c->turns.length + c->senders.length + c->changes.length >
+	       SOURCE_BYTES;
 }
 
 /* Returns whether the key is new. */
@@ -158,6 +159,26 @@ copy_part(struct copier *c, bool told)
 }
 
 static void
+copy_changes(struct copier *c, const struct value *step)
+{
+	const struct value *changed = value_get(step, "changed");
+	const struct trace_message *m = message_under(c, step, "after");
+
+	if ((m != NULL && number_on_page(c, m) < 0) ||
+	    (evidence_length(changed) == 0 && value_get(step, "quiet") == NULL))
+		return;
+	buffer_printf(&c->changes, ",\n[%lld,%ld,%lld", (long long)evidence_number(step, "time") / 1000,
+	    number_on_page(c, m), (long long)evidence_number(step, "more"));
+	add_excerpt(&c->changes, evidence_text(step, "node"));
+	add_excerpt(&c->changes, evidence_text(step, "quiet"));
+	for (size_t i = 0; i < evidence_length(changed); i++) {
+		add_excerpt(&c->changes, evidence_text(evidence_item(changed, i), "text"));
+		add_excerpt(&c->changes, evidence_text(evidence_item(changed, i), "place"));
+	}
+	buffer_append_char(&c->changes, ']');
+}
+
+static void
 copy_rows(struct copier *c, const struct explanation *e)
 {
 	for (size_t i = 0; e != NULL && i < e->row_count; i++) {
@@ -185,6 +206,8 @@ page_source_write(struct buffer *json, const struct scene *scene, const size_t *
 	if (evidence_length(value_get(r->source, "files")) == 0)
 		return;
 	copy_part(&c, true);
+	for (size_t i = 0; i < evidence_length(value_get(c.source, "changes")) && !is_full(&c); i++)
+		copy_changes(&c, evidence_item(value_get(c.source, "changes"), i));
 	copy_part(&c, false);
 	copy_rows(&c, r->explanation);
 	buffer_printf(json, ",\n\"source\":{\"context\":%d", CONTEXT);
@@ -192,6 +215,7 @@ page_source_write(struct buffer *json, const struct scene *scene, const size_t *
 	put_table(json, "texts", &c.texts);
 	put_table(json, "turns", &c.turns);
 	put_table(json, "senders", &c.senders);
+	put_table(json, "changes", &c.changes);
 	put_table(json, "rows", &c.rows);
 	buffer_append_char(json, '}');
 	number_map_free(&c.known_files);

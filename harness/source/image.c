@@ -216,6 +216,7 @@ load(struct image *image, pid_t pid)
 		image->queue_hook = add_hook(image, "startup_queue_take");
 		image->turn_hook = add_hook(image, "node_turn");
 		image->receive_hook = add_hook(image, "node_receive");
+		image->free_hook = add_hook(image, "node_free");
 	}
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }

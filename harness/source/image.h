@@ -30,11 +30,11 @@ struct image {
 	uint64_t *addresses; /* at which the user's lines begin, ascending */
 	size_t count, capacity;
 	time_t built;
-	const char *newer;                /* a source that has changed since it was built; NULL: none has */
-	uint64_t *code;                   /* native.c: what stands at each address */
-	uint64_t hook;                    /* the address of send_observed() in eddy's runtime; 0: it has none */
-	uint64_t queue_hook;              /* that of startup_queue_take() */
-	uint64_t turn_hook, receive_hook; /* those of node_turn() and node_receive() */
+	const char *newer;   /* a source that has changed since it was built; NULL: none has */
+	uint64_t *code;      /* native.c: what stands at each address */
+	uint64_t hook;       /* the address of send_observed() in eddy's runtime; 0: it has none */
+	uint64_t queue_hook; /* that of startup_queue_take() */
+	uint64_t turn_hook, receive_hook, free_hook; /* those of node_turn(), node_receive() and node_free() */
 };
 
 /* Returns the image of a thread's process, which all nodes share. NULL: it is a tool of the system. */

@@ -189,6 +189,8 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		execution_queue(image->execution, node);
 	} else if (address == image->turn_hook || address == image->receive_hook) {
 		c_watch_runtime(image, t, node, address == image->receive_hook);
+	} else if (address == image->free_hook) {
+		c_watch_end(image->execution, node);
 	} else if ((line = image_line(image, address)) != NULL) {
 		c_watch_line(image, t, node, n->out_count == 0);
 		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
@@ -231,7 +233,7 @@ native_note_end(struct execution *x, const struct thread *stopped, int node, boo
 
 	if (image == NULL || image->language->stack != NULL || !thread_load(&t))
 		return;
-	c_watch_crash(x, node);
+	c_watch_end(x, node);
 	stack = image_unwind(image, &t, !is_exit);
 	(is_exit ? execution_exit : execution_crash)(x, strand_of(image, &t, node), &stack);
 }

@@ -48,6 +48,7 @@ function showDetails(step, filter) {
     incoming ? html("div", "code", linkTo(`from ${incoming.src}`, incoming.sent), incoming.body) : "",
     ...linesOf(filter, step).map(({ text }) => html("div", "code", linkTo("prints", undefined), text)),
     ...step.sent.map(({ dest, body, ends }) => html("div", "code", linkTo(`to ${dest}`, ends[0]), body)),
+    ...showChanges(step),
   );
 }
 

@@ -5,7 +5,8 @@
  *
  * A turn is what one thread ran without a break, so a step may have several. Its `after` is the message that had just
  * arrived, or -1. A sender with `before` is only the last line of the program before a library sent the message. `rows`
- * has the message of each row of the transcript, or -1.
+ * has the message of each row of the transcript, or -1. `changes` has what steps have changed in the variables of their
+ * nodes: a text and a place for each, how many `more` there are, or else the `quiet` words that say that there are none.
  *
  * @typedef {[file: number, number: number, inFunction: string, values?: string]} CodeLine
  * @typedef {{
@@ -14,11 +15,12 @@
  *   texts: [file: number, number: number, text: string, codeless?: number][],
  *   turns: [id: number, node: string, time: number, after: number, ...lines: CodeLine[]][],
  *   senders: [message: number, turn: number, before: number, line: CodeLine][],
+ *   changes: [time: number, after: number, more: number, node: string, quiet: string, ...textsAndPlaces: string[]][],
  * }} Source
  * @typedef {{ ran: boolean, values: string, sends: string[] }} LineNote
  */
 
-const source = run.source ?? { context: 0, rows: [], files: [], texts: [], turns: [], senders: [] };
+const source = run.source ?? { context: 0, rows: [], files: [], texts: [], turns: [], senders: [], changes: [] };
 
 /** @param {[file: number, number: number, ...rest: unknown[]]} line */
 const lineKey = ([file, number]) => `${file}:${number}`;
@@ -35,6 +37,8 @@ const senderOf = new Map(source.senders.map(([index, , before, line]) => [messag
 const linesRun = new Map();
 /** @type {Map<string, number>} how many turns ran each line */
 const lineCounts = new Map();
+/** @type {Map<number, Source["changes"]>} by the indices of steps */
+const changesMade = new Map();
 
 (() => {
   /** @type {Map<number, number[]>} the steps in which each turn sent something */
@@ -42,9 +46,18 @@ const lineCounts = new Map();
   for (const [index, turn] of source.senders) entry(sendings, turn, []).push(messages[index].sent);
   const timers = steps.filter(({ got, lost, fault }) => !got && !lost && !fault);
   const timerAt = new Map(timers.map(({ lane, time, index }) => [`${lanes[lane]} ${time}`, index]));
+  const arrivalOf = (/** @type {number} */ message, /** @type {number} */ time) =>
+    messages[message]?.ends.filter((end) => steps[end].got && steps[end].time <= time).pop();
+  // A turn runs the timers that are due before its message.
+  const turnAt = new Map(steps.filter(({ got }) => got).map(({ lane, time, index }) => [`${lanes[lane]} ${time}`, index]));
 
+  for (const change of source.changes) {
+    const [time, after, , node] = change;
+    const index = arrivalOf(after, time) ?? timerAt.get(`${node} ${time}`) ?? turnAt.get(`${node} ${time}`);
+    if (index !== undefined) entry(changesMade, index, []).push(change);
+  }
   for (const [id, node, time, after, ...lines] of source.turns.sort((a, b) => a[0] - b[0])) {
-    const arrival = messages[after]?.ends.filter((end) => steps[end].got && steps[end].time <= time).pop();
+    const arrival = arrivalOf(after, time);
     const timer = arrival !== undefined && steps[arrival].time === time ? undefined : timerAt.get(`${node} ${time}`);
     for (const index of new Set([arrival, timer, ...(sendings.get(id) ?? [])]))
       if (index !== undefined) entry(linesRun, index, []).push(...lines);
@@ -133,6 +146,20 @@ function showCode(role, { lane, index, got, lost, fault, time }, sent) {
   }
   const title = lines.length > 0 ? `ran the lines with * ${when}` : `sent from here ${when}`;
   return html("div", "listing", html("h3", "", `${who} ${title}`), ...listings);
+}
+
+/**
+ * What a step has changed in the variables of its node, a line for each change.
+ * @param {Step} step
+ */
+function showChanges({ index }) {
+  const line = (/** @type {string} */ text, /** @type {string} */ place) =>
+    html("div", "code change", printable(text), place ? html("span", "place", printable(place)) : "");
+  return (changesMade.get(index) ?? []).flatMap(([, , more, node, quiet, ...parts]) => [
+    ...parts.flatMap((text, i) => (i % 2 === 0 ? [line(`${node}: ${text}`, parts[i + 1])] : [])),
+    ...(more > 0 ? [line(`${node}: ${more} more changes`, "")] : []),
+    ...(quiet ? [line(`${node}: ${quiet}`, "")] : []),
+  ]);
 }
 
 /**

@@ -21,8 +21,8 @@ ITEMS_MAX = 5000
 TEXT_MAX = 2000
 PLAIN = (type(None), bool, int, float, complex)
 # Their objects hold nothing of an algorithm.
-MACHINE_MODULES = {"_io", "_random", "_thread", "argparse", "builtins", "concurrent", "functools", "io", "logging",
-                   "random", "re", "selectors", "socket", "threading", "types", "typing", "__future__"}
+MACHINE_MODULES = {"_io", "_random", "_thread", "argparse", "concurrent", "functools", "io", "logging", "random",
+                   "re", "selectors", "socket", "threading", "types", "typing", "__future__"}
 MACHINE_CLASSES = {"BoundedSemaphore", "Condition", "Lock", "Semaphore", "StreamReader", "StreamReaderProtocol",
                    "StreamWriter", "Task", "TimerHandle", "_UnixSelectorEventLoop", "_UnixReadPipeTransport"}
 # Their objects are plain values, or say all in their repr().
@@ -96,11 +96,19 @@ def find_temporaries(text: str) -> dict[str, set[str]]:
     return {name: scope.in_loops - scope.kept - shared for name, scope in scopes.items()}
 
 
+def is_definition(name: str, value: object) -> bool:
+    """Returns whether it is a module, a function under its own name, or somebody else's class."""
+    if type(value) is FunctionType:
+        return value.__name__ == name
+    return type(value) is ModuleType or (issubclass(type(value), type) and is_machine(value))
+
+
 def own_variables(path: str, scope: str, variables: dict[str, Any]) -> Iterator[tuple[str, Any]]:
     if path not in temporaries:
         temporaries[path] = find_temporaries(texts[path])
     passing = temporaries[path].get(scope, set())
-    return ((name, value) for name, value in list(variables.items()) if name not in passing and name[:2] != "__")
+    return ((name, value) for name, value in list(variables.items())
+            if name not in passing and name[:2] != "__" and not is_definition(name, value))
 
 
 def is_helper(path: str) -> bool:
@@ -140,6 +148,8 @@ def is_machine(value: object) -> bool:
         return False
     if issubclass(kind, type):
         return not is_own_class(value)  # type: ignore[arg-type]
+    if kind is object or kind is ModuleType or (kind.__module__ == "builtins" and callable(value)):
+        return True
     if kind.__name__ in ("Event", "SimpleNamespace"):
         return False
     return package_of(kind) in MACHINE_MODULES or (package_of(kind) in ("asyncio", "_asyncio")
@@ -169,7 +179,7 @@ def attributes(value: object) -> Iterator[tuple[str, Any]] | None:
 
 class Reader:
     def __init__(self) -> None:
-        self.items = 0
+        self.items, self.limit = 0, ITEMS_MAX
         self.names: dict[int, str] = {}  # of the objects that were met, and of the collections around the present one
 
     def leaf(self, value: Any) -> str | None:
@@ -179,12 +189,12 @@ class Reader:
             return text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}... ({len(text)}, {hash(text):x})"
         if any(base.__module__ == "enum" for base in kind.__mro__):
             return f"{kind.__name__}.{vars(value).get('_name_')}"
-        if kind.__module__ in VALUE_MODULES and " at 0x" not in repr(value):
+        if (kind is range or kind.__module__ in VALUE_MODULES) and " at 0x" not in repr(value):
             return repr(value)
         if kind is tuple and len(value) <= DEPTH_MAX and all(type(item) in (*PLAIN, str) for item in value):
             return repr(value)
         if is_machine(value):
-            return f"<{value.__name__ if kind in (FunctionType, ModuleType) else kind.__name__}>"
+            return f"<{value.__name__ if kind is FunctionType else kind.__name__}>"
         return None
 
     def key(self, value: object, depth: int) -> str:
@@ -194,7 +204,7 @@ class Reader:
     def collect(self, kind: str, items: Iterable[tuple[Any, Any]], name: str, depth: int) -> list[Any]:
         tree: list[Any] = [kind]
         for key, value in items:
-            if self.items >= ITEMS_MAX:
+            if self.items >= self.limit:
                 return [*tree, True]
             if kind == "list":
                 tree.append(self.read(value, f"{name}[{key}]", depth))
@@ -203,10 +213,10 @@ class Reader:
             elif kind == "map":
                 key = self.key(key, depth)
                 tree += key, self.read(value, f"{name}[{key}]", depth)
-            elif not is_machine(value):
-                part = self.read(value, f"{name}.{key}" if name else str(key), depth)
-                if part != ["record"]:
-                    tree += str(key), part
+            else:  # a large member must leave something for the later ones
+                limit, self.limit = self.limit, self.limit - (self.limit - self.items) // 4
+                tree += str(key), self.read(value, f"{name}.{key}" if name else str(key), depth)
+                self.limit = limit
         return tree
 
     def read(self, value: Any, name: str, depth: int) -> Any:

@@ -69,7 +69,7 @@ read_object(struct state_reading *r, struct c_memory *m, uint64_t table, int dep
 	for (uint64_t link = c_memory_word(m, ring + WORD); link != ring; link = c_memory_word(m, link + WORD)) {
 		const struct datum *key = read_key(r, m, link + 4 * WORD);
 
-		if (d->count == count || r->work >= DATUM_ITEMS_MAX || key->is_partial) {
+		if (d->count == count || r->work >= r->limit || key->is_partial) {
 			datum_cut(d);
 			break;
 		}
@@ -87,7 +87,7 @@ read_array(struct state_reading *r, struct c_memory *m, uint64_t array, int dept
 
 	if (count > c_memory_word(m, array))
 		return c_json_unreadable(r, m);
-	while (d->count < count && r->work < DATUM_ITEMS_MAX)
+	while (d->count < count && r->work < r->limit)
 		datum_add(&r->arena, d, NULL, c_json_read(r, m, c_memory_word(m, items + d->count * WORD), depth + 1));
 	if (d->count < count)
 		datum_cut(d);
@@ -114,7 +114,7 @@ c_json_read(struct state_reading *r, struct c_memory *m, uint64_t address, int d
 	const uint64_t rest = address + HEAD, references = c_memory_word(m, address + WORD);
 	const uint32_t type = (uint32_t)c_memory_word(m, address);
 
-	if (++r->work > DATUM_ITEMS_MAX || depth > DATUM_DEPTH_MAX)
+	if (++r->work > r->limit || depth > DATUM_DEPTH_MAX)
 		return &datum_unread;
 	if (c_memory_block(m, address) == C_MEMORY_FREED)
 		return datum_opaque(&r->arena, "<freed>");

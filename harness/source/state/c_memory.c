@@ -29,6 +29,8 @@ page_at(struct c_memory *m, uint64_t address)
 {
 	char *page;
 
+	if (m->last_page != NULL && m->last_address == address)
+		return m->last_page;
 	if (!number_map_has(&m->pages, address)) {
 		if (m->pages.count == C_MEMORY_PAGES_MAX) {
 			m->is_exhausted = true;
@@ -37,7 +39,8 @@ page_at(struct c_memory *m, uint64_t address)
 		page = arena_alloc(&m->arena, C_MEMORY_PAGE);
 		number_map_add(&m->pages, address, m->read_page(m->arg, address, page) ? (int64_t)(intptr_t)page : 0);
 	}
-	return (const char *)(intptr_t)*number_map_add(&m->pages, address, 0);
+	m->last_address = address;
+	return m->last_page = (const char *)(intptr_t)*number_map_add(&m->pages, address, 0);
 }
 
 bool
@@ -79,9 +82,11 @@ shadow_of(struct c_memory *m, uint64_t address)
 static uint64_t
 sanitized_block(struct c_memory *m, uint64_t address)
 {
-	uint64_t size = 0;
+	uint64_t size = 0, shadows;
 	int shadow;
 
+	while (c_memory_read(m, (address + size) / WORD + SHADOW_OFFSET, &shadows, sizeof(shadows)) && shadows == 0)
+		size += WORD * sizeof(shadows);
 	while ((shadow = shadow_of(m, address + size)) == 0)
 		size += WORD;
 	return shadow > 0 && shadow < WORD ? size + (uint64_t)shadow : size;

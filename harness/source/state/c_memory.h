@@ -16,6 +16,8 @@ struct c_memory {
 
 	struct arena arena;
 	struct number_map pages;
+	uint64_t last_address; /* of the page that was last used, if that could be read */
+	const char *last_page;
 	bool is_exhausted; /* it has refused a page because of the limit */
 };
 

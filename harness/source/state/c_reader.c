@@ -13,6 +13,7 @@
 
 #define ARRAY_BYTES_MAX ((uint64_t)2 << 20) /* the rest of a larger array is not read */
 #define BYTES_PER_ITEM  512                 /* of memory that is only scanned, in the count of work */
+#define UNSET           0xbe                /* AddressSanitizer fills a new block with it */
 #define LINKS_MAX       8                   /* of a struct to its own kind */
 #define NESTING_MAX     4                   /* of structs around such a link */
 
@@ -93,25 +94,33 @@ hide_bytes(struct reader *r, uint64_t address, uint64_t length)
 	return length <= ARRAY_BYTES_MAX;
 }
 
-/* Returns the length of some memory without the zeros at its end. Unreadable bytes are no zeros. */
+/* Returns the length of some memory without the bytes at its end that have this value. */
 static uint64_t
-without_zeros(struct reader *r, uint64_t address, uint64_t length)
+without(struct reader *r, unsigned char filling, uint64_t address, uint64_t length)
 {
-	static const char zeros[C_MEMORY_PAGE];
-	char page[C_MEMORY_PAGE];
+	unsigned char page[C_MEMORY_PAGE];
 
 	for (size_t part; length > 0; length -= part) {
 		part = MIN(sizeof(page), length);
 		r->reading->work += part / BYTES_PER_ITEM;
 		if (!c_memory_read(r->memory, address + length - part, page, part))
 			break;
-		if (memcmp(page, zeros, part) == 0)
+		if (page[0] == filling && memcmp(page, page + 1, part - 1) == 0)
 			continue;
-		while (page[--part] == 0)
+		while (page[--part] == filling)
 			length--;
 		break;
 	}
 	return length;
+}
+
+/* Fewer bytes could have that value by chance. */
+static bool
+is_unset(struct reader *r, uint64_t address, uint64_t size)
+{
+	return size >= sizeof(uint32_t) &&
+	       c_length_integer(r->memory, &(struct c_type){.size = 1}, address, 0, 0) == UNSET &&
+	       without(r, UNSET, address, MIN(size, ARRAY_BYTES_MAX)) == 0;
 }
 
 static const struct way *
@@ -149,7 +158,7 @@ meet(struct reader *r, const struct c_type *type, uint64_t address, const struct
 static bool
 is_full(const struct reader *r)
 {
-	return r->reading->work >= DATUM_ITEMS_MAX;
+	return r->reading->work >= r->reading->limit;
 }
 
 /* ---- numbers and text --------------------------------------------------------------- */
@@ -242,10 +251,13 @@ static const struct datum *
 read_slots(struct reader *r, const struct c_type *item, uint64_t address, uint64_t size, const struct way *way)
 {
 	const uint64_t taken = MIN(size, ARRAY_BYTES_MAX) / item->size * item->size;
-	const uint64_t count = (without_zeros(r, address, taken) + item->size - 1) / item->size;
+	const uint64_t end = without(r, 0, address, taken), set = without(r, UNSET, address, end);
+	const bool ends_unset = end - set >= MAX(item->size, sizeof(uint32_t));
+	const uint64_t count = ((ends_unset ? set : end) + item->size - 1) / item->size;
 	struct datum *d = datum_new(r->arena, DATUM_SLOTS);
+	const struct datum *zero = zero_of(r, item, way_to(r, way, d, NULL, 0));
 
-	d->zero = zero_of(r, item, way_to(r, way, d, NULL, 0));
+	d->zero = ends_unset ? &datum_unset : zero;
 	for (size_t i = 0; item->kind == C_STRUCT && i < MIN(size / item->size, DATUM_ITEMS_MAX / 100); i++)
 		meet(r, item, address + i * item->size, way_to(r, way, d, NULL, i));
 	while (d->count < count && !is_full(r)) {
@@ -253,10 +265,11 @@ read_slots(struct reader *r, const struct c_type *item, uint64_t address, uint64
 
 		r->reading->work += d->count % 16 == 0;
 		datum_add(r->arena, d, NULL,
-		    without_zeros(r, at, item->size) == 0 ? d->zero
-							  : read_value(r, item, at, way_to(r, way, d, NULL, d->count)));
+		    without(r, 0, at, item->size) == 0 ? zero
+						       : read_value(r, item, at, way_to(r, way, d, NULL, d->count)));
 	}
-	if (d->count < count || size - taken >= item->size)
+	d->known = d->count < count ? d->count : taken / item->size;
+	if (d->known < size / item->size)
 		datum_cut(d);
 	return d;
 }
@@ -272,8 +285,8 @@ read_array(struct reader *r, const struct c_type *item, uint64_t address, uint64
 	if (item->kind != C_CHAR)
 		return read_slots(r, item, address, size, way);
 	c_memory_read(r->memory, address, &first, 1);
-	if ((unsigned char)first < '\t' && without_zeros(r, address, MIN(size, ARRAY_BYTES_MAX)) > 0) {
-		const uint64_t last = without_zeros(r, address, MIN(size, ARRAY_BYTES_MAX)) - 1;
+	if ((unsigned char)first < '\t' && without(r, 0, address, MIN(size, ARRAY_BYTES_MAX)) > 0) {
+		const uint64_t last = without(r, 0, address, MIN(size, ARRAY_BYTES_MAX)) - 1;
 
 		if (c_length_integer(r->memory, item, address + last, 0, 0) < '\t')
 			return read_slots(r, item, address, size, way);
@@ -515,8 +528,10 @@ read_member(struct reader *r, struct c_scope scope, size_t index, const struct c
 	const uint64_t address = scope.address + m->offset / 8;
 	struct datum *d;
 
-	if (++r->reading->work > DATUM_ITEMS_MAX || way->depth > DATUM_DEPTH_MAX)
+	if (++r->reading->work > r->reading->limit || way->depth > DATUM_DEPTH_MAX)
 		return &datum_unread;
+	if (m->width == 0 && is_unset(r, address, m->type->size))
+		return &datum_unset;
 	if (m->width > 0)
 		return read_integer(r, m->type, scope.address, m->offset, m->width);
 	if (m->type->kind == C_POINTER && c_memory_read(r->memory, address, &(uint64_t){0}, sizeof(uint64_t)))
@@ -536,6 +551,7 @@ static void
 add_members(struct reader *r, struct datum *d, struct c_scope scope, const struct c_type *own, const struct way *way)
 {
 	const bool follows = r->follows;
+	const size_t limit = r->reading->limit;
 
 	r->follows &= scope.type->kind != C_UNION;
 	for (size_t i = 0; i < scope.type->count; i++) {
@@ -548,8 +564,13 @@ add_members(struct reader *r, struct datum *d, struct c_scope scope, const struc
 			hide_number(r, c_memory_word(r->memory, scope.address + m->offset / 8));
 			continue;
 		}
+		if (i + 1 < scope.type->count) /* a large member must leave something for the later ones */
+			r->reading->limit = limit - (limit - MIN(r->reading->work, limit)) / 4;
 		value = read_member(r, scope, i, own, *m->name != '\0' ? way_to(r, way, d, m->name, 0) : way);
-		if (*m->name == '\0' && value->kind == DATUM_RECORD) {
+		r->reading->limit = limit;
+		if (*m->name == '\0' && value->kind != DATUM_RECORD) {
+			datum_cut(d);
+		} else if (*m->name == '\0') {
 			for (size_t k = 0; k < value->count; k++)
 				datum_add(r->arena, d, value->items[k].key, value->items[k].value);
 		} else if (value->kind != DATUM_RECORD || value->count > 0 || value->is_partial) {
@@ -564,10 +585,12 @@ read_value(struct reader *r, const struct c_type *type, uint64_t address, const 
 {
 	struct datum *d;
 
-	if (++r->reading->work > DATUM_ITEMS_MAX || way->depth > DATUM_DEPTH_MAX)
+	if (++r->reading->work > r->reading->limit || way->depth > DATUM_DEPTH_MAX)
 		return &datum_unread;
 	if (!c_memory_read(r->memory, address, &(uint64_t){0}, MIN(type->size, sizeof(uint64_t))))
 		return c_json_unreadable(r->reading, r->memory);
+	if (is_unset(r, address, type->size))
+		return &datum_unset;
 	switch (type->kind) {
 	case C_SIGNED:
 	case C_UNSIGNED:

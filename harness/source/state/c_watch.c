@@ -196,7 +196,7 @@ c_watch_settle(struct execution *x, int node)
 }
 
 void
-c_watch_crash(struct execution *x, int node)
+c_watch_end(struct execution *x, int node)
 {
 	if (watched_of(x, node)->image == NULL)
 		return;

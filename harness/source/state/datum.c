@@ -13,6 +13,7 @@
 #define ROOM_MIN 12 /* for an item */
 
 const struct datum datum_unread = {.kind = DATUM_UNREAD, .is_partial = true};
+const struct datum datum_unset = {.kind = DATUM_LEAF, .text = "<unset>", .digest = DATUM_LEAF};
 
 struct datum *
 datum_new(struct arena *arena, enum datum_kind kind)
@@ -99,7 +100,8 @@ datum_add(struct arena *arena, struct datum *d, const char *key, const struct da
 	}
 	d->items[d->count++] = (struct datum_item){key, value};
 	d->is_partial |= value->is_partial;
-	d->digest += fnv_mix(digest_number(key != NULL ? fnv_text(FNV_BASIS, key) : fnv_mix(d->count), value->digest));
+	d->digest +=
+	    fnv_mix(digest_number(key != NULL ? fnv_mix(fnv_text(FNV_BASIS, key)) : fnv_mix(d->count), value->digest));
 }
 
 void
@@ -236,6 +238,7 @@ state_reading_new(void)
 	struct state_reading *r = memory_zero(sizeof(*r));
 
 	r->variables = &datum_unread;
+	r->limit = DATUM_ITEMS_MAX;
 	r->users = 1;
 	return r;
 }

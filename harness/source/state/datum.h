@@ -27,7 +27,8 @@ struct datum {
 	const char *text; /* of a leaf */
 	struct datum_item *items;
 	size_t count, capacity;
-	const struct datum *zero; /* of slots: what those behind the items hold */
+	const struct datum *zero; /* of slots: what those behind the items hold, */
+	size_t known;             /* up to this index */
 	bool is_behind_pointer;   /* so its members follow "->" */
 	bool is_cut;              /* it may have more items than these */
 	bool is_partial;          /* it, or a part of it, could not be read */
@@ -40,6 +41,7 @@ struct state_reading {
 	const struct datum *variables; /* a record */
 	uint64_t hidden;               /* a digest of the memory that it has read, but does not show */
 	size_t work;                   /* what it took, in items */
+	size_t limit;                  /* the work at which the present variable is cut */
 	enum {
 		READING_PROBED,
 		READING_RUNTIME, /* of a node on eddy's runtime, which keeps nothing on its stack between two steps */
@@ -49,6 +51,7 @@ struct state_reading {
 };
 
 extern const struct datum datum_unread;
+extern const struct datum datum_unset; /* a leaf for memory that the program has not written yet */
 
 /* Return a leaf. The second one stands for something that cannot be read, such as the target of a wild pointer. */
 struct datum *datum_leaf(struct arena *, const char *format, ...) __attribute__((format(printf, 2, 3)));

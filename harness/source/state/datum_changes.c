@@ -3,12 +3,15 @@
 
 #include <sys/param.h>
 
+#include <strings.h>
+
 #include "fnv.h"
 #include "harness/value/number_map.h"
 
-#define SHORT    28 /* bytes of a short collection */
-#define ROOM     56 /* for a new value */
-#define OLD_ROOM 32 /* for the one that it replaces */
+#define ITEM_CHANGES 3  /* an item of a list with more is shown whole */
+#define SHORT        28 /* bytes of a short collection */
+#define ROOM         56 /* for a new value */
+#define OLD_ROOM     32 /* for the one that it replaces */
 
 struct finder {
 	struct arena *arena;
@@ -51,17 +54,22 @@ static void
 compare_item(struct finder *f, const struct datum *in, const char *key, size_t index, const struct datum *before,
     const struct datum *after)
 {
-	const size_t length = f->name.length;
+	const size_t length = f->name.length, count = f->changes.count;
 
 	if (before != NULL && after != NULL && before->digest == after->digest)
 		return;
 	datum_write_step(&f->name, in, key, index);
-	if (before == NULL)
+	if (before == NULL || before == &datum_unset)
 		note(f, " = ", after, NULL, 0);
 	else if (after == NULL)
 		note(f, " is gone", NULL, before, 0);
 	else
 		compare(f, before, after);
+	if (key == NULL && after != NULL && after->kind == DATUM_RECORD && f->changes.count > count + ITEM_CHANGES &&
+	    f->changes.more == 0) {
+		f->changes.count = count;
+		note(f, " = ", after, before, 0);
+	}
 	f->name.length = length;
 }
 
@@ -190,33 +198,55 @@ compare_lists(struct finder *f, const struct datum *before, const struct datum *
 	}
 }
 
-/* A struct that fills an empty slot is one change, and not one for each member. */
+/* Returns whether a slot held nothing, or rubbish, and now holds a struct with several members that say more. */
+static bool
+is_filled(const struct datum *zero, const struct datum *old, const struct datum *new)
+{
+	size_t different = 0;
+
+	if (old->kind != DATUM_RECORD || new->kind != DATUM_RECORD)
+		return false;
+	for (size_t i = 0; i < MIN(old->count, new->count); i++)
+		different += old->items[i].value->digest != new->items[i].value->digest;
+	return different > 1 && (old->digest == zero->digest || (old->is_partial && !new->is_partial));
+}
+
+/* A block that has grown may end with rubbish, whose pointers lead nowhere. */
 static void
 compare_slots(struct finder *f, const struct datum *before, const struct datum *after)
 {
-	const size_t end = MIN(before->is_cut ? before->count : SIZE_MAX, after->is_cut ? after->count : SIZE_MAX);
+	const size_t end = MIN(before->known, after->known);
 
 	for (size_t i = 0; i < MIN(end, MAX(before->count, after->count)); i++) {
 		const struct datum *old = i < before->count ? before->items[i].value : before->zero;
 		const struct datum *new = i < after->count ? after->items[i].value : after->zero;
-		size_t different = 0;
 
-		for (size_t k = 0; old->kind == DATUM_RECORD && old->digest == before->zero->digest &&
-				   k < MIN(old->count, new->count);
-		     k++)
-			different += old->items[k].value->digest != new->items[k].value->digest;
-		compare_item(f, after, NULL, i, different > 1 ? NULL : old, new);
+		if (old != before->zero || new != after->zero)
+			compare_item(f, after, NULL, i, is_filled(before->zero, old, new) ? NULL : old, new);
 	}
+	for (size_t i = end; !before->is_cut && i < after->count && !after->items[i].value->is_partial; i++)
+		if (after->items[i].value != after->zero)
+			compare_item(f, after, NULL, i, NULL, after->items[i].value);
 }
 
 /* ---- any datum ---------------------------------------------------------------------- */
 
-/* Two long texts are shown from just before their first difference. */
+static bool
+is_truth(const struct datum *leaf)
+{
+	return strcasecmp(leaf->text, "true") == 0 || strcasecmp(leaf->text, "false") == 0;
+}
+
+/* A flag needs no old value. Two long texts are shown from just before their first difference. */
 static void
 compare_leaves(struct finder *f, const struct datum *before, const struct datum *after)
 {
 	size_t same = 0;
 
+	if (is_truth(before) && is_truth(after)) {
+		note(f, " = ", after, NULL, 0);
+		return;
+	}
 	while (before->text[same] != '\0' && before->text[same] == after->text[same])
 		same++;
 	if (same < OLD_ROOM / 2 || MAX(strlen(before->text), strlen(after->text)) <= OLD_ROOM) {

@@ -151,16 +151,21 @@ add_line(struct writer *w, const char *who, const char *text, const char *place)
 }
 
 static const char *
-who_of(const struct writer *w, const struct placed *p, bool needs_time)
+who_of(const struct writer *w, const struct placed *p, bool has_time)
 {
-	const char *time = words_time(w->arena, evidence_number(p->step, "time"));
+	const struct transcript_row *row = w->row->shown != NULL ? &w->e->transcript.rows[w->row->shown->number] : NULL;
+	const char *who = p->node;
 
 	if (p->role == ROLE_TIMER)
-		return arena_printf(w->arena, "%s on a timer at %s", p->node, time);
-	if (p->role == ROLE_REPLY)
-		return arena_printf(
-		    w->arena, "%s at the reply%s%s", p->node, p->is_repeat ? " at " : "", p->is_repeat ? time : "");
-	return p->is_repeat || needs_time ? arena_printf(w->arena, "%s at %s", p->node, time) : p->node;
+		who = arena_printf(w->arena, "%s on a timer", p->node);
+	else if (p->role == ROLE_REPLY && row != NULL && row->message_count > 1)
+		who = arena_printf(
+		    w->arena, "%s at %s's reply", p->node, trace_name(w->e->transcript.trace, p->message->src));
+	else if (p->role == ROLE_REPLY)
+		who = arena_printf(w->arena, "%s at the reply", p->node);
+	if (!has_time)
+		return who;
+	return arena_printf(w->arena, "%s at %s", who, words_time(w->arena, evidence_number(p->step, "time")));
 }
 
 /* Returns "node.c:12, 14" for "node.c:12" and "node.c:14". Returns NULL if two changes cannot share a line. */
@@ -203,7 +208,7 @@ add_packed(struct writer *w, const char *who, const struct value *changes, size_
 static void
 add_changes(struct writer *w, const struct placed *p, const struct value *changes)
 {
-	const char *who = who_of(w, p, false);
+	const char *who = who_of(w, p, p->is_repeat || p->role == ROLE_TIMER);
 	size_t next = 0, more;
 
 	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || w->e->is_whole); line++) {
@@ -249,31 +254,50 @@ lasting_changes(struct arena *arena, const struct row_steps *row, const struct p
 	return lasting;
 }
 
-/* Returns how often a node has got the messages that a row stands for. */
+/* Returns how often a node has got the messages that a row stands for, or their replies. */
 static size_t
-count_arrivals(const struct explanation *e, size_t number, int node)
+count_arrivals(const struct explanation *e, size_t number, const struct placed *p)
 {
 	size_t count = 0;
 
-	for (; number != 0; number = e->slice.next[number])
-		for (size_t i = 0; i < e->transcript.rows[number].message_count; i++)
-			if (e->transcript.rows[number].message[i].dest == node)
-				count += (size_t)e->transcript.rows[number].message[i].copies;
+	for (; number != 0; number = e->slice.next[number]) {
+		const struct transcript_row *row = &e->transcript.rows[number];
+
+		for (const struct trace_message *m = row->message; m < row->message + row->message_count; m++) {
+			const struct trace_message *got =
+			    p->role == ROLE_REPLY ? transcript_entry(&e->transcript, m)->reply : m;
+
+			count += got != NULL && got->dest == p->message->dest ? (size_t)got->copies : 0;
+		}
+	}
 	return count;
 }
 
-/*
- * Says that a peer's message has changed nothing, once for a row. A reply gets no such line, since its callback may
- * keep what it learns in its own argument.
+/* A bare question, a bare acknowledgement, and a reply that is only passed on, are not meant to change anything. */
+static bool
+brings_news(const struct transcript *t, const struct placed *p)
+{
+	bool has_fields = false;
+
+	if ((p->role != ROLE_REQUEST && p->role != ROLE_REPLY) ||
+	    t->trace->endpoints[p->message->src].kind != ENDPOINT_NODE)
+		return false;
+	for (size_t i = 0; i < trace_field_count(p->message); i++)
+		has_fields |= !trace_is_envelope(trace_field_name(p->message, i)->text);
+	if (p->role == ROLE_REPLY)
+		return has_fields && value_get(p->step, "sent") == NULL;
+	return has_fields || transcript_entry(t, p->message)->reply == NULL;
+}
+
+/* Says that a peer's message has changed nothing, once for a row. It names the time unless that holds for all repeats.
  */
 static void
 add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
 {
-	const struct trace *trace = w->e->transcript.trace;
 	const char *words = evidence_text(p->step, "quiet");
 	size_t same = 0;
 
-	if (*words == '\0' || p->role != ROLE_REQUEST || trace->endpoints[p->message->src].kind != ENDPOINT_NODE)
+	if (*words == '\0' || !brings_news(&w->e->transcript, p))
 		return;
 	for (const struct placed *other = row->items; other < row->items + row->count; other++) {
 		if (!is_alike(other, p) || strcmp(evidence_text(other->step, "quiet"), words) != 0)
@@ -282,10 +306,7 @@ add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
 			return;
 		same++;
 	}
-	if (same == count_arrivals(w->e, w->row->shown->number, p->message->dest))
-		add_line(w, p->node, words, NULL);
-	else
-		add_line(w, who_of(w, p, true), words, NULL);
+	add_line(w, who_of(w, p, same != count_arrivals(w->e, w->row->shown->number, p)), words, NULL);
 }
 
 static void

@@ -139,13 +139,23 @@ changes_value(struct execution *x, const struct state_step *step, const struct d
 	return list;
 }
 
+/* A reply's callback may keep what it learns in its own argument, or in a closure, which eddy does not read. */
 static const char *
-quiet_words(struct arena *arena, const struct state_reading *before, const struct state_reading *after)
+nothing_words(const struct trace_message *m, const struct state_reading *reading)
+{
+	if (value_get(m->body, "in_reply_to") == NULL && reading->extent != READING_GLOBALS)
+		return "changed nothing";
+	return reading->extent == READING_RUNTIME ? "changed nothing in node_state()" : "changed no global variable";
+}
+
+static const char *
+quiet_words(struct arena *arena, const struct trace_message *m, const struct state_reading *before,
+    const struct state_reading *after)
 {
 	struct buffer name = {0};
 
 	if (!before->variables->is_partial && !after->variables->is_partial)
-		return after->extent == READING_GLOBALS ? "changed no global variable" : "changed nothing";
+		return nothing_words(m, after);
 	datum_write_unread(&name, (after->variables->is_partial ? after : before)->variables);
 	return arena_printf(arena, "no change seen, but eddy cannot read all of %s",
 	    name.length > 0 ? words_take(arena, &name) : "the state");
@@ -177,7 +187,7 @@ record(
 	    .sent = value_collection(&x->arena, VALUE_VECTOR),
 	    .is_exact = after->extent == READING_RUNTIME};
 	if (changes.count == 0 && before->hidden == after->hidden)
-		log->steps[log->count - 1].quiet = quiet_words(&x->arena, before, after);
+		log->steps[log->count - 1].quiet = quiet_words(&x->arena, step->after, before, after);
 }
 
 /* A node's first variables are no change. After a restart they are compared with those that it has lost. */
