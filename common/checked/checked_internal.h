@@ -189,6 +189,11 @@ void checked_crashes_begin(void);
 /* Ends with an error if the first byte at an address must not be read. It ignores NULL. */
 void checked_read(const void *);
 
+/* guards.c: from now on, the guards remember what they free. It needs the sanitizer. */
+void checked_guards_begin(void);
+/* Returns the site of the call of jansson that has freed a block, or NULL. */
+const char *checked_guards_freed_at(const void *start);
+
 /* leaks.c: warns of blocks to which nothing points. With a node, call it between turns, while no task exists. */
 void checked_leaks_find(void);
 

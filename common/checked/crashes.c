@@ -60,9 +60,11 @@ static void
 tell_heap_caller(void *block, bool of_free)
 {
 	const struct heap_callers callers = checked_heap_callers(block, of_free);
+	const char *site = checked_site_of(callers.frames, HEAP_CALLERS);
 
-	checked_error_at(
-	    checked_site_of(callers.frames, HEAP_CALLERS), "it was %s here", of_free ? "freed" : "allocated");
+	if (site == NULL && of_free && checked_is_poisoned(block))
+		site = checked_guards_freed_at(block);
+	checked_error_at(site, "it was %s here", of_free ? "freed" : "allocated");
 }
 
 /* The sanitizer prefers a live block to a freed one. A block that begins further behind an address may be unrelated. */

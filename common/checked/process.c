@@ -37,6 +37,8 @@ checked_begin(const char *files, const struct checked_sanitizer *sanitizer, bool
 		checked_blocks_begin();
 	else if (finds_leaks)
 		checked_blocks_begin_alone();
+	if (!has_hooks && sanitizer != NULL)
+		checked_guards_begin();
 	checked_crashes_begin();
 }
 

@@ -199,6 +199,22 @@ c_object_hide(struct c_object *o)
 	return status == EXIT_CRASH ? 0 : status;
 }
 
+int
+c_object_redirect(const struct c_object *o, const char *const *functions, const char *prefix)
+{
+	struct arena *arena = o->program->arena;
+	const char *command = "objcopy";
+	int status;
+
+	for (; *functions != NULL; functions++)
+		if (c_list_has(&o->imports, *functions))
+			command = arena_printf(arena, "%s --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s%s",
+			    command, *functions, prefix, *functions);
+	status = tool_run(&(struct tool){.source = o->tool.source, .quiet = true},
+	    arena_printf(arena, "%s %s", command, quoted(o, o->path)), NULL);
+	return status == EXIT_CRASH ? 0 : status;
+}
+
 /* ---- compiling ------------------------------------------------------------- */
 
 /* No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. */

@@ -37,6 +37,9 @@ int c_object_variables(const struct c_object *, const char *path, struct c_list 
 /* Hides all names but the entry, since eddy or libc might have them, too. The entry may get another name. */
 int c_object_hide(struct c_object *);
 
+/* Makes the object call PREFIX + name in place of each of these functions, if objcopy(1) is there. NULL ends them. */
+int c_object_redirect(const struct c_object *, const char *const *functions, const char *prefix);
+
 /* What is linked with an object. */
 struct c_linking {
 	struct buffer glue;    /* generated C */

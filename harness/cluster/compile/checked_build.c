@@ -45,6 +45,11 @@ static const char *const hiding_pointers[] = {
     "mmap", "mmap64", "sbrk", "pthread_setspecific", "makecontext", "epoll_ctl", NULL};
 static const char *const seeding[] = {"srand", "srandom", "initstate", NULL};
 
+static const char *const guarded[] = {
+#define GUARD(type, name, ...) #name,
+#include "common/checked/checked_guards.h"
+    GUARD_OTHERS, NULL};
+
 /* It is put together here, since eddy's own binary must not have it. */
 static const char *
 kind_prefix(struct arena *arena)
@@ -111,13 +116,16 @@ has_address_limit(void)
 	return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
 
-/* C++ shares the names of templates with its library. */
+/* C++ shares the names of templates with its library. Other libraries have some names of jansson, but no json_delete.
+ */
 static int
 finish(struct c_object *o, const struct attempt *attempt, const char *output)
 {
 	const char *obstacle = o->has_main ? NULL : c_object_calls(o, beyond_hooks);
 	int status = o->program->is_cxx || attempt->keeps_names ? 0 : c_object_hide(o);
 
+	if (status == 0 && attempt->kind == CHECKED_KIND_SANITIZERS && c_list_has(&o->imports, "json_delete"))
+		status = c_object_redirect(o, guarded, GUARD_PREFIX);
 	if (status == 0)
 		status = link_program(o, attempt, output);
 	if (status == 0 && attempt->sanitizers[0] != '\0')
