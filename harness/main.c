@@ -41,7 +41,7 @@
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
 #include "harness/scenario/scenario.h"
-#include "harness/screen/screen.h"
+#include "harness/screen/closing.h"
 #include "harness/search/sweep/sweep.h"
 #include "harness/search/sweep/sweep_journal.h"
 #include "harness/tla/tla_command.h"
@@ -315,8 +315,10 @@ main(int argc, char *argv[])
 	signal(SIGXFSZ, SIG_IGN);
 	status_open();
 	interrupt_open();
+	closing_open();
 	status = home_is_maelstrom() ? maelstrom_main(argc, argv, dispatch) : dispatch(argc, argv);
 	trouble_check();
 	bin_source_advise();
+	closing_print();
 	return close_output(interrupt_signal() != 0 ? 128 + interrupt_signal() : status);
 }

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""terminal.py COLUMNS COMMAND...: runs a command with stdout on a terminal, copies that output, and exits as it does."""
+"""terminal.py COLUMNS[xROWS] COMMAND...: runs a command with stdout on a terminal, which has 24 rows unless told.
+
+It copies that output, and exits as the command does.
+"""
 import fcntl
 import os
 import struct
@@ -7,8 +10,9 @@ import subprocess
 import sys
 import termios
 
+columns, _, rows = sys.argv[1].partition("x")
 master, slave = os.openpty()
-fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("4H", 24, int(sys.argv[1]), 0, 0))
+fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("4H", int(rows or 24), int(columns), 0, 0))
 child = subprocess.Popen(sys.argv[2:], stdout=slave)
 os.close(slave)
 output = b""

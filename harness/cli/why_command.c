@@ -1,11 +1,13 @@
 /* Reads the run that the arguments name, and prints its explanation. */
 #include "why_command.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "harness/cli/cases/case_run.h"
 #include "harness/cli/sim/real_run.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
@@ -13,14 +15,18 @@
 #include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
+#include "harness/run/store/store.h"
 #include "harness/scenario/stored_test.h"
+#include "harness/screen/closing.h"
 #include "harness/screen/next_command.h"
-#include "harness/screen/screen.h"
 #include "harness/source/source.h"
 #include "why_costs.h"
 
+#define ROWS_NAMED 30
+
 static const char usage[] =
-    "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [--code] [--zipkin FILE] [RUN] [VALUE]\n"
+    "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [--zipkin FILE] [RUN] [VALUE]\n"
+    "       eddy why [--store DIR] --code [RUN] [ROW]\n"
     "Explains why a run is invalid, or where the messages and the time of a valid one go. With a value, an id or a "
     "key\n"
     "it tells what became of that.\n"
@@ -28,13 +34,14 @@ static const char usage[] =
     "  VALUE          as in history.edn: 17, or \"k\" for text\n"
     "  --store DIR    the folder with all runs (default store)\n"
     "  --transcript   print all rows of the run, also of a valid one\n"
-    "  --code         print all functions that the nodes ran, with their rows\n"
+    "  --code         print the functions that the nodes ran for that row, or else for all rows\n"
     "  --zipkin FILE  write the run's requests as traces, for Zipkin or Jaeger\n"
     "  -w WORKLOAD    what was tested, if the folder's name does not tell\n";
 
 struct request {
 	const char *store, *run, *value, *zipkin;
 	bool transcript, code;
+	int64_t row;                     /* of --code; 0: all */
 	const struct workload *workload; /* NULL: as the folder is called */
 };
 
@@ -108,6 +115,40 @@ propose_simulation(struct screen *screen, const char *directory)
 	arena_free(&arena);
 }
 
+/* A valid run has a screen if it misses a bound. */
+static struct screen_verdict
+stored_verdict(struct arena *arena, const char *directory, const struct value *results)
+{
+	const struct value *crash = case_read_map(arena, arena_printf(arena, "%s/" STORE_CRASH, directory), json_read);
+
+	if (value_get(crash, "spins") != NULL)
+		return (struct screen_verdict){directory, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", ""};
+	if (crash != NULL)
+		return (struct screen_verdict){directory, SCREEN_BAD, "CRASHED", ""};
+	if (results == NULL)
+		results = case_read_map(arena, arena_printf(arena, "%s/results.edn", directory), edn_read);
+	if (results != NULL && verdict_of(results) == VERDICT_INVALID)
+		return (struct screen_verdict){directory, SCREEN_BAD, "INVALID", ""};
+	return (struct screen_verdict){directory, SCREEN_DOUBTFUL,
+	    results != NULL && verdict_of(results) == VERDICT_VALID ? "VALID" : "UNKNOWN", ""};
+}
+
+/* Prints the screen of a run's own failure, and ends with its finding. NULL: the results have not been read. */
+static void
+print_failure(const struct screen *screen, const char *directory, const struct value *results)
+{
+	struct arena arena = {0};
+	const struct screen_verdict verdict = stored_verdict(&arena, directory, results);
+
+	closing_set_verdict(&verdict);
+	closing_show_whole(screen);
+	if (screen_has(screen, SCREEN_DEBUG) && !screen_has(screen, SCREEN_NEXT))
+		closing_set_finding(NULL, next_command(&arena, "debug", directory, "a debugger there"));
+	else if (!closing_has_next())
+		closing_set_finding(NULL, next_command(&arena, "why --transcript", directory, "all rows"));
+	arena_free(&arena);
+}
+
 static int
 tell(const struct stored_run *run, const char *directory, const struct request *request)
 {
@@ -134,7 +175,10 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	}
 	if (!told && is_general && is_valid)
 		why_add_costs(&screen, &e, run, directory);
-	screen_print(&screen, stdout);
+	if (is_general && screen_has(&screen, SCREEN_TITLE))
+		print_failure(&screen, directory, run->results);
+	else
+		screen_print(&screen, stdout);
 	if (!told && !is_general) {
 		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
 	} else if (!told) {
@@ -147,18 +191,42 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	return told || (is_general && is_valid) ? 0 : 1;
 }
 
-static int
-tell_code(const struct stored_run *run, const char *directory)
+/* Returns the code of a row, or NULL after a line on stderr that names the rows with code. */
+static const char *
+code_of_row(const struct stored_run *run, int64_t row)
 {
+	const struct value *rows = value_get(run->source, "rows");
+	struct buffer known = {0};
+
+	for (size_t i = 0; i < evidence_length(rows); i++)
+		if (evidence_number(evidence_item(rows, i), "row") == row)
+			return evidence_text(evidence_item(rows, i), "listing");
+	for (size_t i = 0; i < evidence_length(rows) && i < ROWS_NAMED; i++)
+		buffer_printf(&known, "%s%" PRId64,
+		    i > 0 ? ", " : "Rows with code: ", evidence_number(evidence_item(rows, i), "row"));
+	fprintf(stderr, "eddy why: no code is stored for row %" PRId64 ". %s%s\n", row,
+	    known.length > 0 ? buffer_string(&known) : "Without a row, --code prints all functions",
+	    evidence_length(rows) > ROWS_NAMED ? ", ..." : "");
+	buffer_free(&known);
+	return NULL;
+}
+
+/* The row 0 stands for all. */
+static int
+tell_code(const struct stored_run *run, const char *directory, int64_t row)
+{
+	const char *code = evidence_text(run->source, "code");
 	struct screen screen = {0};
 
-	if (*evidence_text(run->source, "code") == '\0') {
+	if (*code == '\0') {
 		fprintf(stderr,
 		    "eddy why: %s has no source lines. Only a simulation whose screen shows code has them\n",
 		    directory);
 		return 1;
 	}
-	screen_add(&screen, SCREEN_SOURCE, evidence_text(run->source, "code"));
+	if (row != 0 && (code = code_of_row(run, row)) == NULL)
+		return 1;
+	screen_add(&screen, SCREEN_SOURCE, code);
 	screen_print(&screen, stdout);
 	screen_free(&screen);
 	return 0;
@@ -190,10 +258,12 @@ take_arguments(struct request *request, char *const words[])
 {
 	if (*words != NULL && file_is_folder(*words))
 		request->run = *words++;
+	if (*words != NULL && request->code && (request->row = strtonum(*words, 1, INT32_MAX, NULL)) != 0)
+		words++;
 	if (*words != NULL)
 		request->value = *words++;
 	if (request->code && (request->value != NULL || request->transcript))
-		return bad("--code takes only the folder of a run, not ",
+		return bad("--code takes only the folder of a run and the number of a row, not ",
 		    request->transcript ? "--transcript" : request->value);
 	if (request->zipkin != NULL && (request->value != NULL || request->transcript || request->code))
 		return bad("--zipkin takes only the folder of a run, not ", request->value != NULL ? request->value
@@ -227,7 +297,7 @@ why_main(int argc, char *argv[])
 	if (request.value == NULL && !request.transcript && !request.code && request.zipkin == NULL &&
 	    load_saved(&saved, buffer_string(&path))) {
 		propose_simulation(&saved, buffer_string(&path));
-		screen_print(&saved, stdout);
+		print_failure(&saved, buffer_string(&path), NULL);
 		status = 0;
 	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
 		if (run.trace.message_count == 0 && request.zipkin == NULL)
@@ -236,7 +306,7 @@ why_main(int argc, char *argv[])
 		if (request.zipkin != NULL)
 			status = why_export(&run, buffer_string(&path), request.zipkin);
 		else if (request.code)
-			status = tell_code(&run, buffer_string(&path));
+			status = tell_code(&run, buffer_string(&path), request.row);
 		else
 			status = tell(&run, buffer_string(&path), &request);
 	} else {

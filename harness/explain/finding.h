@@ -61,8 +61,9 @@ struct finding {
 		const char *detail;      /* a picture adds it, since it lacks the title; NULL: none */
 	} moments[FINDING_MOMENTS];      /* in the order of time */
 	size_t moment_count;
-	const char *printed; /* lines that a node wrote, such as a traceback */
-	const char *fact;    /* its key in the table of advice.c */
+	const char *printed;  /* lines that a node wrote, such as a traceback */
+	const char *survived; /* a clause that quotes the error or warning in them, if the node ran on; or NULL */
+	const char *fact;     /* its key in the table of advice.c */
 };
 
 /* What a finding is made from. The history and the results may come from files, so any key may be missing. */

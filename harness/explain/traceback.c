@@ -134,8 +134,11 @@ pick_python(struct picking *p, int last_frame)
 	}
 	while (is_indented(p->lines[end]))
 		end++;
-	if (end < p->count)
+	if (end < p->count) {
 		pick(p, p->lines[end++]);
+		if (strchr(p->result.lines, '\n') != NULL)
+			p->result.gist = strrchr(p->result.lines, '\n') + 1;
+	}
 	return end;
 }
 
@@ -311,6 +314,15 @@ split(struct picking *p, const char *text)
 	p->lines[p->count] = arena_copy(p->arena, "", 0);
 }
 
+/* Only Python names the error last. */
+static struct traceback
+with_gist(struct picking *p)
+{
+	if (p->result.recognised && p->result.gist == NULL && p->result.lines != NULL)
+		p->result.gist = arena_copy(p->arena, p->result.lines, strcspn(p->result.lines, "\n"));
+	return p->result;
+}
+
 struct traceback
 traceback_find(struct arena *arena, const char *text)
 {
@@ -342,5 +354,35 @@ traceback_find_with_source(struct arena *arena, const char *text, traceback_read
 		pick_stacks(&p, report != NONE ? report : stack);
 	else
 		pick_last(&p, 0, LAST_LINES);
-	return p.result;
+	return with_gist(&p);
+}
+
+/* "node.py:20: RuntimeWarning: ...", "(node:7) TimeoutOverflowWarning: ..." and "node.rb:3: warning: ...". */
+static bool
+is_warning(struct arena *arena, const char *line)
+{
+	const char *word = strstr(line, "Warning: "), *before;
+
+	if (contains(line, WORDS("eprecat", "FutureWarning", "ExperimentalWarning")))
+		return false;
+	if (word == NULL && (word = strstr(line, ": warning: ")) == NULL)
+		return false;
+	before = arena_copy(arena, line, (size_t)(word - line));
+	return strchr(before, '{') == NULL && contains(before, WORDS(".py:", ".rb:", "(node:", "sys:1: "));
+}
+
+struct traceback
+traceback_find_warning(struct arena *arena, const char *text)
+{
+	struct picking p = {.arena = arena};
+
+	split(&p, text);
+	for (int i = 0; i < p.count && !p.result.recognised; i++) {
+		if (!(p.result.recognised = is_warning(arena, p.lines[i])))
+			continue;
+		pick(&p, p.lines[i]);
+		if (is_indented(p.lines[i + 1]))
+			pick(&p, p.lines[i + 1]);
+	}
+	return with_gist(&p);
 }

@@ -8,6 +8,7 @@
 
 struct traceback {
 	const char *lines; /* at most TRACEBACK_LINES, joined by newlines; NULL: nothing matters */
+	const char *gist;  /* the one of them that names the error, if they are recognised */
 	bool recognised;   /* they are a runtime's report of an error, and not just the last lines */
 };
 
@@ -17,6 +18,9 @@ struct traceback {
  * the arena.
  */
 struct traceback traceback_find(struct arena *, const char *text);
+
+/* Finds the first warning of Python, Node or Ruby, but none about what is merely outdated or new. */
+struct traceback traceback_find_warning(struct arena *, const char *text);
 
 /* Returns a line of a file, counted from 1, or NULL. The node has chosen both, so neither can be trusted. */
 typedef const char *traceback_reader(struct arena *, const char *file, long line);

@@ -24,6 +24,11 @@
 #define BRIEF_EVENTS 10000
 #define BRIEF_NODES  5
 
+/* The first beginning that is tried for a failure has so many messages. Each is this part of the next, or of the run.
+ */
+#define EARLY_MESSAGES 400
+#define EARLY_FACTOR   8
+
 /* So many seeds at the beginning of a sweep are checked even if they pass. The tracer starts a checked build slowly. */
 #define FIRST_SEEDS        3
 #define FIRST_TRACED_SEEDS 1
@@ -107,6 +112,51 @@ try_run(const struct options *o, enum checked_extent extent)
 	if (status == IN_CHILD_LATE)
 		return TRIAL_LATE;
 	return status >= TRIAL_PASSED && status < TRIAL_ENDED_EDDY ? (enum trial)status : TRIAL_ENDED_EDDY;
+}
+
+struct beginning {
+	struct test_options test;
+	const char *failure;
+};
+
+/* Another failure counts as none. */
+static int
+try_beginning(void *arg)
+{
+	struct beginning *b = arg;
+	char failure[FAILURE_MAX];
+	enum trial trial;
+	struct run run;
+
+	status_mute();
+	run_test(&run, &b->test);
+	if ((trial = trial_of(&run)) != TRIAL_INVALID)
+		return (int)trial;
+	failure_of_run(failure, &run);
+	return failure_is_same(b->failure, failure) ? TRIAL_INVALID : TRIAL_PASSED;
+}
+
+bool
+checked_run_fails_early(const struct options *o, const char *failure, uint64_t messages)
+{
+	struct options checked = *o;
+	struct beginning b = {.failure = failure};
+	int trial = TRIAL_PASSED;
+
+	if (messages <= BRIEF_EVENTS || *failure == '\0' || o->test.schedule.operations != NULL)
+		return false;
+	if (checked_options_program(o) != NULL)
+		checked_options_use(&checked);
+	b.test = checked.test;
+	test_silence(&b.test, TEST_NEEDS_VERDICT);
+	b.test.is_short = true;
+	b.test.schedule.message_limit = messages;
+	for (uint64_t early = EARLY_MESSAGES; trial == TRIAL_PASSED && early <= messages / EARLY_FACTOR;
+	     early *= EARLY_FACTOR) {
+		b.test.schedule.message_budget = early;
+		trial = in_child_run(try_beginning, &b, true);
+	}
+	return trial == TRIAL_INVALID;
 }
 
 /* Counts a trial that has shown no fault of the program. */

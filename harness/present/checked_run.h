@@ -23,6 +23,13 @@ enum checked_outcome {
 /* Returns how much of a seed in a sweep is checked before it has failed. */
 enum checked_extent checked_run_extent(const struct options *sweep, uint64_t seed);
 
+/*
+ * Returns whether the checked build of a long run, with so many messages, has the same failure if the clients stop
+ * early, and no error in C. Then the failure needs no later error, so the rest need not be checked. The options may
+ * have either build.
+ */
+bool checked_run_fails_early(const struct options *, const char *failure, uint64_t messages);
+
 /* After CHECKED_FAILS the options are those of the checked run, and must stay in their place. */
 enum checked_outcome checked_run_choose(struct options *, enum checked_extent);
 

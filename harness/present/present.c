@@ -9,6 +9,7 @@
 #include "harness/report/last_failure.h"
 #include "harness/report/summary.h"
 #include "harness/run/budget.h"
+#include "harness/screen/closing.h"
 #include "harness/shrink/cause/experiment.h"
 #include "harness/source/source.h"
 
@@ -16,20 +17,50 @@
 
 /* ---- screens ------------------------------------------------------------------------ */
 
-static void
-print_verdict(struct shown_run *shown)
+static struct screen_verdict
+verdict_of_heading(struct shown_run *shown)
 {
-	const struct heading *verdict = &shown->heading;
+	const struct heading *heading = &shown->heading;
 	const char *subject = summary_subject(&shown->arena, &shown->options->test);
 
-	if (verdict->status == verdict_exit_status(VERDICT_UNKNOWN))
-		screen_print_verdict(subject, SCREEN_DOUBTFUL, "UNKNOWN", verdict->remark, stdout);
-	else if (verdict->spins)
-		screen_print_verdict(subject, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", verdict->remark, stdout);
-	else
-		screen_print_verdict(subject, SCREEN_BAD, verdict->status == EXIT_CRASH ? "CRASHED" : "INVALID",
-		    verdict->remark, stdout);
+	if (heading->status == verdict_exit_status(VERDICT_UNKNOWN))
+		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "UNKNOWN", heading->remark};
+	if (heading->spins)
+		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", heading->remark};
+	return (struct screen_verdict){
+	    subject, SCREEN_BAD, heading->status == EXIT_CRASH ? "CRASHED" : "INVALID", heading->remark};
+}
+
+/* Prints all that a terminal gets. */
+static void
+print_alone(struct shown_run *shown, const struct screen *screen)
+{
+	const struct screen_verdict verdict = verdict_of_heading(shown);
+
+	closing_print_verdict(&verdict);
 	putchar('\n');
+	closing_show(screen);
+}
+
+/* Prints the screen below a report. The last lines of -q and of the name `maelstrom` are not ours to choose. */
+static void
+print_after_report(struct shown_run *shown, bool is_noted)
+{
+	const struct test_options *test = &shown->given->test;
+	const struct screen_verdict verdict = verdict_of_heading(shown);
+	struct screen screen = {0};
+
+	if (!closing_is_open() || test->quiet || test->called_maelstrom || !screen_has(&shown->screen, SCREEN_TITLE)) {
+		screen_print_apart(&shown->screen);
+		return;
+	}
+	screen_add_all(&screen, &shown->screen);
+	if (is_noted)
+		last_failure_add_next(&screen);
+	closing_set_verdict(&verdict);
+	putchar('\n');
+	(shown->only_screen ? closing_show : closing_show_whole)(&screen);
+	screen_free(&screen);
 }
 
 /* Lists what else the whole run has found. A report has that among the results of the checkers. */
@@ -61,7 +92,7 @@ print_short(struct shown_run *shown, const char *folder)
 	add_other_findings(shown, &screen);
 	if (shown->is_asked && !screen_has(&screen, SCREEN_REPLAY))
 		screen_add(&screen, SCREEN_REPLAY, screen_text(&shown->arena, &shown->screen, SCREEN_REPLAY));
-	screen_print(&screen, stdout);
+	print_alone(shown, &screen);
 	screen_free(&screen);
 }
 
@@ -71,26 +102,22 @@ present_print(struct shown_run *shown, enum rendered rendered)
 	const char *folder =
 	    rendered == RENDERED_STORED ? arena_printf(&shown->arena, "%s/latest", shown->store) : NULL;
 	const char *diagram = folder != NULL ? arena_printf(&shown->arena, "%s/report.html", folder) : NULL;
+	bool is_noted;
 
 	if (shown->only_screen && rendered != RENDERED_PLAIN) {
 		screen_add(&shown->screen, SCREEN_DIAGRAM, diagram);
-		print_verdict(shown);
 		print_short(shown, folder);
 		return;
 	}
-	last_failure_note(folder);
+	is_noted = last_failure_note(folder);
 	if (shown->options->test.store ==
 	    NULL) { /* the report of a seed is the same each time, so it names no new folder */
 		screen_remove(&shown->screen, SCREEN_DEBUG);
 		diagram = NULL;
 	}
-	if (rendered == RENDERED_ENDED) {
-		screen_print(&shown->screen, stdout);
-	} else {
-		screen_print_apart(&shown->screen);
-		if (diagram != NULL && shown->heading.status != EXIT_CRASH)
-			printf("diagram of the minimised run: %s\n", diagram);
-	}
+	print_after_report(shown, is_noted);
+	if (diagram != NULL && shown->heading.status != EXIT_CRASH)
+		closing_printf("diagram of the minimised run: %s\n", diagram);
 }
 
 /* ---- the report --------------------------------------------------------------------- */
@@ -132,28 +159,53 @@ add_whole(const struct shown_run *shown, struct screen *screen)
 		screen_remove(screen, SCREEN_PRINTED);
 }
 
+/* `is_last`: no verdict of the report follows. */
 static void
-print_whole(struct shown_run *shown)
+print_whole(struct shown_run *shown, bool is_last)
 {
 	const struct buffer *folder = &shown->run.store_path;
+	bool is_noted = false;
 
 	add_whole(shown, &shown->screen);
-	screen_print_apart(&shown->screen);
 	if (screen_has(&shown->screen, SCREEN_TITLE) && shown->run.signal == 0)
-		last_failure_note(folder->length > 0 ? arena_copy(&shown->arena, folder->bytes, folder->length) : NULL);
+		is_noted = last_failure_note(
+		    folder->length > 0 ? arena_copy(&shown->arena, folder->bytes, folder->length) : NULL);
+	if (is_last && run_exit_status(&shown->run) != 0 && shown->run.signal == 0) {
+		present_set_heading(shown, &shown->run);
+		print_after_report(shown, is_noted);
+	} else {
+		screen_print_apart(&shown->screen);
+	}
+}
+
+/* Appends the verdict and the finding of `screen` as one line, unless the run has not failed. */
+static void
+write_gist(struct buffer *to, struct shown_run *shown)
+{
+	struct screen_verdict verdict;
+
+	if (run_exit_status(&shown->run) == 0 || shown->run.signal != 0 || !screen_has(&shown->screen, SCREEN_TITLE))
+		return;
+	present_set_heading(shown, &shown->run);
+	verdict = verdict_of_heading(shown);
+	closing_write_gist(to, &verdict, &shown->screen);
 }
 
 /* A deferred explanation is made now only if the store needs its pages, or if there may be no time for it later. */
 static void
 print_report(struct shown_run *shown, bool defers)
 {
+	struct buffer gist = {0};
+
 	report_print_results(&shown->run, &shown->options->test);
 	if (!defers) {
 		explain_whole(shown, shown->has_source);
-		print_whole(shown);
+		print_whole(shown, false);
+		write_gist(&gist, shown);
 	} else if (!shown->is_explained && (shown->run.store_path.length > 0 || budget_time_left() < AMPLE_TIME_S)) {
 		explain_whole(shown, false);
 	}
+	fputs(words_take(&shown->arena, &gist), stdout);
 	report_print_verdict(&shown->run, &shown->options->test);
 	if (shown_run_is_drawn(shown))
 		swarm_print(&shown->swarm);
@@ -173,6 +225,7 @@ present_report(struct shown_run *shown, struct buffer *deferred)
 		buffer_append_char(deferred, '\n');
 		screen_write(deferred, &shown->screen);
 		buffer_append_char(deferred, '\n');
+		write_gist(deferred, shown);
 	}
 	print_report(shown, shown->is_deferred);
 }
@@ -206,7 +259,7 @@ complete_report(struct shown_run *shown)
 		else if (shown->has_source && source_is_observable(&shown->options->test) &&
 			 shown->whole.lines.length > 0)
 			screen_add(&shown->whole, SCREEN_SOURCE, SOURCE_TOO_LATE);
-		print_whole(shown);
+		print_whole(shown, true);
 	}
 	store_offer(shown);
 	return true;
@@ -221,13 +274,12 @@ print_in_haste(struct shown_run *shown)
 	explain_whole(shown, false);
 	if (!screen_has(&shown->whole, SCREEN_TITLE))
 		return false;
-	shown->heading = (struct heading){.status = run_exit_status(&shown->run)};
+	present_set_heading(shown, &shown->run);
 	screen_add_all(&shown->screen, &shown->whole);
 	screen_add_all(&shown->screen, &shown->offer);
 	if (shown->has_source && source_is_observable(&shown->options->test))
 		screen_add(&shown->screen, SCREEN_SOURCE, SOURCE_TOO_LATE);
-	print_verdict(shown);
-	screen_print(&shown->screen, stdout);
+	print_alone(shown, &shown->screen);
 	last_failure_note(NULL);
 	return true;
 }
@@ -250,7 +302,7 @@ print_whole_screen(struct shown_run *shown)
 		present_print(shown, RENDERED_STORED);
 	} else if (shown->has_run && run_exit_status(&shown->run) == 0) {
 		explain_whole(shown, shown->has_source);
-		print_whole(shown);
+		print_whole(shown, false);
 		present_passed_run(shown);
 	} else if (shown->has_run && !print_in_haste(shown)) {
 		print_report(shown, false);

@@ -10,7 +10,7 @@
  *
  * A failure gets one explanation: that of the shrunk run if there is one, and otherwise that of the whole run. A
  * terminal gets only that screen (harness/screen/). A pipe also gets the report (report.h), and lines for
- * scripts.
+ * scripts. Both end with the verdict, the finding and the next command (harness/screen/closing.h).
  */
 #ifndef PRESENT_H
 #define PRESENT_H
@@ -86,8 +86,8 @@ bool shown_run_is_drawn(const struct shown_run *);
 /* Tries the run on the checked build, if the node has one. If that fails, it becomes the run that is shown. */
 enum checked_outcome shown_run_check(struct shown_run *, enum checked_extent);
 /*
- * Does that, and then the run itself. If this fails, it also checks all that the extent has left out. In real time the
- * run itself comes first, and the extent does not apply.
+ * Does that, and then the run itself. If this fails, it also checks all that the extent has left out, unless
+ * checked_run_fails_early(). In real time the run itself comes first, and the extent does not apply.
  */
 void shown_run_do_checked(struct shown_run *, enum checked_extent);
 /* Does the run in this process. It is recorded in the file of --record, or else in `recording`. */

@@ -36,6 +36,8 @@ enum rendered {
  */
 enum rendered present_render_whole(struct shown_run *, const struct report_context *);
 enum rendered present_render_shrunk(struct shown_run *, struct report_context);
+/* Sets only `heading`, to the verdict of this run. */
+void present_set_heading(struct shown_run *, const struct run *);
 /* Prints what they have rendered. */
 void present_print(struct shown_run *, enum rendered);
 

@@ -30,18 +30,24 @@ blames_nodes(const struct run *run)
 	return run_exit_status(run) != 0 && run->signal == 0 && !run->workload_failed;
 }
 
-static enum rendered
-render(struct shown_run *shown, const struct run *run, const struct test_options *test,
-    const struct report_context *context)
+void
+present_set_heading(struct shown_run *shown, const struct run *run)
 {
 	const char *overlooked = results_overlooked(&shown->arena, run->results);
 
-	shown->store = test->store;
 	shown->heading =
 	    (struct heading){.status = run_exit_status(run), .spins = run->mishap.ending.kind == ENDING_SPINS};
 	if (overlooked != NULL)
 		snprintf(shown->heading.remark, sizeof(shown->heading.remark), " (%.*s, but this promise is broken)",
 		    (int)strcspn(overlooked, ","), overlooked);
+}
+
+static enum rendered
+render(struct shown_run *shown, const struct run *run, const struct test_options *test,
+    const struct report_context *context)
+{
+	shown->store = test->store;
+	present_set_heading(shown, run);
 	return report_explain(run, test, context, &shown->screen) && blames_nodes(run) ? RENDERED_STORED
 										       : RENDERED_PLAIN;
 }

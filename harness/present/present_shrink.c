@@ -14,6 +14,7 @@
 #include "harness/run/budget.h"
 #include "harness/run/workload/workload.h"
 #include "harness/scenario/stored_test.h"
+#include "harness/screen/closing.h"
 #include "harness/shell/shell_words.h"
 #include "harness/shrink/cause/experiment.h"
 
@@ -134,7 +135,7 @@ static void
 print_scenario(struct shown_run *shown)
 {
 	if (shown->is_saved)
-		printf("scenario %s; again with: %s\n", shown->path, replay_command(shown));
+		closing_printf("scenario %s; again with: %s\n", shown->path, replay_command(shown));
 }
 
 /* A pipe gets the command at once. A terminal finds it on the screen. */
@@ -142,7 +143,7 @@ static void
 print_further(struct shown_run *shown)
 {
 	if (!shown->only_screen)
-		printf("to shrink the run further: %s\n", further_command(shown));
+		closing_printf("to shrink the run further: %s\n", further_command(shown));
 }
 
 /* Says how to go on with a run that will be shown whole, for lack of time. */
@@ -226,7 +227,7 @@ explain(struct shown_run *shown)
 			print_further(shown);
 	}
 	if (shown->path == NULL)
-		puts("--minimise writes such a run to a scenario file");
+		closing_printf("--minimise writes such a run to a scenario file\n");
 	else if (!shown->only_screen || context.cause == NULL)
 		print_scenario(shown);
 	screen_free(&footer);

@@ -7,6 +7,7 @@
 
 #include "harness/options/checked_options.h"
 #include "harness/os/trouble.h"
+#include "harness/run/judge/failure.h"
 #include "harness/scenario/scenario.h"
 
 #define BEYOND_CRASH_S 10 /* how much longer than a crashed run its checked run in real time may be */
@@ -66,8 +67,13 @@ change_build(struct shown_run *shown, enum checked_outcome outcome)
 
 	if (run_exit_status(run) == 0 || run->signal != 0 || run->cut != CUT_NONE || outcome == CHECKED_FAILS)
 		return false;
-	if (outcome == CHECKED_PARTLY)
-		return shown_run_check(shown, CHECK_ALL) == CHECKED_FAILS;
+	if (outcome == CHECKED_PARTLY) {
+		char failure[FAILURE_MAX];
+
+		failure_of_run(failure, run);
+		return !checked_run_fails_early(shown->options, failure, run->net.all.received) &&
+		       shown_run_check(shown, CHECK_ALL) == CHECKED_FAILS;
+	}
 	if (!checked_run_give_up(&shown->checked, run))
 		return false;
 	shown->options = &shown->checked;

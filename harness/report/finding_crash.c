@@ -277,32 +277,56 @@ finding_of_claim(struct finding *finding, const struct claims *claims)
 
 /* ---- errors that a node survives ------------------------------------------------------------ */
 
-/* Returns a runtime's report among the lines that a node has printed, or NULL. Ours logs a message without a route. */
+/* Returns the lines that a node has printed. */
 static const char *
-error_of(struct arena *arena, const struct remarks *remarks, const char *node)
+log_of(struct arena *arena, const struct remarks *remarks, const char *node)
 {
-	const char *unhandled = NULL;
 	struct buffer lines = {0};
-	struct traceback traceback;
 
-	for (const struct remark *remark = remarks->items; remark < remarks->items + remarks->count; remark++) {
-		if (remark->kind != REMARK_PRINT || strcmp(remark->at.node, node) != 0)
-			continue;
-		buffer_printf(&lines, "%s\n", remark->text);
-		if (unhandled == NULL && strstr(remark->text, NODE_DROPPED) != NULL &&
-		    strstr(remark->text, NODE_UNKNOWN_TYPE) != NULL)
-			unhandled = remark->text;
+	for (const struct remark *remark = remarks->items; remark < remarks->items + remarks->count; remark++)
+		if (remark->kind == REMARK_PRINT && strcmp(remark->at.node, node) == 0)
+			buffer_printf(&lines, "%s\n", remark->text);
+	return words_take(arena, &lines);
+}
+
+/* Finds a runtime's report of an error. Ours logs a message without a route. */
+static struct traceback
+find_error(struct arena *arena, const char *log)
+{
+	const struct traceback traceback = traceback_find(arena, log);
+
+	for (char *rest = traceback.recognised ? NULL : arena_copy(arena, log, strlen(log)); rest != NULL;) {
+		const char *line = strsep(&rest, "\n"), *dropped = strstr(line, NODE_DROPPED);
+
+		if (dropped != NULL && strstr(line, NODE_UNKNOWN_TYPE) != NULL)
+			return (struct traceback){.lines = line, .gist = dropped, .recognised = true};
 	}
-	traceback = traceback_find(arena, buffer_string(&lines));
-	buffer_free(&lines);
-	return traceback.recognised ? traceback.lines : unhandled;
+	return traceback;
+}
+
+/* Quotes what `find` recognises at the first node that has printed such a thing. */
+static void
+add_survived(struct finding *finding, const struct run *run, const struct cluster_options *cluster, const char *what,
+    struct traceback (*find)(struct arena *, const char *log))
+{
+	struct arena *arena = finding->arena;
+
+	for (int i = 0; finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++) {
+		const char *node = cluster->nodes[i];
+		const struct traceback found = find(arena, log_of(arena, &run->remarks, node));
+
+		if (!found.recognised || found.lines == NULL)
+			continue;
+		finding->printed = found.lines;
+		finding_printf(finding, survived, "%s printed \"%s\"", node, found.gist);
+		finding->seen = words_join(arena, finding->seen, "\n",
+		    arena_printf(arena, "%s printed the %s below, and ran on.", node, what));
+	}
 }
 
 void
 finding_add_exception(struct finding *finding, const struct run *run, const struct cluster_options *cluster)
 {
-	for (int i = 0; finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++)
-		if ((finding->printed = error_of(finding->arena, &run->remarks, cluster->nodes[i])) != NULL)
-			finding->seen = words_join(finding->arena, finding->seen, "\n",
-			    arena_printf(finding->arena, "%s printed the error below, and ran on.", cluster->nodes[i]));
+	add_survived(finding, run, cluster, "error", find_error);
+	add_survived(finding, run, cluster, "warning", traceback_find_warning);
 }

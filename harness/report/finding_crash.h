@@ -16,7 +16,10 @@ const char *finding_crash_advice(struct arena *, const struct run *);
 void finding_add_race_source(struct finding *, const struct run *, const struct node_options *);
 /* Of a claim that is broken. */
 void finding_of_claim(struct finding *, const struct claims *);
-/* An exception may end only one thread. Adds the first one that a node has printed, unless lines are there already. */
+/*
+ * An exception may end only one thread. Adds the first one that a node has printed, or else its runtime's first
+ * warning, unless lines are there already.
+ */
 void finding_add_exception(struct finding *, const struct run *, const struct cluster_options *);
 
 #endif

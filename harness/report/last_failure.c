@@ -91,13 +91,19 @@ next_words(struct arena *arena, const struct screen *screen, const char *folder)
 }
 
 void
-last_failure_shorten(struct screen *screen, const char *folder)
+last_failure_add_next(struct screen *screen)
 {
 	struct arena arena = {0};
 
+	screen_add(screen, SCREEN_NEXT, next_words(&arena, screen, link_path(&arena)));
+	arena_free(&arena);
+}
+
+void
+last_failure_shorten(struct screen *screen, const char *folder)
+{
 	if (!last_failure_note(folder))
 		return;
-	screen_add(screen, SCREEN_NEXT, next_words(&arena, screen, folder));
+	last_failure_add_next(screen);
 	screen_shorten(screen);
-	arena_free(&arena);
 }

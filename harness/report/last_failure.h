@@ -13,6 +13,8 @@ bool last_failure_note(const char *folder);
 const char *last_failure_find(struct arena *);
 /* Returns whether a failure that was not stored has been shown here since this run was. */
 bool last_failure_is_after(const char *run);
+/* Adds the commands that go on from the run that was remembered. */
+void last_failure_add_next(struct screen *);
 /* Remembers a run. If that works, it calls screen_shorten(), and names those commands in place of the paths. */
 void last_failure_shorten(struct screen *, const char *folder);
 

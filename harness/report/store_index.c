@@ -46,7 +46,7 @@ index_entry_write(const struct recording *r, FILE *out)
 	put_text(&arena, map, "command", r->command);
 	put_text(&arena, map, "verdict", verdict_name(recording_verdict(r)));
 	put_text(&arena, map, "failure", r->explanation != NULL ? r->explanation->finding.title : NULL);
-	if (r->explanation != NULL && r->explanation->failure != NULL && !r->simulated)
+	if (r->explanation != NULL && r->explanation->failure != NULL)
 		put_text(&arena, map, "signature", r->explanation->failure);
 	if (results_overlooked(&arena, r->results) != NULL)
 		put_text(&arena, map, "overlooked", results_overlooked(&arena, r->results));

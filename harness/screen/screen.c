@@ -36,6 +36,8 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_SHRINK] = "shrink",
     [SCREEN_NEXT] = "next",
     [SCREEN_SUMMARY] = "summary",
+    [SCREEN_GIST] = "gist",
+    [SCREEN_OUTLINE] = "outline",
 };
 
 /* A title or a row is one line, whatever a node has put into it. */
@@ -60,6 +62,14 @@ void
 screen_add(struct screen *screen, enum screen_kind kind, const char *text)
 {
 	screen_add_at(screen, kind, SCREEN_UNTIMED, text);
+}
+
+void
+screen_add_line(struct screen *screen, const struct screen_line *line)
+{
+	const bool is_gap = *line->text == '\0' && line->kind != SCREEN_TITLE && !screen_is_row(line->kind);
+
+	screen_add_at(screen, line->kind, line->time, is_gap ? "\n" : line->text);
 }
 
 void
@@ -128,8 +138,7 @@ screen_remove(struct screen *screen, enum screen_kind kind)
 	screen->lines.length = 0;
 	for (size_t i = 0; i < count; i++)
 		if (lines[i].kind != kind)
-			screen_add_at(screen, lines[i].kind, lines[i].time,
-			    lines[i].kind == SCREEN_COST && *lines[i].text == '\0' ? "\n" : lines[i].text);
+			screen_add_line(screen, &lines[i]);
 	arena_free(&arena);
 }
 
@@ -141,6 +150,8 @@ screen_shorten(struct screen *screen)
 	struct arena arena = {0};
 	const char *summary = screen_text(&arena, screen, SCREEN_SUMMARY);
 
+	if (!screen_has(screen, SCREEN_GIST))
+		screen_add(screen, SCREEN_GIST, screen_text(&arena, screen, SCREEN_TITLE));
 	for (enum screen_kind kind = SCREEN_TITLE; summary != NULL && kind <= SCREEN_EXPECTED; kind++)
 		screen_remove(screen, kind);
 	for (char *rest = summary != NULL ? arena_printf(&arena, "%s", summary) : NULL; rest != NULL;)

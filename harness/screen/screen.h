@@ -51,7 +51,10 @@ enum screen_kind {
 	SCREEN_SHRINK,
 	SCREEN_NEXT, /* commands, with commas between them */
 
-	SCREEN_SUMMARY, /* is not printed: it replaces the finding on a short screen */
+	/* These are not printed. */
+	SCREEN_SUMMARY, /* replaces the finding on a short screen */
+	SCREEN_GIST,    /* the finding in one sentence, for closing.h, if the title is gone or says less */
+	SCREEN_OUTLINE, /* tells screen_fit() what the lines of the source are (harness/source/code_listing.h) */
 	SCREEN_KINDS,
 };
 
@@ -70,6 +73,8 @@ struct screen {
 void screen_add(struct screen *, enum screen_kind, const char *text);
 /* The same for a row, which has a time. */
 void screen_add_at(struct screen *, enum screen_kind, int64_t ns, const char *text);
+/* Adds a line of screen_lines(), even an empty one. */
+void screen_add_line(struct screen *, const struct screen_line *);
 /* Adds all lines of another screen, which may be NULL. */
 void screen_add_all(struct screen *, const struct screen *other);
 /* Removes the lines of a kind. */
@@ -107,6 +112,15 @@ void screen_add_costs(struct screen *, const struct costs *, enum costs_view);
 /* Returns a clause about the repeats that go on while the clients are quiet, or NULL if there are none. */
 const char *screen_endless_repeats(struct arena *, const struct costs *);
 
+/* ---- screen_fit.c ---- */
+
+/*
+ * Removes code until the screen, without SCREEN_NEXT, takes no more than `room` lines of this stream, and lists the
+ * functions that it has removed. The line of a failure that is in one step stays, with its stack, and so do all other
+ * kinds of line.
+ */
+void screen_fit(struct screen *, int room, FILE *);
+
 /* ---- screen_print.c ---- */
 
 /*
@@ -114,6 +128,10 @@ const char *screen_endless_repeats(struct arena *, const struct costs *);
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
+/* Returns how many lines that would fill. */
+int screen_height(const struct screen *, FILE *);
+/* Returns how many lines the window of a stream has. 0: it is no terminal, or does not tell. */
+int screen_window_height(FILE *);
 /* Appends what a pipe would get. */
 void screen_write(struct buffer *, const struct screen *);
 /* Prints it on stdout, between two empty lines. An empty screen prints nothing. */
@@ -127,6 +145,13 @@ void screen_print_plain(FILE *, const char *text, size_t length);
 void screen_print_wrapped(FILE *, const char *text, int column, int margin, int width);
 
 enum screen_mood { SCREEN_GOOD, SCREEN_DOUBTFUL, SCREEN_BAD };
+
+/* The arguments of the next function. */
+struct screen_verdict {
+	const char *subject;
+	enum screen_mood mood;
+	const char *word, *rest;
+};
 
 /* Prints a verdict that belongs above a screen: "SUBJECT: WORDREST", with the word in the colour of the mood. */
 void screen_print_verdict(const char *subject, enum screen_mood, const char *word, const char *rest, FILE *);

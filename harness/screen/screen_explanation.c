@@ -132,6 +132,8 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_SEEN, e->finding.seen);
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
 	screen_add(screen, SCREEN_SUMMARY, e->finding.seen_says_all ? e->finding.seen : NULL);
+	if (e->finding.survived != NULL)
+		screen_add(screen, SCREEN_GIST, words_join(&arena, e->finding.title, ", and ", e->finding.survived));
 	if (e->costs != NULL)
 		screen_add_costs(
 		    screen, e->costs, e->finding.misses == MISSES_TIME ? COSTS_TIME_FIRST : COSTS_MESSAGES_FIRST);
@@ -145,6 +147,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_CAUSE, e->trail.words);
 	screen_add(screen, SCREEN_HINT, e->advice);
 	screen_add(screen, SCREEN_SOURCE, evidence_text(e->source, "listing"));
+	screen_add(screen, SCREEN_OUTLINE, evidence_text(e->source, "outline"));
 	for (const struct workload *const *own = workloads; *own != NULL; own++) {
 		const char *page = arena_printf(&arena, "%s/%s/README.md", home_path(HOME_WORKLOADS), (*own)->name);
 

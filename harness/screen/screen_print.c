@@ -64,7 +64,8 @@ static const struct {
 
 struct printer {
 	FILE *out;
-	int width, edge; /* the places of the rows end at the edge */
+	int width, edge;       /* the places of the rows end at the edge */
+	struct winsize window; /* zero: it is unknown */
 	bool coloured;
 };
 
@@ -76,15 +77,20 @@ printer_for(FILE *out)
 	const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
 	const int fd = safe_output_descriptor(out);
 	struct printer p = {.out = out, .width = WIDTH_MAX};
-	struct winsize size;
 
 	if (fd == -1 || isatty(fd) != 1)
 		return p;
 	p.coloured =
 	    HAS_COLOURS && (no_color == NULL || *no_color == '\0') && (term == NULL || strcmp(term, "dumb") != 0);
-	if (ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
-		p.width = MAX(WIDTH_MIN, MIN(size.ws_col, WIDTH_MAX));
+	if (ioctl(fd, TIOCGWINSZ, &p.window) == 0 && p.window.ws_col > 0)
+		p.width = MAX(WIDTH_MIN, MIN(p.window.ws_col, WIDTH_MAX));
 	return p;
+}
+
+int
+screen_window_height(FILE *out)
+{
+	return printer_for(out).window.ws_row;
 }
 
 static void
@@ -262,15 +268,14 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 	putc('\n', p->out);
 }
 
-void
-screen_print(const struct screen *screen, FILE *out)
+static void
+print_screen(struct printer p, const struct screen *screen)
 {
-	struct printer p = printer_for(out);
 	struct arena arena = {0};
 	size_t count;
 	struct screen_line *lines = screen_lines(&arena, screen, &count);
 
-	while (count > 0 && lines[count - 1].kind == SCREEN_SUMMARY)
+	while (count > 0 && lines[count - 1].kind >= SCREEN_SUMMARY)
 		count--;
 	for (size_t i = 0; i < count; i++)
 		if (is_in_table(&lines[i]) && strchr(lines[i].text, '\t') != NULL)
@@ -287,14 +292,20 @@ screen_print(const struct screen *screen, FILE *out)
 		    i > 0 && line[-1].kind == line->kind &&
 			(line->kind == SCREEN_EXPECTED || line->kind == SCREEN_HINT));
 		if (!is_last && styles[next->kind].part != styles[line->kind].part)
-			putc('\n', out);
+			putc('\n', p.out);
 	}
-	fflush(out);
+	fflush(p.out);
 	arena_free(&arena);
 }
 
 void
-screen_write(struct buffer *to, const struct screen *screen)
+screen_print(const struct screen *screen, FILE *out)
+{
+	print_screen(printer_for(out), screen);
+}
+
+static void
+write_screen(struct buffer *to, const struct screen *screen, int width)
 {
 	char *text = NULL;
 	size_t length = 0;
@@ -302,10 +313,29 @@ screen_write(struct buffer *to, const struct screen *screen)
 
 	if (stream == NULL)
 		trouble_err("memory");
-	screen_print(screen, stream);
+	print_screen((struct printer){.out = stream, .width = width}, screen);
 	fclose(stream);
 	buffer_append(to, text, length);
 	free(text);
+}
+
+void
+screen_write(struct buffer *to, const struct screen *screen)
+{
+	write_screen(to, screen, WIDTH_MAX);
+}
+
+int
+screen_height(const struct screen *screen, FILE *out)
+{
+	const struct printer p = printer_for(out);
+	struct safe_output_cursor cursor = {.columns = p.window.ws_col};
+	struct buffer text = {0};
+
+	write_screen(&text, screen, p.width);
+	safe_output_advance(&cursor, text.bytes, text.length);
+	buffer_free(&text);
+	return cursor.line;
 }
 
 void

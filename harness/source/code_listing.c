@@ -124,9 +124,9 @@ write_line(struct buffer *to, struct execution *x, const struct passage *p, int 
 		buffer_printf(to, "%s\n", words_join(&x->arena, text, "  <- ", label));
 }
 
-/* Returns whether a line has got a dot. */
+/* Returns whether a line has got a dot. `anchor` gets the offset of the passage's own line. */
 static bool
-write_lines(struct buffer *to, struct execution *x, const struct passage *p)
+write_lines(struct buffer *to, struct execution *x, const struct passage *p, size_t *anchor)
 {
 	const struct listed *lines = list_lines(x, p);
 	const int context = context_of(p, lines);
@@ -135,6 +135,8 @@ write_lines(struct buffer *to, struct execution *x, const struct passage *p)
 	for (int i = 0; i < length_of(p); i++) {
 		int folded = 0;
 
+		if (p->first + i <= p->line->number)
+			*anchor = to->length;
 		while (i + folded < length_of(p) && lines[i + folded].distance > context)
 			folded++;
 		if (folded > CONTEXT) {
@@ -199,30 +201,118 @@ write_names(struct buffer *to, const struct passages *all)
 		buffer_append_string(to, ".\n");
 }
 
-void
-code_listing_write(struct buffer *to, struct execution *x, const struct passages *all)
+/* ---- the outline -------------------------------------------------------------------- */
+
+/* The numbers of a piece, as offsets in the listing. */
+struct piece {
+	size_t start, code, anchor, code_end, end;
+};
+
+static struct piece
+piece_without_code(size_t start, size_t end)
 {
+	return (struct piece){.start = start, .code = end, .anchor = end, .code_end = end, .end = end};
+}
+
+static void
+write_numbers(struct buffer *outline, const char *role, const struct buffer *listing, struct piece piece)
+{
+	const size_t offsets[] = {piece.start, piece.code, piece.anchor, piece.code_end, piece.end};
+
+	buffer_append_string(outline, role);
+	for (size_t i = 0, at = 0, line = 0; i < sizeof(offsets) / sizeof(offsets[0]); i++) {
+		for (; at < offsets[i]; at++)
+			line += listing->bytes[at] == '\n';
+		buffer_printf(outline, "\t%zu", line);
+	}
+}
+
+static void
+write_step(struct buffer *outline, struct execution *x, const struct episode *e, const struct code_line *line)
+{
+	buffer_printf(outline, "\t%s %s\t%s (%s)\n", trace_name(x->trace, e->node), e->occasion, line->function->name,
+	    execution_place(x, line));
+}
+
+/* Returns how many passages it takes to show the line of a failure that is in one step. */
+static size_t
+count_needed(const struct passages *all)
+{
+	const struct passage *first = all->items;
+
+	for (size_t i = 0; i < all->count && first->point->weight == WEIGHT_EXACT && first[i].point == first->point;
+	     i++)
+		if (first[i].line == first->episode->anchor)
+			return i + 1;
+	return 0;
+}
+
+/* The first one that is only named gets the line with all their names, which begins at `start`. */
+static void
+outline_names(
+    struct buffer *outline, struct execution *x, const struct passages *all, const struct buffer *listing, size_t start)
+{
+	for (const struct passage *p = all->items; p < all->items + all->count; p++) {
+		if (!p->is_only_named)
+			continue;
+		write_numbers(outline, "named", listing, piece_without_code(start, listing->length));
+		write_step(outline, x, p->episode, p->line);
+		start = listing->length;
+	}
+}
+
+static void
+outline_passage(struct buffer *outline, struct execution *x, const struct passage *p, const char *role,
+    const struct buffer *listing, struct piece piece)
+{
+	write_numbers(outline, role, listing, piece);
+	write_step(outline, x, p->episode, p->line);
+	for (size_t k = 0; k < p->other_count; k++) {
+		const struct episode *other = p->others[k];
+
+		write_numbers(outline, "also", listing, piece_without_code(piece.end, piece.end));
+		write_step(outline, x, other, passage_has(p, other->anchor) ? other->anchor : p->line);
+	}
+}
+
+/* ---- all passages ------------------------------------------------------------------- */
+
+void
+code_listing_write(struct buffer *to, struct buffer *outline, struct execution *x, const struct passages *all)
+{
+	const size_t needed = count_needed(all);
 	bool has_dot = false, is_partial = false;
+	size_t start;
 
 	for (size_t i = 0; i < all->count; i++) {
 		const struct passage *p = &all->items[i];
+		struct piece piece = {.start = to->length};
 
 		if (p->is_only_named)
 			continue;
 		write_heading(to, x, p, i == 0);
-		has_dot |= write_lines(to, x, p);
+		piece.code = piece.anchor = to->length;
+		has_dot |= write_lines(to, x, p, &piece.anchor);
+		piece.code_end = to->length;
 		for (size_t k = 0; k < p->other_count && x->visit_count > 0; k++)
 			buffer_printf(to, "The lines with %c ran in another step: at %s %s.\n", other_marks[k],
 			    trace_name(x->trace, p->others[k]->node), p->others[k]->occasion);
+		piece.end = to->length;
+		outline_passage(outline, x, p, i < needed ? "needed" : "function", to, piece);
 		is_partial |= p->episode->is_partial;
 	}
+	start = to->length;
 	write_names(to, all);
+	outline_names(outline, x, all, to, start);
+	start = to->length;
 	if (is_partial)
 		buffer_append_string(
 		    to, "A step was too long to watch it all, so lines without a star may have run, too.\n");
 	if (has_dot)
 		buffer_append_string(
 		    to, "A line with a dot has no code of its own, so eddy cannot tell whether it ran.\n");
+	write_numbers(outline, "note", to, piece_without_code(start, to->length));
+	buffer_append_string(outline, "\t\t\n");
 }
 
 /* ---- where strands wait ------------------------------------------------------------- */

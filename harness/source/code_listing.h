@@ -13,8 +13,21 @@
 
 #include "passage.h"
 
-/* Appends the passages, each below a heading. */
-void code_listing_write(struct buffer *, struct execution *, const struct passages *);
+/*
+ * Appends the passages to an empty buffer, each below a heading. `outline` gets a line for each piece of that text,
+ *from which a screen chooses what fits. It has these fields, with tabs between them:
+ *
+ *	ROLE		needed: the failure is in this function, so it is always shown
+ *			function: any other passage
+ *			also: another step that has run the passage before it
+ *			named: a function without code
+ *			note: a remark about the marks
+ *	5 NUMBERS	the piece's first line, its first line of code, the one that its step points at, the line behind
+ *			the code, and the line behind the piece. They count from 0
+ *	STEP		"n1 for row 3"
+ *	FUNCTION	"handle_broadcast (node.py:34)"
+ */
+void code_listing_write(struct buffer *, struct buffer *outline, struct execution *, const struct passages *);
 /* Appends where the strands of a silent node wait. */
 void code_listing_write_waits(struct buffer *, struct execution *);
 /* Appends every function that eddy saw running, below the rows for which it ran. */

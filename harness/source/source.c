@@ -17,6 +17,7 @@
 #include "harness/run/child/in_child.h"
 #include "harness/value/bisect.h"
 #include "image.h"
+#include "row_code.h"
 #include "source_data.h"
 #include "source_replay.h"
 
@@ -235,7 +236,7 @@ finish_observing(struct source_replay *r)
 	struct execution *x = &r->execution;
 	const struct episodes all = {x, &p->explanation->transcript, senders_find(x)};
 	struct value *map = value_collection(&x->arena, VALUE_MAP);
-	struct buffer listing = {0};
+	struct buffer listing = {0}, outline = {0};
 	struct passages passages;
 
 	if (!has_lines(p, map))
@@ -244,7 +245,9 @@ finish_observing(struct source_replay *r)
 	passages = passages_choose(&all, p->points, p->point_count);
 	if (passages.count > 0 && x->visit_count > 0)
 		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, passages.items[0].point));
-	code_listing_write(&listing, x, &passages);
+	code_listing_write(&listing, &outline, x, &passages);
+	value_put_string(&x->arena, map, "outline", value_string(&x->arena, words_take(&x->arena, &outline)));
+	value_put_string(&x->arena, map, "rows", row_code_of(&all, p->explanation, p->points, p->point_count));
 	code_listing_write_waits(&listing, x);
 	free(passages.items);
 	if (r->difference != NULL)

@@ -26,7 +26,7 @@ bool source_is_observable(const struct test_options *);
 /*
  * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is
  * nothing to say. Its "listing" has the lines for the screen, or says why there are none. Its "code" has
- * all functions that ran.
+ * all functions that ran, its "rows" are those of row_code.h, and its "outline" is that of code_listing.h.
  */
 const struct value *source_observe(struct explanation *, const struct test_options *);
 /* Adds such a map to the explanation, and gives the rows their places. It may be NULL, or come from a damaged file. */

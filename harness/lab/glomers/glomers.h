@@ -94,7 +94,10 @@ bool glomers_run_glance(
 /* Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. */
 struct glomers_run glomers_run_once(
     const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
-/* The same for a run that nobody will see, so that its failure is not minimised. */
+/* Simulates it, and lets a finding of this kind fail the run, so that it is shrunk and explained. */
+struct glomers_run glomers_run_failing_on(
+    const struct entrant *, const struct test_case *, const char *kind, const char *folder);
+/* As glomers_run_once(), for a run that nobody will see, so that its failure is not minimised. */
 struct glomers_run glomers_run_probe(
     const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
 /*
@@ -113,10 +116,11 @@ struct glomers_run glomers_run_ours(const struct entrant *, const struct challen
 /* Returns the command of that simulation, quoted for a shell. */
 const char *glomers_command_of_ours(const struct submission *, const struct challenge *);
 /*
- * Tries a test on the checked build of a node in C, as c_review_run() does: the whole of it if it `has_failed`. Returns
- * whether `folder` now has a run with an error in C.
+ * Tries a test on the checked build of a node in C, as c_review_run() does. With a run that has `failed`, it checks as
+ * much as that failure needs. Returns whether `folder` now has a run with an error in C.
  */
-bool glomers_run_review(const struct entrant *, const struct test_case *, bool has_failed, const char *folder);
+bool glomers_run_review(
+    const struct entrant *, const struct test_case *, const struct glomers_run *failed, const char *folder);
 /* Does a search, until a run fails or its time is up. With a `known` kind of finding, it looks only for graver ones. */
 struct glomers_run glomers_run_search(
     const struct entrant *, const struct test_case *, const char *known, const char *folder);
@@ -140,8 +144,15 @@ const char *glomers_verdict_words(const struct challenge_test *, const struct gl
 
 /* Prints a finding as a warning or a note. */
 void glomers_print_finding(const struct ranked *, const char *indent);
-/* Prints the command that explains it in the first of these runs that has it. A warning without a kind has none. */
+/* Returns the first of these runs that has it. A warning without a kind gets NULL. */
+const struct glomers_run *glomers_run_with(
+    struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
+/* Returns the command that explains it in that run, or NULL. */
+const char *glomers_explain_command(struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
+/* Prints that command, if there is one. */
 void glomers_print_explain(struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
+/* Returns whether a search has failed since the race detector has made a report. */
+bool glomers_has_found_race(struct arena *, const struct glomers_run *);
 /* Returns the finding that a search has failed on. A crash, a stall or a checker's own failure has only a gravity. */
 struct ranked glomers_failure_of_search(struct arena *, const struct glomers_run *);
 

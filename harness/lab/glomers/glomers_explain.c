@@ -14,6 +14,7 @@
 #include "harness/run/machine_stalls.h"
 #include "harness/run/store/output_file.h"
 #include "harness/scenario/stored_test.h"
+#include "harness/screen/closing.h"
 #include "harness/source/source.h"
 
 #define FEW_OK 0.75 /* of the operations */
@@ -105,6 +106,7 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 
 		finding_printf(&e.finding, title, "The run is valid, but it misses a bound. %c%s.",
 		    toupper((unsigned char)*words), words + 1);
+		screen_add(&screen, SCREEN_GIST, arena_printf(arena, "The run misses a bound: %s", words));
 	}
 	if (is_read) {
 		const struct evidence evidence = stored_run_evidence(&stored);
@@ -121,7 +123,8 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 		if (missed != NULL || is_silent)
 			keep_screen(&screen, &e, latest);
 		putchar('\n');
-		screen_print(&screen, stdout);
+		closing_show(&screen);
+		closing_go_on();
 	}
 	screen_free(&screen);
 	explanation_free(&e);

@@ -7,6 +7,7 @@
 #include "harness/cli/cases/case_run.h"
 #include "harness/explain/finding_run.h"
 #include "harness/lab/folder.h"
+#include "harness/run/store/store.h"
 #include "harness/scenario/stored_test.h"
 
 static bool
@@ -18,18 +19,34 @@ has_kind(struct arena *arena, const struct glomers_run *run, const char *kind)
 	return ranks_has(&list, kind);
 }
 
+const struct glomers_run *
+glomers_run_with(struct arena *arena, const struct ranked *finding, const struct glomers_run *runs, int count)
+{
+	for (const struct glomers_run *run = runs; ranks_can_choose(finding->kind) && run < runs + count; run++)
+		if (has_kind(arena, run, finding->kind))
+			return run;
+	return NULL;
+}
+
+const char *
+glomers_explain_command(struct arena *arena, const struct ranked *finding, const struct glomers_run *runs, int count)
+{
+	const struct glomers_run *run = glomers_run_with(arena, finding, runs, count);
+	const char *flags = run != NULL ? strstr(run->command, " -") : NULL;
+
+	if (run == NULL)
+		return NULL;
+	return arena_printf(
+	    arena, "%.*s --fail-on %s%s", (int)(flags - run->command), run->command, finding->kind, flags);
+}
+
 void
 glomers_print_explain(struct arena *arena, const struct ranked *finding, const struct glomers_run *runs, int count)
 {
-	for (const struct glomers_run *run = runs; ranks_can_choose(finding->kind) && run < runs + count; run++) {
-		const char *flags = strstr(run->command, " -");
+	const char *command = glomers_explain_command(arena, finding, runs, count);
 
-		if (has_kind(arena, run, finding->kind)) {
-			printf("  Explain it: %.*s --fail-on %s%s\n", (int)(flags - run->command), run->command,
-			    finding->kind, flags);
-			return;
-		}
-	}
+	if (command != NULL)
+		printf("  Explain it: %s\n", command);
 }
 
 void
@@ -42,6 +59,15 @@ static const struct value *
 read_results(struct arena *arena, const struct glomers_run *search, const char *path)
 {
 	return case_read_map(arena, folder_path(arena, search->folder, path), edn_read);
+}
+
+bool
+glomers_has_found_race(struct arena *arena, const struct glomers_run *search)
+{
+	const struct value *crash =
+	    case_read_map(arena, folder_path(arena, search->folder, "latest/" STORE_CRASH), json_read);
+
+	return value_get(crash, "race") != NULL;
 }
 
 struct ranked

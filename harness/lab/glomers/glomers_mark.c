@@ -23,7 +23,7 @@
 #include "harness/options/checked_options.h"
 #include "harness/report/junit.h"
 #include "harness/run/machine_stalls.h"
-#include "harness/screen/screen.h"
+#include "harness/screen/closing.h"
 #include "harness/vtime/vtime.h"
 #include "launcher.h"
 
@@ -165,8 +165,23 @@ print_failure(const struct marking *m, const struct glomers_run *run)
 	const struct submission *s = m->entrant->submission;
 
 	putchar('\n');
-	if (s->verbose || !submission_print_screen(s, run->folder, true))
-		fputs(run->output, stdout);
+	if (!s->verbose && submission_print_screen(s, run->folder, true))
+		return;
+	fputs(run->output, stdout);
+	closing_set_finding(submission_screen_title(s, run->folder), run->again);
+}
+
+static const char *
+subject_of(struct arena *arena, const struct challenge *challenge)
+{
+	return arena_printf(arena, "Challenge %s (%s)", challenge->name, challenge->title);
+}
+
+/* Sets the verdict of the last lines for a challenge that is passed, although something is wrong. */
+static void
+close_as_passed(const struct marking *m, const struct challenge *challenge, const char *but)
+{
+	closing_set_verdict(&(struct screen_verdict){subject_of(m->arena, challenge), SCREEN_DOUBTFUL, "PASSED", but});
 }
 
 /* ---- further tests --------------------------------------------------------------------- */
@@ -186,7 +201,7 @@ review(struct marking *m, const struct challenge *challenge, const struct mark *
 	if (!m->is_checked)
 		return NULL;
 	checked_run_begin(NULL);
-	found = glomers_run_review(m->entrant, challenge->marks[mark->count - 1].run, has_failed, folder);
+	found = glomers_run_review(m->entrant, challenge->marks[mark->count - 1].run, has_failed ? last : NULL, folder);
 	if (found || !mark->valid) {
 		m->warnings = checked_run_warnings(m->arena, "Warning: ", m->entrant->bin, true);
 		return found ? folder : NULL;
@@ -251,10 +266,15 @@ struct searching {
 	struct ranked_list listed; /* the findings that are on the screen already */
 	struct ranked known;       /* the gravest finding so far; it has no kind at first */
 	struct glomers_run shown;  /* the search that is to be explained; without a folder: none */
+	enum gravity gravity;      /* of what that has found */
+	struct glomers_run race;   /* the search that has found a data race, likewise */
 	int done;
 };
 
-/* Repeats a search until it finds nothing graver. Returns false after a failure of the first rank. */
+/*
+ * Repeats a search until it finds nothing graver. Returns false after a failure of the first rank. A data race is none,
+ * since it may do no harm.
+ */
 static bool
 search_on(
     const struct marking *m, const struct challenge *challenge, const struct challenge_test *trial, struct searching *s)
@@ -267,9 +287,16 @@ search_on(
 		    m->entrant, trial->run, s->known.kind, folder_for(m, challenge, "search", s->done++));
 		if (!print_search(m, trial, &run, s->known.kind))
 			return true;
+		if (glomers_has_found_race(m->arena, &run)) {
+			printf("    Found: a data race.\n    Explain it: %s\n", run.command);
+			s->race = run;
+			return true;
+		}
 		s->known = glomers_failure_of_search(m->arena, &run);
-		if (!trial->is_beyond || s->shown.folder == NULL)
+		if (!trial->is_beyond || (s->shown.folder == NULL && s->race.folder == NULL)) {
 			s->shown = run;
+			s->gravity = s->known.gravity;
+		}
 		if (s->known.gravity > GRAVITY_FAILURE && ranks_has(&s->listed, s->known.kind))
 			printf("    That is the finding %s again.\n", s->known.kind);
 		else if (s->known.gravity > GRAVITY_FAILURE)
@@ -278,6 +305,32 @@ search_on(
 			printf("    Explain it: %s\n", run.command);
 	} while (s->known.gravity > GRAVITY_FAILURE);
 	return false;
+}
+
+/*
+ * A broken promise is explained before a data race, and a race before anything slighter. If only the challenge's own
+ * run has broken one, that run is repeated to show it.
+ */
+static void
+weigh_race(const struct marking *m, const struct challenge *challenge, const struct mark *mark, struct searching *s)
+{
+	const struct ranked *own = s->listed.count > 0 ? &s->listed.items[0] : NULL;
+	const struct glomers_run *run;
+
+	if (s->shown.folder != NULL && s->gravity < GRAVITY_SLIGHT)
+		return;
+	s->shown = s->race;
+	s->gravity = GRAVITY_FAILURE;
+	if (own != NULL && own->gravity < GRAVITY_SLIGHT &&
+	    (run = glomers_run_with(m->arena, own, mark->runs, mark->count)) != NULL) {
+		const struct glomers_run again = glomers_run_failing_on(m->entrant,
+		    challenge->marks[run - mark->runs].run, own->kind, folder_for(m, challenge, "search", s->done++));
+
+		if (again.status == verdict_exit_status(VERDICT_INVALID)) {
+			s->shown = again;
+			s->gravity = own->gravity;
+		}
+	}
 }
 
 /*
@@ -302,37 +355,69 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 	     trial < challenge->searches + challenge->search_count; trial++)
 		if (prepare_search(m->entrant, trial) && !search_on(m, challenge, trial, &s))
 			break;
-	if (s.shown.folder == NULL || (is_explained && s.known.gravity > GRAVITY_FAILURE))
+	if (s.race.folder != NULL)
+		weigh_race(m, challenge, mark, &s);
+	if (s.shown.folder == NULL || (is_explained && s.gravity > GRAVITY_FAILURE))
 		return NULL;
+	closing_begin_window();
 	print_failure(m, &s.shown);
-	printf("\nChallenge %s is passed, but a further test has found the failure above.\n", challenge->name);
+	close_as_passed(m, challenge, ", but a further test has failed");
+	if (screen_window_height(stdout) == 0) /* for scripts */
+		closing_printf(
+		    "Challenge %s is passed, but a further test has found the failure above.\n", challenge->name);
 	return s.shown.folder;
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
 
+/* Returns the verdict on a challenge that is not passed. */
+static struct screen_verdict
+verdict_of_failure(struct arena *arena, const struct challenge *challenge, const struct mark *mark)
+{
+	const char *subject = subject_of(arena, challenge), *title = challenge->marks[mark->count - 1].title,
+		   *rest = "";
+
+	if (mark->lacks_verdict)
+		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "NO VERDICT", ""};
+	if (mark->at_a_glance)
+		rest = arena_printf(arena, " in the first %s s of the test", challenge->glance_s);
+	else if (*title != '\0')
+		rest = arena_printf(arena, " in the test %s", title);
+	return (struct screen_verdict){subject, SCREEN_BAD, "FAILED", rest};
+}
+
+/* Sets the last lines for such a challenge. A screen replaces the finding and the command. */
+static void
+close_as_failed(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+{
+	const struct screen_verdict verdict = verdict_of_failure(m->arena, challenge, mark);
+
+	closing_set_verdict(&verdict);
+	closing_set_finding(mark->why, mark->runs[mark->count - 1].again);
+}
+
 static void
 print_verdict(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
 {
-	const char *subject = arena_printf(m->arena, "Challenge %s (%s)", challenge->name, challenge->title);
+	const char *subject = subject_of(m->arena, challenge);
 	const char *not_simulated = mark->runs[mark->count - 1].not_simulated;
 	const struct ranked_list list = findings_of(m->arena, mark);
 	const bool has_but = mark->why == NULL && list.count > 0 && list.items[0].gravity < GRAVITY_NOTE;
-	const char *title = challenge->marks[mark->count - 1].title;
 
-	if (mark->lacks_verdict)
-		screen_print_verdict(subject, SCREEN_DOUBTFUL, "NO VERDICT", "", stdout);
-	else if (mark->at_a_glance)
-		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
-		    arena_printf(m->arena, " in the first %s s of the test", challenge->glance_s), stdout);
-	else if (mark->why != NULL)
-		screen_print_verdict(subject, SCREEN_BAD, "FAILED",
-		    *title != '\0' ? arena_printf(m->arena, " in the test %s", title) : "", stdout);
-	else if (has_but)
+	if (mark->why != NULL) {
+		const struct screen_verdict verdict = verdict_of_failure(m->arena, challenge, mark);
+
+		screen_print_verdict(subject, verdict.mood, verdict.word, verdict.rest, stdout);
+		close_as_failed(m, challenge, mark);
+	} else if (has_but) {
 		screen_print_verdict(subject, SCREEN_DOUBTFUL, "PASSED",
 		    arena_printf(m->arena, ", but %s.", list.items[0].title), stdout);
-	else
+		close_as_passed(m, challenge, ", with a warning");
+		closing_set_finding(
+		    list.items[0].title, glomers_explain_command(m->arena, &list.items[0], mark->runs, mark->count));
+	} else {
 		screen_print_verdict(subject, SCREEN_GOOD, "PASSED", "", stdout);
+	}
 	for (size_t i = 0; mark->valid && i < list.count; i++) {
 		if (i > 0 || !has_but)
 			glomers_print_finding(&list.items[i], "");
@@ -406,6 +491,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 		puts("The program may never have run. Nodes start in another directory, so name its built file.");
 	if ((found = review(m, challenge, &mark, "")) != NULL) {
 		c_review_print(m->entrant->submission, found);
+		if (mark.why == NULL)
+			close_as_passed(m, challenge, C_REVIEW_BUT);
 		return mark.why == NULL;
 	}
 	for (int i = 0; i < mark.count; i++) {
@@ -414,6 +501,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 		puts("\nIn the simulation:");
 		submission_print_screen(m->entrant->submission, mark.runs[i].hung, false);
 		puts("\nIn real time:");
+		if (mark.why == NULL)
+			close_as_passed(m, challenge, " in real time, but not in the simulation");
 	}
 	if (!mark.valid) {
 		print_failure(m, last);
@@ -423,6 +512,8 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	for (int i = mark.count; i-- > 0 && !explained;)
 		if ((explained = glomers_explain(m->arena, challenge->marks[i].run, &mark.runs[i])))
 			found = mark.runs[i].folder;
+	if (explained && mark.why == NULL)
+		close_as_passed(m, challenge, ", with a warning");
 	fflush(stdout);
 	if (mark.why == NULL)
 		glomers_costs(m->arena, challenge, &mark.runs[0]);
@@ -443,14 +534,31 @@ print_stalls(struct arena *arena, const struct glomers_run *run)
 		printf("    %s\n", machine_stalls_words(arena, stalls));
 }
 
+/* `error_in_c` is the folder of a run that has one, or NULL. */
+static void
+print_one_of_several(
+    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const char *error_in_c)
+{
+	if (mark->why != NULL)
+		close_as_failed(m, challenge, mark);
+	else
+		close_as_passed(m, challenge, C_REVIEW_BUT);
+	if (error_in_c != NULL)
+		c_review_print(m->entrant->submission, error_in_c);
+	else
+		print_failure(m, &mark->runs[mark->count - 1]);
+}
+
 /* A test that is not valid ends the challenges of its workload. A missed bound does not: the next has other bounds. */
 static bool
 mark_several(struct marking *m, const struct challenge *const *chosen)
 {
 	const struct challenge *broken = NULL, *failed = NULL;
-	struct glomers_run failure = {0}; /* the first run that is not valid */
-	const char *obstacle = "";        /* what is the matter with `broken` */
-	const char *error_in_c = NULL;    /* the folder of the first run that has one */
+	const struct challenge *shown =
+	    NULL; /* the one with `error_in_c`, or else the first with a run that is not valid */
+	struct mark shown_mark = {0};
+	const char *obstacle = "";     /* what is the matter with `broken` */
+	const char *error_in_c = NULL; /* the folder of the first run that has one */
 	int passed = 0, count = 0;
 
 	for (; chosen[count] != NULL; count++) {
@@ -483,18 +591,19 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		findings = findings_of(m->arena, &mark);
 		for (size_t i = 0; i < findings.count; i++)
 			glomers_print_finding(&findings.items[i], "    ");
-		if (error_in_c == NULL)
-			error_in_c = review(m, challenge, &mark, "    ");
-		if (!mark.valid && failure.folder == NULL)
-			failure = mark.runs[mark.count - 1];
-		if (mark.why != NULL && failed == NULL)
+		if (error_in_c == NULL &&
+		    ((error_in_c = review(m, challenge, &mark, "    ")) != NULL || (!mark.valid && shown == NULL))) {
+			shown = challenge;
+			shown_mark = mark;
+		}
+		if (mark.why != NULL && failed == NULL) {
 			failed = challenge;
+			close_as_failed(m, challenge, &mark);
+		}
 	}
-	if (error_in_c != NULL)
-		c_review_print(m->entrant->submission, error_in_c);
-	else if (failure.folder != NULL)
-		print_failure(m, &failure);
-	printf(
+	if (shown != NULL)
+		print_one_of_several(m, shown, &shown_mark, error_in_c);
+	closing_printf(
 	    "\n%d of %d challenges passed. For the figures and further tests of one, name it alone: eddy " GLOMERS_NAME
 	    " %s ...\n",
 	    passed, count, (failed != NULL ? failed : chosen[count - 1])->name);

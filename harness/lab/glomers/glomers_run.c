@@ -16,6 +16,7 @@
 #include "harness/options/flags.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/report/store_index.h"
 #include "harness/run/store/store.h"
 #include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
@@ -308,6 +309,14 @@ glomers_run_once(const struct entrant *e, const struct test_case *c, const char 
 }
 
 struct glomers_run
+glomers_run_failing_on(const struct entrant *e, const struct test_case *c, const char *kind, const char *folder)
+{
+	const char *const own[] = {"--fail-on", kind, NULL};
+
+	return execute_alone(e->submission, prepare_program(e, c, own, folder, NULL), GLOMERS_RESULTS);
+}
+
+struct glomers_run
 glomers_run_probe(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
 {
 	const char *const own[] = {not_simulated == NULL ? "--minimise=false" : NULL, NULL};
@@ -419,8 +428,25 @@ glomers_run_ours(const struct entrant *e, const struct challenge *challenge, con
 	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), GLOMERS_RESULTS);
 }
 
+/* The run may be NULL. */
+static enum checked_extent
+extent_for(struct arena *arena, const struct options *checked, const struct glomers_run *failed)
+{
+	const struct value *test, *net;
+
+	if (failed == NULL)
+		return CHECK_BRIEFLY;
+	test = index_entry_read(arena, folder_path(arena, failed->folder, "latest"));
+	net = value_get(value_get(failed->results, "net"), "all");
+	return checked_run_fails_early(
+		   checked, evidence_text(test, "signature"), (uint64_t)evidence_number(net, "recv-count"))
+		   ? CHECK_BRIEFLY
+		   : CHECK_ALL;
+}
+
 bool
-glomers_run_review(const struct entrant *e, const struct test_case *c, bool has_failed, const char *folder)
+glomers_run_review(
+    const struct entrant *e, const struct test_case *c, const struct glomers_run *failed, const char *folder)
 {
 	const struct submission *s = e->submission;
 	struct shell_words words = {.arena = s->arena};
@@ -436,7 +462,7 @@ glomers_run_review(const struct entrant *e, const struct test_case *c, bool has_
 	add_simulation_flags(&words, e, c);
 	add_entrant(&words, e);
 	attempt_options(&options, COMMAND_SIM, &words);
-	found = c_review_run(s, &options, has_failed ? CHECK_ALL : CHECK_BRIEFLY, folder);
+	found = c_review_run(s, &options, extent_for(s->arena, &options, failed), folder);
 	options_free(&options);
 	buffer_free(&ignored);
 	return found;

@@ -22,6 +22,7 @@
 #include "harness/run/child/in_child.h"
 #include "harness/run/outside/outside.h"
 #include "harness/scenario/stored_test.h"
+#include "harness/screen/closing.h"
 #include "kit.h"
 #include "memory.h"
 
@@ -295,7 +296,9 @@ submission_print_screen(const struct submission *s, const char *store, bool is_l
 		return false;
 	if (is_last && s->confine == NULL)
 		shorten(s->arena, &screen, run);
-	screen_print(&screen, stdout);
+	(s->verbose ? closing_show_whole : closing_show)(&screen);
+	if (!is_last)
+		closing_go_on();
 	screen_free(&screen);
 	return true;
 }
@@ -306,6 +309,7 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 {
 	const char *store = folder_path(s->arena, s->out, ATTEMPT_RUNS), *run = folder_path(s->arena, store, "latest");
 
+	closing_go_on();
 	putchar('\n');
 	if (!s->verbose && submission_print_screen(s, store, true))
 		return;
@@ -353,15 +357,38 @@ print_build_warnings(const struct submission *s)
 	}
 }
 
+/* Sets the last lines, unless all has passed without a screen. */
+static void
+close_marks(const struct sheet *sheet, const struct submission *s, bool has_error_in_c)
+{
+	const struct stage *stage = sheet->failures > 0 || !has_error_in_c ? sheet->shown.stage : sheet->reviewed;
+	struct screen_verdict verdict = {.mood = SCREEN_BAD, .word = "FAILED", .rest = ""};
+
+	if (sheet->failures == 0 && !has_error_in_c && !closing_has_next())
+		return;
+	if (sheet->failures == 0)
+		verdict = (struct screen_verdict){.mood = has_error_in_c ? SCREEN_DOUBTFUL : SCREEN_GOOD,
+		    .word = "PASSED",
+		    .rest = has_error_in_c ? C_REVIEW_BUT : ""};
+	verdict.subject = arena_printf(s->arena, "Stage %d (%s)", stage->number, stage->title);
+	closing_set_verdict(&verdict);
+	if (sheet->failures > 0 && !has_error_in_c && !closing_has_next())
+		closing_set_finding(sheet->shown.reason,
+		    s->confine == NULL && s->node == NULL
+			? arena_printf(s->arena, "eddy lab --stage %d (only this stage)", stage->number)
+			: NULL);
+}
+
 static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
 	const char *warnings = NULL;
-	bool shows_stage;
+	bool has_error_in_c, shows_stage;
 
 	if (sheet->locked.length > 0)
 		printf("   locked: %s\n", buffer_string(&sheet->locked));
-	shows_stage = !review(sheet->reviewed, s, &warnings) || s->verbose || s->confine != NULL;
+	has_error_in_c = review(sheet->reviewed, s, &warnings);
+	shows_stage = !has_error_in_c || s->verbose || s->confine != NULL;
 	if (shows_stage && sheet->failures > 1)
 		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
@@ -371,7 +398,8 @@ print_end(struct sheet *sheet, const struct submission *s)
 		printf("\n%s", printable(s->arena, warnings, false));
 	if (sheet->locks)
 		print_build_warnings(s);
-	printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
+	close_marks(sheet, s, has_error_in_c);
+	closing_printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
 	    sheet->failures > 0 && s->confine == NULL && s->node == NULL ? " For a hint: eddy lab hint" : "");
 }
 

@@ -221,6 +221,10 @@ write_crash(struct store *store, const struct run *run, struct buffer *error)
 	value_put_string(arena, map, "hung", value_bool(ending_is_endless_turn(mishap->ending.kind)));
 	if (mishap->ending.kind == ENDING_NOT_STARTED)
 		value_put_string(arena, map, "not-started", &value_true);
+	if (mishap->ending.kind == ENDING_RACE)
+		value_put_string(arena, map, "race", &value_true);
+	if (mishap->ending.kind == ENDING_SPINS)
+		value_put_string(arena, map, "spins", &value_true);
 	value_put_string(arena, map, "operations", value_int(arena, (int64_t)run->history.count));
 	return output_json(store->path, STORE_CRASH, map, error);
 }

@@ -26,6 +26,7 @@ struct workers_figures {
 	enum run_cut cut;     /* a budget has cut the run short, so it tells nothing; `warning` says how */
 	char warning[256];    /* the beginning of its first warning; empty: there is none */
 	bool is_rejected;     /* by a lab's stage. That is no status, since the worker need not be replaced */
+	bool is_plain;        /* no checked build has taken the place of the program. Parts do not keep it */
 	char stored[48];      /* the name of its folder in the store; empty: it has none. Parts do not keep it */
 };
 

@@ -12,8 +12,10 @@
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/present/present.h"
+#include "harness/report/summary.h"
 #include "harness/run/budget.h"
 #include "harness/run/store/store.h"
+#include "harness/screen/closing.h"
 #include "memory.h"
 #include "sweep.h"
 #include "sweep_journal.h"
@@ -63,6 +65,7 @@ run_seed(void *arg, struct seed_result *result)
 	shown_run_do_checked(&shown, checked_run_extent(sweep->options, result->seed));
 	if ((status = seed_loop_measure(&result->figures, &shown.run, &shown.options->test)) != 0)
 		present_report(&shown, &result->explanation);
+	result->figures.is_plain = shown.options != &shown.checked && shown.run.cut == CUT_NONE;
 	if (shown.run.store_path.length > 0)
 		strlcpy(result->figures.stored, strrchr(buffer_string(&shown.run.store_path), '/') + 1,
 		    sizeof(result->figures.stored));
@@ -236,7 +239,8 @@ present_first(const struct sweep *sweep, struct screen *screen)
 	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
 		return PRESENTED_NOTHING;
 	shown.ends_process = totals->first_failure.status == WORKERS_CRASHED;
-	shown_run_check(&shown, CHECK_ALL);
+	if (!totals->first_failure.figures.is_plain)
+		shown_run_check(&shown, CHECK_ALL);
 	presented = present_run(&shown, screen);
 	shown_run_free(&shown);
 	return presented;
@@ -271,7 +275,7 @@ explain_first(struct sweep *sweep)
 		print_seed(sweep, first, true);
 		screen_print(&screen, stdout);
 	}
-	if (!is_reported)
+	if (!is_reported && presented == PRESENTED_NOTHING)
 		putchar('\n');
 	screen_free(&screen);
 }
@@ -296,13 +300,23 @@ render_unsuccessful(struct sweep *sweep, uint64_t seed)
 	return screen;
 }
 
+/* `word` is the verdict for the last lines, or NULL if the sweep has passed. */
 static void
-explain_unsuccessful(struct sweep *sweep, uint64_t seed)
+explain_unsuccessful(struct sweep *sweep, uint64_t seed, enum screen_mood mood, const char *word)
 {
 	struct screen screen = render_unsuccessful(sweep, seed);
+	struct arena arena = {0};
 
-	screen_print_apart(&screen);
+	if (word != NULL && screen.lines.length > 0) {
+		closing_set_verdict(
+		    &(struct screen_verdict){summary_subject(&arena, &sweep->options->test), mood, word, ""});
+		putchar('\n');
+		(present_is_only_screen(sweep->options) ? closing_show : closing_show_whole)(&screen);
+	} else {
+		screen_print_apart(&screen);
+	}
 	screen_free(&screen);
+	arena_free(&arena);
 }
 
 /* Other parts may try in vain what this one has not tried at all. Their merge then shows the first seed. */
@@ -330,13 +344,13 @@ judge_all(struct sweep *sweep)
 	if (totals->signal != 0) {
 		break_off(sweep);
 	} else if (totals->in_vain.length > 0) {
-		explain_unsuccessful(sweep, o->test.seed);
-		puts(buffer_string(&totals->in_vain));
+		explain_unsuccessful(sweep, o->test.seed, SCREEN_BAD, "INVALID");
+		closing_printf("%s\n", buffer_string(&totals->in_vain));
 		if (is_part(o))
-			puts("That holds for this part alone. `eddy merge` judges all parts together.");
+			closing_printf("That holds for this part alone. `eddy merge` judges all parts together.\n");
 	} else if (totals->status == 0 && !o->test.quiet) {
 		if (totals->silent.count > 0)
-			explain_unsuccessful(sweep, totals->silent.first);
+			explain_unsuccessful(sweep, totals->silent.first, SCREEN_DOUBTFUL, NULL);
 		if (present_is_only_screen(o))
 			present_passed_sweep(o, &totals->tried, totals->warned.count > 0);
 		else
@@ -355,7 +369,7 @@ conclude(struct sweep *sweep)
 		link_first(sweep);
 		explain_first(sweep);
 	} else if (totals->outgrown.count > 0 && totals->signal == 0 && budget_time_left() > 0) {
-		explain_unsuccessful(sweep, totals->outgrown.first);
+		explain_unsuccessful(sweep, totals->outgrown.first, SCREEN_DOUBTFUL, "UNKNOWN");
 	}
 	budget_set_time(0);
 	if (totals->signal == 0)

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/screen/closing.h"
 
 static void
 put_command(struct buffer *text, const struct totals *totals, uint64_t seed)
@@ -153,24 +154,25 @@ totals_print_failing(const struct totals *totals, uint64_t seed)
 void
 totals_print(const struct totals *totals, const char *speed)
 {
-	printf("seeds %" PRIu64 "..%" PRIu64 ": %" PRIu64 " runs, %" PRIu64 " messages (at most %" PRIu64 " a run)%s: ",
+	closing_printf("seeds %" PRIu64 "..%" PRIu64 ": %" PRIu64 " runs, %" PRIu64 " messages (at most %" PRIu64
+		       " a run)%s: ",
 	    totals->first_seed, last_seed(totals), totals->runs, totals->messages, totals->most, speed);
 	if (totals->signal != 0)
-		printf("interrupted\n");
+		closing_printf("interrupted\n");
 	else if (totals->workload_failed)
-		printf("the workload failed\n");
+		closing_printf("the workload failed\n");
 	else if (totals->status == EXIT_ARGUMENTS)
-		printf("the last one could not be drawn\n");
+		closing_printf("the last one could not be drawn\n");
 	else if (totals->failed.count == 0 && totals->missing > 0)
-		printf("unknown, since seeds are missing\n");
+		closing_printf("unknown, since seeds are missing\n");
 	else if (totals->runs == 0)
-		printf("unknown, since no run has finished\n");
+		closing_printf("unknown, since no run has finished\n");
 	else if (totals->failed.count == 0 && totals->outgrown.count > 0)
-		printf("unknown, since runs had too many messages to finish\n");
+		closing_printf("unknown, since runs had too many messages to finish\n");
 	else if (totals->failed.count > 1)
-		printf("%" PRIu64 " not valid\n", totals->failed.count);
+		closing_printf("%" PRIu64 " not valid\n", totals->failed.count);
 	else
-		printf("%s\n", totals->status == 0 ? "all valid" : "not valid");
+		closing_printf("%s\n", totals->status == 0 ? "all valid" : "not valid");
 	fflush(stdout);
 }
 
