@@ -1,8 +1,12 @@
 # For sed -E: takes all that is about the source off a screen: the places of rows, the listing, and the next steps.
+# It also drops the sentence that repeats the verdict and the finding.
 /^ {20,}(after )?[^ ]*:[0-9]+( -> (after )?([^ ]+:)?[0-9]+)?$/d
 /^[> ] /s/  +(after )?[^ |]*:[0-9]+( -> (after )?([^ ]+:)?[0-9]+)?$//
-/^(The stack of|[^ ]+ ran the (lines with \*|marked line)) /,/^$/d
+/^(The stack of|[^ ]+ ran the (lines with \*|marked line)|Functions that ran) /,/^$/d
 /^Debug  /d
+/^[^ >].*: (INVALID|CRASHED|UNKNOWN|FAILED)( \(.*\))?\.( |$)/,/^(Next:|Replay|Shrink|Again|Diagram|Invalid:|Crashed:|Unknown:|warning:) /{
+/^(Next:|Replay|Shrink|Again|Diagram|Invalid:|Crashed:|Unknown:|warning:) /!d
+}
 /^Next: /,/^[^ ]/{
 /^ /d
 s/^Next: .*/Next: .../

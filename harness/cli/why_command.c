@@ -32,9 +32,10 @@ static const char usage[] =
     "it tells what became of that.\n"
     "  RUN            the folder of a run (default: the last failure, or a newer run in the store)\n"
     "  VALUE          as in history.edn: 17, or \"k\" for text\n"
+    "  ROW            the number of a row on the screen\n"
     "  --store DIR    the folder with all runs (default store)\n"
     "  --transcript   print all rows of the run, also of a valid one\n"
-    "  --code         print the functions that the nodes ran for that row, or else for all rows\n"
+    "  --code         print the functions that the nodes ran for ROW, or else for all rows\n"
     "  --zipkin FILE  write the run's requests as traces, for Zipkin or Jaeger\n"
     "  -w WORKLOAD    what was tested, if the folder's name does not tell\n";
 

@@ -13,8 +13,9 @@
 static struct closing {
 	pid_t process;
 	struct arena arena;
-	int window_start;   /* so many lines may scroll out of the window */
-	struct screen rest; /* the code and the paths of a screen whose beginning has been printed */
+	int window_start;          /* so many lines may scroll out of the window */
+	struct screen code, paths; /* of a screen whose beginning has been printed */
+	bool is_stored;            /* `eddy why` has that screen */
 
 	struct screen_verdict verdict; /* without a word: there is none */
 	const char *title, *next;
@@ -139,10 +140,9 @@ height_of(enum screen_kind kind, const char *text)
 static int
 last_lines_height(void)
 {
-	if (closing.verdict.word == NULL)
-		return 0;
 	return 1 + height_of(SCREEN_TITLE, gist_words(&closing.verdict, closing.title)) +
-	       height_of(SCREEN_NEXT, closing.next) + height_of(SCREEN_REPLAY, buffer_string(&closing.last_lines));
+	       screen_height(&closing.paths, stdout) + height_of(SCREEN_NEXT, closing.next) +
+	       height_of(SCREEN_REPLAY, buffer_string(&closing.last_lines));
 }
 
 /* ---- screens ------------------------------------------------------------------------ */
@@ -153,31 +153,38 @@ closing_begin_window(void)
 	closing.window_start = safe_output_lines();
 }
 
+/* Prints a screen below an empty line, unless it has nothing to print, and frees it. */
+static void
+print_part(struct screen *screen)
+{
+	if (screen_height(screen, stdout) > 0) {
+		putchar('\n');
+		screen_print(screen, stdout);
+	}
+	screen_free(screen);
+}
+
 /* So many lines will follow. */
 static void
-print_rest(int following)
+print_code(int following)
 {
 	const int used = safe_output_lines() - closing.window_start + 1 + following + PROMPT_LINES;
 
-	screen_fit(&closing.rest, screen_window_height(stdout) - used, stdout);
-	screen_remove(&closing.rest, SCREEN_NEXT);
-	if (screen_height(&closing.rest, stdout) > 0) {
-		putchar('\n');
-		screen_print(&closing.rest, stdout);
-	}
-	screen_free(&closing.rest);
+	screen_fit(&closing.code, screen_window_height(stdout) - used, closing.is_stored, stdout);
+	print_part(&closing.code);
 }
 
 void
 closing_go_on(void)
 {
-	if (closing_is_open())
-		print_rest(0);
+	if (!closing_is_open())
+		return;
+	print_code(1 + screen_height(&closing.paths, stdout));
+	print_part(&closing.paths);
 }
 
-/* The kinds from `first_kept` on wait. */
 static void
-show(const struct screen *screen, enum screen_kind first_kept)
+show(const struct screen *screen, bool fits_window)
 {
 	struct screen beginning = {0};
 	size_t count;
@@ -188,10 +195,14 @@ show(const struct screen *screen, enum screen_kind first_kept)
 		return;
 	}
 	closing_set_finding(title_of(screen), next_of(screen));
-	screen_free(&closing.rest);
+	closing.is_stored = screen_has(screen, SCREEN_NEXT);
 	lines = screen_lines(&closing.arena, screen, &count);
-	for (size_t i = 0; i < count; i++)
-		screen_add_line(lines[i].kind < first_kept ? &beginning : &closing.rest, &lines[i]);
+	for (const struct screen_line *line = lines; line < lines + count; line++) {
+		if (fits_window && (line->kind == SCREEN_SOURCE || line->kind == SCREEN_OUTLINE))
+			screen_add_line(&closing.code, line);
+		else if (line->kind < SCREEN_NEXT)
+			screen_add_line(fits_window && line->kind > SCREEN_SOURCE ? &closing.paths : &beginning, line);
+	}
 	screen_print(&beginning, stdout);
 	screen_free(&beginning);
 }
@@ -199,13 +210,13 @@ show(const struct screen *screen, enum screen_kind first_kept)
 void
 closing_show(const struct screen *screen)
 {
-	show(screen, screen_window_height(stdout) > 0 ? SCREEN_SOURCE : SCREEN_NEXT);
+	show(screen, screen_window_height(stdout) > 0);
 }
 
 void
 closing_show_whole(const struct screen *screen)
 {
-	show(screen, SCREEN_NEXT);
+	show(screen, false);
 }
 
 /* ---- the end ------------------------------------------------------------------------ */
@@ -223,23 +234,28 @@ closing_printf(const char *format, ...)
 	va_end(arguments);
 }
 
+static void
+print_last_lines(void)
+{
+	const struct screen_verdict *v = &closing.verdict;
+
+	print_code(last_lines_height());
+	putchar('\n');
+	screen_print_verdict(v->subject, v->mood, v->word, rest_words(v, closing.title), stdout);
+	screen_add(&closing.paths, SCREEN_NEXT, closing.next);
+	screen_print(&closing.paths, stdout);
+	fputs(buffer_string(&closing.last_lines), stdout);
+}
+
 void
 closing_print(void)
 {
-	const struct screen_verdict *v = &closing.verdict;
-	struct screen next = {0};
-
-	if (!closing_is_open())
-		return;
-	print_rest(last_lines_height());
-	if (v->word != NULL) {
-		putchar('\n');
-		screen_print_verdict(v->subject, v->mood, v->word, rest_words(v, closing.title), stdout);
-		screen_add(&next, SCREEN_NEXT, closing.next);
-		screen_print(&next, stdout);
-		fputs(buffer_string(&closing.last_lines), stdout);
-	}
-	screen_free(&next);
+	if (closing_is_open() && closing.verdict.word != NULL)
+		print_last_lines();
+	else
+		closing_go_on();
+	screen_free(&closing.code);
+	screen_free(&closing.paths);
 	buffer_free(&closing.last_lines);
 	arena_free(&closing.arena);
 	closing = (struct closing){0};

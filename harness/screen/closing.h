@@ -17,7 +17,7 @@ bool closing_is_open(void);
 void closing_show(const struct screen *);
 /* The same with all of its code. */
 void closing_show_whole(const struct screen *);
-/* Prints the code that waits, for a command that goes on with much else. The finding still comes last. */
+/* Prints the code that waits. Call it before another screen, or much else. The finding still comes last. */
 void closing_go_on(void);
 /* Gives the next screen the whole window. Otherwise it shares that with all that the command has printed. */
 void closing_begin_window(void);

@@ -115,11 +115,11 @@ const char *screen_endless_repeats(struct arena *, const struct costs *);
 /* ---- screen_fit.c ---- */
 
 /*
- * Removes code until the screen, without SCREEN_NEXT, takes no more than `room` lines of this stream, and lists the
- * functions that it has removed. The line of a failure that is in one step stays, with its stack, and so do all other
- * kinds of line.
+ * Removes code until the screen takes no more than `room` lines of this stream, and lists the functions that it has
+ * removed. The line of a failure that is in one step stays, with its stack, and so do all other kinds of line. If the
+ * run `is_stored`, the list refers to `eddy why`.
  */
-void screen_fit(struct screen *, int room, FILE *);
+void screen_fit(struct screen *, int room, bool is_stored, FILE *);
 
 /* ---- screen_print.c ---- */
 

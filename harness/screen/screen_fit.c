@@ -28,6 +28,7 @@ struct fitting {
 	int line_count;
 	struct piece *pieces;
 	size_t piece_count;
+	bool is_stored;
 };
 
 /* ---- the outline -------------------------------------------------------------------- */
@@ -142,7 +143,6 @@ step_words(struct fitting *f, const struct piece *first)
 	return arena_printf(&f->arena, "    %s: %s", first->step, functions);
 }
 
-/* Only a stored run has a next command. */
 static void
 add_steps(struct screen *to, struct fitting *f, bool shows_code)
 {
@@ -155,8 +155,7 @@ add_steps(struct screen *to, struct fitting *f, bool shows_code)
 		return;
 	screen_add(to, SCREEN_SOURCE,
 	    arena_printf(&f->arena, "%s that ran (%s):", shows_code ? "Other functions" : "Functions",
-		screen_has(f->screen, SCREEN_NEXT) ? "eddy why --code ROW prints a row's code"
-						   : "a pipe gets their code"));
+		f->is_stored ? "eddy why --code ROW prints a row's code" : "a pipe gets their code"));
 	screen_add(to, SCREEN_SOURCE, steps);
 }
 
@@ -190,20 +189,6 @@ compose(struct fitting *f)
 
 /* ---- choosing them -------------------------------------------------------------------- */
 
-/* The next command is printed apart from the rest. */
-static bool
-has_room(const struct screen *screen, int room, FILE *out)
-{
-	struct screen rest = {0};
-	int height;
-
-	screen_add_all(&rest, screen);
-	screen_remove(&rest, SCREEN_NEXT);
-	height = screen_height(&rest, out);
-	screen_free(&rest);
-	return height <= room;
-}
-
 /* Gives a piece this radius if there is room for it. */
 static bool
 try_radius(struct fitting *f, struct piece *p, int radius, int room, FILE *out)
@@ -214,7 +199,7 @@ try_radius(struct fitting *f, struct piece *p, int radius, int room, FILE *out)
 
 	p->radius = radius;
 	screen = compose(f);
-	if (!(fits = has_room(&screen, room, out)))
+	if (!(fits = screen_height(&screen, out) <= room))
 		p->radius = before;
 	screen_free(&screen);
 	return fits;
@@ -240,12 +225,12 @@ choose(struct fitting *f, int room, FILE *out)
 }
 
 void
-screen_fit(struct screen *screen, int room, FILE *out)
+screen_fit(struct screen *screen, int room, bool is_stored, FILE *out)
 {
-	struct fitting f = {.screen = screen};
+	struct fitting f = {.screen = screen, .is_stored = is_stored};
 
 	read_outline(&f);
-	if (f.piece_count > 0 && !has_room(screen, room, out)) {
+	if (f.piece_count > 0 && screen_height(screen, out) > room) {
 		struct screen fitted;
 
 		choose(&f, room, out);

@@ -21,7 +21,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (size > 0)
 		buffer_append(&screen.lines, (const char *)data, size);
 	screen_print(&screen, out);
-	screen_fit(&screen, (int)(size % ROOM_MAX), out);
+	screen_fit(&screen, (int)(size % ROOM_MAX), true, out);
 	screen_print(&screen, out);
 	fclose(out);
 	for (size_t i = 0; i < length; i++)

@@ -159,11 +159,44 @@ test_output(void **state)
 	assert_int_equal(access(path, R_OK), 0);
 }
 
+static void
+test_gists(void **state)
+{
+	struct arena arena = {0};
+
+	(void)state;
+	assert_string_equal(traceback_find(&arena, tracebacks[0].text).gist, "ValueError: bad");
+	assert_string_equal(traceback_find(&arena, tracebacks[1].text).gist, "fatal error: concurrent map writes");
+	assert_null(traceback_find(&arena, "1\n2").gist);
+	arena_free(&arena);
+}
+
+static void
+test_warnings(void **state)
+{
+	static const char *const warnings[] = {"/n.py:2: RuntimeWarning: never awaited\n  tell()",
+	    "(node:7) TimeoutOverflowWarning: too long", "n.rb:3: warning: already initialized constant A"};
+	static const char *const others[] = {"/n.py:2: DeprecationWarning: old\n  old()",
+	    "(node:7) ExperimentalWarning: new", "Warning: my own", "got {\"echo\": \"n.py:1: RuntimeWarning: x\"}"};
+	struct arena arena = {0};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(warnings) / sizeof(warnings[0]); i++)
+		assert_string_equal(
+		    traceback_find_warning(&arena, arena_printf(&arena, "before\n%s\nafter", warnings[i])).lines,
+		    warnings[i]);
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		assert_false(traceback_find_warning(&arena, others[i]).recognised);
+	arena_free(&arena);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_tracebacks),
+	    cmocka_unit_test(test_gists),
+	    cmocka_unit_test(test_warnings),
 	    cmocka_unit_test(test_crashes),
 	    cmocka_unit_test(test_output),
 	};

@@ -16,7 +16,6 @@ export XDG_CACHE_HOME="$scratch/cache"
 # with_code CODE: node.c is echo.c with this code in line 12.
 with_code() { sed "12s|.*|$1|" echo.c >node.c; }
 simulate() { "$eddy" sim echo "$@" --node-count 2 --time-limit 2 --minimise-budget 0; }
-ends_with() { tail -n 1 "$said" >last && has_line "$1" last; }
 
 # ---- sources ----------------------------------------------------------------------
 
@@ -75,7 +74,7 @@ if echo | ${CC:-cc} -fanalyzer -fsyntax-only -x c - 2>/dev/null; then
 	unset='int *p = malloc(sizeof(*p)); node_log(n, LOG_LEVEL_TRACE, "%d", *p + 1); free(p);'
 	with_code "$unset $wrong"
 	check 'a failure' says 1 . simulate node.c
-	check "ends with the compiler's warning" ends_with 'node.c:12: the compiler says: .*uninitialized'
+	check "has the compiler's warning" has_line 'node.c:12: the compiler says: .*uninitialized'
 	check 'once' test "$(grep -c 'compiler says' "$said")" -eq 1
 	with_code "char id[3]; snprintf(id, sizeof(id), \"%d\", (int)m->msg_id); $wrong"
 	check 'a text that is cut' says 1 'node.c:12: the compiler says: .*truncated' "$eddy" glomers 1 node.c

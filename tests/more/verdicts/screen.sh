@@ -50,7 +50,7 @@ gives_all_rows() {
 
 one_screen() { shows "$@" && is_one_screen; }
 replays() { one_screen "$@" && gives_all_rows Replay "$1"; }
-in_full() { has_line '^  workload +invalid' shown && has_line '^Invalid: ' shown && has_line '^hash ' shown && lacks '^(Diagram|Next:) ' shown; }
+in_full() { has_line '^  workload +invalid' shown && has_line '^Invalid: ' shown && has_line '^hash ' shown && lacks '^Diagram ' shown; }
 
 once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
 
@@ -90,6 +90,7 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'gets short lines' expect 1 grep -E '^.{71}' shown
 	check 'NO_COLOR' lacks "$escape" shown
 	unset NO_COLOR
+	columns=70x200
 	check 'without it' shows 1 sim $once
 	check 'a line that has not run is dim' has_line "$escape\\[2m +[0-9]+   \\|" shown
 	check 'and no other' lacks "$escape\\[2m +[0-9]+ \\*" shown
