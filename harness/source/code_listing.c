@@ -14,6 +14,8 @@
 #define NAMES_MAX 20 /* of the functions that lie deeper */
 #define ROWS_MAX  8  /* that are named for a function */
 
+#define CALLBACK_MARK '~'
+
 static const char other_marks[PASSAGE_OTHERS] = {'+', 'x', 'o'};
 
 /* Returns a line with its number. It has no column for stars if the language does not tell what ran. */
@@ -34,6 +36,11 @@ struct listed {
 	int distance; /* from the nearest one that ran */
 	char mark;
 	const char *values, *label;
+};
+
+/* The numbers of a piece of the outline, as offsets in the listing. */
+struct piece {
+	size_t start, code, anchor, code_end, end;
 };
 
 static int
@@ -65,6 +72,31 @@ mark_lines(struct execution *x, const struct passage *p, struct listed *lines, c
 		lines[e->anchor->number - p->first].label = e->label;
 }
 
+/* Returns whether an episode has run any line of a function. */
+static bool
+has_entered(const struct execution *x, const struct episode *e, const struct code_function *function)
+{
+	for (size_t i = 0; i < e->count; i++)
+		if (x->visits[e->visits[i]].line->function == function)
+			return true;
+	return false;
+}
+
+/* A callback stands inside the function that hands it over, but runs in a step of its own. */
+static void
+mark_callbacks(const struct execution *x, const struct passage *p, struct listed *lines)
+{
+	for (const struct code_step *step = x->steps + 1; step <= x->steps + x->step_count; step++) {
+		for (size_t i = step->first; i < step->end && step->strand->node == p->episode->node; i++) {
+			const struct code_line *line = x->visits[i].line;
+
+			if (passage_has(p, line) && line->function->first > p->first &&
+			    lines[line->number - p->first].mark == ' ' && !has_entered(x, p->episode, line->function))
+				lines[line->number - p->first] = (struct listed){.mark = CALLBACK_MARK};
+		}
+	}
+}
+
 /* Returns the lines from the passage's first on. The head of a function counts as run, with its decorators. */
 static struct listed *
 list_lines(struct execution *x, const struct passage *p)
@@ -79,6 +111,8 @@ list_lines(struct execution *x, const struct passage *p)
 	mark_lines(x, p, lines, p->episode, '*');
 	for (size_t i = 0; i < p->other_count; i++)
 		mark_lines(x, p, lines, p->others[i], other_marks[i]);
+	if (x->step_count > 0)
+		mark_callbacks(x, p, lines);
 	return lines;
 }
 
@@ -124,19 +158,19 @@ write_line(struct buffer *to, struct execution *x, const struct passage *p, int 
 		buffer_printf(to, "%s\n", words_join(&x->arena, text, "  <- ", label));
 }
 
-/* Returns whether a line has got a dot. `anchor` gets the offset of the passage's own line. */
+/* Returns whether a line has got a dot. It sets the piece's `anchor` and `code_end`. */
 static bool
-write_lines(struct buffer *to, struct execution *x, const struct passage *p, size_t *anchor)
+write_lines(struct buffer *to, struct execution *x, const struct passage *p, struct piece *piece)
 {
 	const struct listed *lines = list_lines(x, p);
 	const int context = context_of(p, lines);
-	bool has_dot = false;
+	bool has_dot = false, has_callback = false;
 
 	for (int i = 0; i < length_of(p); i++) {
 		int folded = 0;
 
 		if (p->first + i <= p->line->number)
-			*anchor = to->length;
+			piece->anchor = to->length;
 		while (i + folded < length_of(p) && lines[i + folded].distance > context)
 			folded++;
 		if (folded > CONTEXT) {
@@ -146,8 +180,13 @@ write_lines(struct buffer *to, struct execution *x, const struct passage *p, siz
 			write_line(to, x, p, p->first + i, lines[i]);
 			has_dot |=
 			    lines[i].distance > 0 && execution_is_codeless(x, p->line->function->file, p->first + i);
+			has_callback |= lines[i].mark == CALLBACK_MARK;
 		}
 	}
+	piece->code_end = to->length;
+	if (has_callback)
+		buffer_printf(to, "The lines with %c are those of an inner function, and ran in another step of %s.\n",
+		    CALLBACK_MARK, trace_name(x->trace, p->episode->node));
 	return has_dot;
 }
 
@@ -202,11 +241,6 @@ write_names(struct buffer *to, const struct passages *all)
 }
 
 /* ---- the outline -------------------------------------------------------------------- */
-
-/* The numbers of a piece, as offsets in the listing. */
-struct piece {
-	size_t start, code, anchor, code_end, end;
-};
 
 static struct piece
 piece_without_code(size_t start, size_t end)
@@ -292,8 +326,7 @@ code_listing_write(struct buffer *to, struct buffer *outline, struct execution *
 			continue;
 		write_heading(to, x, p, i == 0);
 		piece.code = piece.anchor = to->length;
-		has_dot |= write_lines(to, x, p, &piece.anchor);
-		piece.code_end = to->length;
+		has_dot |= write_lines(to, x, p, &piece);
 		for (size_t k = 0; k < p->other_count && x->visit_count > 0; k++)
 			buffer_printf(to, "The lines with %c ran in another step: at %s %s.\n", other_marks[k],
 			    trace_name(x->trace, p->others[k]->node), p->others[k]->occasion);

@@ -124,22 +124,35 @@ is_passed_on(const struct trace *trace, const struct trace_message *request)
 }
 
 static void
+add_accesses(struct choosing *c, struct deciding_point point)
+{
+	c->adds_witnesses = true;
+	for (point.access = 1; point.access <= 2; point.access++)
+		insert(c, point);
+	c->adds_witnesses = false;
+}
+
+static void
 add_exact(struct choosing *c)
 {
 	const struct finding *finding = &c->e->finding;
 	const struct trace_message *unanswered = deciding_unanswered(c->e, &(int64_t){0});
 	const struct trace_message *repeated = most_repeated(c->e);
+	const bool is_race = finding->printed != NULL && finding->fact != NULL && strcmp(finding->fact, "race") == 0;
 
 	for (size_t i = finding->moment_count; i-- > 0;) {
 		const struct finding_moment *moment = &finding->moments[i];
 		const int node = moment->node != NULL ? trace_endpoint(c->t->trace, moment->node) : -1;
+		struct deciding_point point = {.kind = POINT_MOMENT,
+		    .node = node,
+		    .time_ns = moment->time_ns,
+		    .printed = finding->printed,
+		    .weight = WEIGHT_EXACT};
 
-		if (node >= 0)
-			insert(c, (struct deciding_point){.kind = POINT_MOMENT,
-				      .node = node,
-				      .time_ns = moment->time_ns,
-				      .printed = finding->printed,
-				      .weight = WEIGHT_EXACT});
+		if (node >= 0 && is_race)
+			add_accesses(c, point);
+		else if (node >= 0)
+			insert(c, point);
 	}
 	for (size_t i = 0; i < finding->message_count && finding->moment_count == 0; i++)
 		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
@@ -333,6 +346,8 @@ deciding_episode(const struct episodes *all, struct deciding_point point)
 	case POINT_TIMER:
 		return episode_of_timer(all, point.message);
 	default:
+		if (point.access > 0)
+			return episode_of_race(all, point.node, point.time_ns, point.printed, point.access);
 		return episode_of_moment(all, point.node, point.time_ns, point.printed);
 	}
 }

@@ -293,6 +293,63 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const c
 	return i > 0 ? episode_of_step(x, i) : (struct episode){0};
 }
 
+/* ---- data races ----------------------------------------------------------------------- */
+
+/* Returns whether a line of a report names a line of code, as in "main.go:16 +0x50". */
+static bool
+names_line(const char *text, const struct code_line *line)
+{
+	const char *name = line->function->file->name;
+
+	for (const char *at = text; (at = strstr(at, name)) != NULL; at++)
+		if ((at == text || strchr("/ ", at[-1]) != NULL) && at[strlen(name)] == ':' &&
+		    strtol(at + strlen(name) + 1, NULL, 10) == line->number)
+			return true;
+	return false;
+}
+
+/* Returns the node's last step up to a time that has run the line which this text names. */
+static struct episode
+episode_of_frame(struct execution *x, int node, int64_t time_ns, const char *text)
+{
+	for (size_t i = x->step_count; i > 0; i--) {
+		const struct code_step *step = &x->steps[i];
+
+		for (size_t k = step->first;
+		     k < step->end && step->strand->node == node && step->turn.time_ns <= time_ns; k++) {
+			struct episode e;
+
+			if (!names_line(text, x->visits[k].line))
+				continue;
+			e = episode_of_step(x, i);
+			e.anchor = x->visits[k].line;
+			e.stack = NULL;
+			e.is_stuck = false;
+			e.step = i;
+			return e;
+		}
+	}
+	return (struct episode){0};
+}
+
+/* Each access begins with a line like "Read at 0x0665c40 by goroutine 7:", and its frames follow. */
+struct episode
+episode_of_race(const struct episodes *all, int node, int64_t time_ns, const char *report, int access)
+{
+	char *rest = arena_printf(&all->execution->arena, "%s", report);
+	struct episode e = {0};
+	int accesses = 0;
+
+	for (const char *line; e.anchor == NULL && (line = strsep(&rest, "\n")) != NULL;) {
+		if (strstr(line, " at 0x") != NULL && strstr(line, " by ") != NULL)
+			accesses++;
+		else if (accesses == access)
+			e = episode_of_frame(all->execution, node, time_ns, line);
+	}
+	e.label = access == 1 ? "races here" : "is the other access of the race";
+	return e;
+}
+
 /* ---- their lines -------------------------------------------------------------------- */
 
 static void

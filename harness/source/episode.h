@@ -43,6 +43,12 @@ struct episode episode_of_timer(const struct episodes *, const struct trace_mess
  */
 struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns, const char *printed);
 
+/*
+ * Returns the node's last step up to this time that has run the line of an access in a race detector's report. The
+ * access is 1 or 2.
+ */
+struct episode episode_of_race(const struct episodes *, int node, int64_t time_ns, const char *report, int access);
+
 struct episode_lines {
 	const struct code_line **items;
 	size_t count;
