@@ -1,10 +1,13 @@
 /* Compiles each source once more, and reads the compiler's messages. */
 #include "c_warnings.h"
 
+#include <ctype.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "c_object.h"
+#include "harness/os/file_read.h"
 
 #define SECONDS_MAX "5" /* of processor time, for one attempt at one source */
 
@@ -13,6 +16,8 @@
 #define ANALYZER                                                                                              \
 	"-Wformat-truncation=2 -fanalyzer -Wno-analyzer-possible-null-dereference -Wno-analyzer-malloc-leak " \
 	"-Wno-analyzer-possible-null-argument -Wno-analyzer-file-leak -Wno-analyzer-fd-leak"
+
+#define UNSET "use of uninitialized value '"
 
 /* Only gcc has the first flags, for C. Any optimisation hides an unset variable from its analyzer. */
 static const char *const attempts[] = {USUAL " -O0 " ANALYZER, USUAL " -Wconditional-uninitialized", USUAL, NULL};
@@ -35,6 +40,47 @@ add_warning(struct arena *arena, struct c_list *warnings, const char *file, cons
 	c_list_add(arena, warnings, arena_printf(arena, "%s%s%s", start, number, rest));
 }
 
+static bool
+is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || c == '_';
+}
+
+/* Returns whether the function around a line has passed a variable's address behind a format, up to that line. */
+static bool
+is_unpacked(const char *code, long number, const char *name, size_t length)
+{
+	bool has_format = false, is_passed = false;
+
+	for (const char *c = code; *c != '\0' && number > 0; number -= *c++ == '\n') {
+		if (*c == '"' || *c == ';')
+			has_format = *c == '"';
+		else if (*c == '}' && c > code && c[-1] == '\n')
+			is_passed = false;
+		else if (*c == '&' && has_format && strncmp(c + 1, name, length) == 0 && !is_in_name(c[1 + length]))
+			is_passed = true;
+	}
+	return is_passed;
+}
+
+/* gcc's analyzer does not see what a function stores through va_arg(), as one like node_unpack() does. */
+static bool
+is_known_false(const char *path, const char *number, const char *text)
+{
+	struct buffer code = {0};
+	size_t length = 0;
+	bool is_false;
+
+	if (strncmp(text, UNSET, strlen(UNSET)) != 0)
+		return false;
+	for (text += strlen(UNSET); is_in_name(text[length]);)
+		length++;
+	file_read(&code, path, FILE_READ_ALL);
+	is_false = length > 0 && is_unpacked(buffer_string(&code), strtol(number, NULL, 10), text, length);
+	buffer_free(&code);
+	return is_false;
+}
+
 /* A line is "PATH:LINE: warning: TEXT [CWE-457] [-Wflag]". The first one about a line of the source is enough. */
 static void
 take_line(const struct c_program *p, char *line, struct c_list *places, struct c_list *warnings)
@@ -49,7 +95,8 @@ take_line(const struct c_program *p, char *line, struct c_list *places, struct c
 	if ((number = strrchr(line, ':')) == NULL)
 		return;
 	*number++ = '\0';
-	if ((path = c_program_real_name(p->arena, c_program_path(p, line))) == NULL || !c_list_has(&p->files, path))
+	if ((path = c_program_real_name(p->arena, c_program_path(p, line))) == NULL || !c_list_has(&p->files, path) ||
+	    is_known_false(path, number, text))
 		return;
 	if ((end = strstr(text, " [CWE-")) != NULL || (end = strstr(text, " [-W")) != NULL)
 		*end = '\0';

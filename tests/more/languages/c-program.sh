@@ -80,6 +80,25 @@ if echo | ${CC:-cc} -fanalyzer -fsyntax-only -x c - 2>/dev/null; then
 	check 'a text that is cut' says 1 'node.c:12: the compiler says: .*truncated' "$eddy" glomers 1 node.c
 	printf 'int one(void) {}\nint two(void) {}\n' >twice.c && with_code "$wrong"
 	check 'a text is not repeated for each line' says 1 'twice.c:1, 2: the compiler says: control' simulate node.c twice.c
+	cat >unpack.c <<-'EOF'
+		#include <stdarg.h>
+		int vunpack(const char *, va_list);
+		static int unpack(const char *format, ...) {
+			va_list list;
+			int status;
+			va_start(list, format);
+			status = vunpack(format, list);
+			va_end(list);
+			return status;
+		}
+		int unpacked(void) { int key; return unpack("i", &key) ? key + 1 : 0;
+		}
+		int never_set(void) { int key; return key + 1; }
+	EOF
+	printf '#include <stdarg.h>\nint vunpack(const char *f, va_list l) { return *va_arg(l, int *) = *f; }\n' >vunpack.c
+	check 'a variable that is never set' says 1 'unpack.c:13: the compiler says: .*uninitialized' \
+		simulate node.c unpack.c vunpack.c
+	check 'but not one that is set through a format' lacks 'unpack.c:11.*compiler says'
 	with_code "$unset json_array_size(m->body);"
 	check 'a pass' says 0 '^Valid' simulate node.c
 	check 'has neither these nor doubts' lacks '^eddy: warning'
