@@ -188,6 +188,7 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 	} else if (address == image->queue_hook) {
 		execution_queue(image->execution, node);
 	} else if (address == image->turn_hook || address == image->receive_hook) {
+		image->uses_runtime = true;
 		c_watch_runtime(image, t, node, address == image->receive_hook);
 	} else if (address == image->free_hook) {
 		c_watch_end(image->execution, node);

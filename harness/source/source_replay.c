@@ -226,7 +226,7 @@ note_output(const struct thread *t)
 	     length += pieces.items[i++].length)
 		thread_read(t, pieces.items[i].address, bytes + length, pieces.items[i].length);
 	probe_print(x, t, bytes, length);
-	if (image != NULL && image->hook == 0)
+	if (image != NULL && !image->uses_runtime)
 		native_print(image, t, running, bytes, length);
 	free(bytes);
 }

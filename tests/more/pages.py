@@ -561,6 +561,18 @@ class Tests:
         assert self.texts("#source .line:has(mark) .number")[0] == "9 *"
         assert "12 *" in self.texts("#source .listing:last-child .number"), "the receiver is missing"
 
+    def changes(self) -> None:
+        keeps = f'kept = []\ndef handle(me, src, body):\n    if "element" in body: kept.append({HOSTILE!r}[:30])\n'
+        self.open_source("set.py", FORGETFUL.replace("def handle(me, src, body):\n", keeps))
+        change = f"n0: kept = [{HOSTILE[:30]!r}], was []"
+        assert [text.strip().startswith(change) for text in self.texts("#transcript .change")] == [True]
+        self.browser.click(":21")
+        assert not self.texts("#details .change"), "the client's step has changed nothing"
+        self.browser.press("#scroller", ARROW_RIGHT)
+        assert "n0 gets add" in self.step(), self.step()
+        assert self.texts("#details .change") == [change + "set.py:12"], self.texts("#details .change")
+        assert not self.texts("#evil")
+
     def hostile_source(self) -> None:
         self.open_source("set.py", FORGETFUL)
         self.browser.click(":16")
@@ -650,6 +662,7 @@ def main() -> int:
                 tests.check("lines that repeat messages", lambda: tests.echoes("sim"))
                 tests.check("output of a traced node", lambda: tests.output("sim", "--trace"))
                 tests.check("source of steps", tests.source)
+                tests.check("changes of a step", tests.changes)
                 tests.check("source stays text", tests.hostile_source)
                 tests.check("source of a large run", tests.source_of_large_run)
                 tests.check("more source than a page holds", tests.too_much_source)

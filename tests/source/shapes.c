@@ -40,7 +40,8 @@ struct shapes {
 	size_t log_count, log_capacity;
 	struct entry *newest;
 	json_t *table;
-	TAILQ_HEAD(, job) jobs;
+	TAILQ_HEAD(, job)
+	jobs;
 	struct ring *ring;
 	struct entry *wild;
 	int *huge;
@@ -163,7 +164,7 @@ handle_echo(struct node *n, const struct message *m)
 	struct shapes *s = node_state(n);
 
 	if (node_index(n) == 0) {
-		s->step++; /* COUNTS */
+		s->step++;    /* COUNTS */
 		change(n, s); /* CHANGES */
 	}
 	node_reply(n, m,

@@ -143,7 +143,7 @@ unique_name(struct arena *arena, const struct c_type *globals, const char *name,
 }
 
 /* A linked node has none: it would share them with the other nodes. */
-const struct c_type *
+struct c_type *
 c_symbols_globals(struct image *image)
 {
 	struct arena *arena = &image->execution->arena;
@@ -220,7 +220,8 @@ gets_state(const char *line, const char *variable)
 	return false;
 }
 
-/* Looks for `struct kafka *k = node_state(n)`. With `is_array` the state may hold several such items. */
+/* Looks for `struct kafka *k = node_state(n)`. With `is_array` the state may hold several such items. With the size 0
+ * any struct will do. */
 static struct c_variable
 find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, bool is_array)
 {
@@ -234,7 +235,8 @@ find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, 
 
 		if (line == 0 || line > (uint64_t)file->count || !gets_state(file->lines[line], fields[2]))
 			continue;
-		if ((type = type_of(image, number(fields[0])))->size == size)
+		type = type_of(image, number(fields[0]));
+		if (size != 0 ? type->size == size : type->kind == C_STRUCT)
 			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : fields[2], .type = type};
 		if (!is_array || type->size == 0 || size % type->size != 0)
 			continue;
@@ -287,5 +289,35 @@ c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 	for (size_t i = 0; i < image->unit_count && state.type == NULL; i++)
 		state = find_state(image, &image->units[(own + i) % image->unit_count], size);
 	return state.type != NULL ? state : (struct c_variable){.name = "node_state()", .type = type_of(image, 0)};
+}
+
+/* Returns NULL if a type has no such member. */
+static const struct c_member *
+state_member(const struct c_type *type)
+{
+	for (size_t i = 0; type->kind == C_STRUCT && i < type->count; i++)
+		if (strcmp(type->members[i].name, "state") == 0 && type->members[i].type->kind == C_POINTER &&
+		    type->members[i].type->target->kind == C_UNKNOWN)
+			return &type->members[i];
+	return NULL;
+}
+
+uint64_t
+c_symbols_own_runtime(struct image *image, struct c_type *globals, struct c_variable *state)
+{
+	struct c_member *runtime = globals->members;
+	uint64_t address;
+	size_t index = 0;
+
+	while (index < globals->count && state_member(runtime[index].type) == NULL)
+		index++;
+	for (size_t i = 0; index < globals->count && i < image->unit_count && state->type == NULL; i++)
+		*state = find_pointer(image, &image->units[i], 0, false);
+	if (state->type == NULL)
+		return 0;
+	runtime += index;
+	address = (runtime->offset + state_member(runtime->type)->offset) / 8;
+	memmove(runtime, runtime + 1, (--globals->count - index) * sizeof(*runtime));
+	return address;
 }
 #endif

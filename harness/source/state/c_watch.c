@@ -24,8 +24,9 @@
 
 /* What eddy knows of a compiled program. */
 struct layout {
-	const struct c_type *globals; /* NULL: it has not asked yet */
-	struct c_variable state;      /* without a type as long as it has not asked */
+	struct c_type *globals;  /* NULL: it has not asked yet */
+	struct c_variable state; /* without a type as long as it has not asked */
+	uint64_t state_pointer;  /* as c_symbols_own_runtime() returns it */
 	size_t work;
 };
 
@@ -59,24 +60,39 @@ read_page(const void *pid, uint64_t address, void *page)
 	return syscall(SYS_process_vm_readv, *(const pid_t *)pid, &local, 1, &remote, 1, 0) == C_MEMORY_PAGE;
 }
 
+/* Asks what it does not know yet, and returns the state with its address. Its type is NULL if the node has none. */
+static struct c_variable
+find_state(struct layout *layout, const struct watched *w, struct c_memory *memory)
+{
+	const struct c_runtime runtime = c_runtime_find(memory, w->node);
+	struct c_variable state;
+
+	if (layout->globals == NULL) {
+		layout->globals = c_symbols_globals(w->image);
+		if (w->node == 0)
+			layout->state_pointer = c_symbols_own_runtime(w->image, layout->globals, &layout->state);
+	}
+	if (runtime.size != 0 && layout->state.type == NULL)
+		layout->state = c_symbols_state(w->image, runtime.program, runtime.size);
+	state = layout->state;
+	state.address = layout->state_pointer != 0 ? c_memory_word(memory, layout->state_pointer) : runtime.state;
+	return state;
+}
+
 /* Returns NULL if the process is gone, or eddy has read too much. */
 static struct state_reading *
 read_variables(struct watched *w)
 {
 	struct layout *layout = layout_of(w->image);
 	struct c_memory memory = {.read_page = read_page, .arg = &w->pid};
-	const struct c_runtime runtime = c_runtime_find(&memory, w->node);
 	struct state_reading *reading = NULL;
 
-	if (layout->globals == NULL)
-		layout->globals = c_symbols_globals(w->image);
-	if (runtime.size != 0 && layout->state.type == NULL)
-		layout->state = c_symbols_state(w->image, runtime.program, runtime.size);
-	if (layout->work < REPLAY_WORK && (w->node == 0 || runtime.program != 0) &&
-	    c_memory_read(&memory, w->image->addresses[0], &(char){0}, 1)) {
-		layout->state.address = runtime.state;
-		reading = c_reader_read(&memory, runtime.size != 0 ? &layout->state : NULL, layout->globals, w->node);
-		reading->extent = w->node != 0 ? READING_RUNTIME : READING_GLOBALS;
+	if (layout->work < REPLAY_WORK && c_memory_read(&memory, w->image->addresses[0], &(char){0}, 1) &&
+	    (w->node == 0 || c_runtime_find(&memory, w->node).program != 0)) {
+		const struct c_variable state = find_state(layout, w, &memory);
+
+		reading = c_reader_read(&memory, state.type != NULL ? &state : NULL, layout->globals, w->node);
+		reading->extent = w->node != 0 || layout->state_pointer != 0 ? READING_RUNTIME : READING_GLOBALS;
 		reading->work += PAGE_WORK * memory.pages.count;
 		w->work += reading->work;
 		layout->work += reading->work;
@@ -118,6 +134,7 @@ take_reading(struct execution *x, struct watched *w, int node)
 static void
 begin_step(struct execution *x, struct watched *w, int node, const struct trace_message *after)
 {
+	state_steps_abandon(x, node);
 	state_steps_lose(x, node);
 	state_steps_begin(x, node, after);
 	w->work = 0;
@@ -129,7 +146,7 @@ c_watch_begin(struct execution *x, int node)
 {
 	struct watched *w = watched_of(x, node);
 
-	if (w->image != NULL && w->image->turn_hook != 0)
+	if (w->image != NULL && w->image->uses_runtime)
 		state_steps_abandon(x, node); /* the runtime will begin its own */
 	else if (w->image != NULL)
 		begin_step(x, w, node, x->nodes[node].turn.after);
@@ -172,7 +189,7 @@ c_watch_line(struct image *image, const struct thread *t, int node, bool has_see
 	struct execution *x = image->execution;
 	struct watched *w = watched_of(x, node);
 
-	if (image->turn_hook == 0 && (w->image != image || w->pid != t->tracee->pid) && c_symbols_is_c(image)) {
+	if (!image->uses_runtime && (w->image != image || w->pid != t->tracee->pid) && c_symbols_is_c(image)) {
 		*w = (struct watched){.image = image, .pid = t->tracee->pid};
 		begin_step(x, w, node, x->nodes[node].turn.after);
 	}

@@ -44,7 +44,7 @@ struct state_reading {
 	size_t limit;                  /* the work at which the present variable is cut */
 	enum {
 		READING_PROBED,
-		READING_RUNTIME, /* of a node on eddy's runtime, which keeps nothing on its stack between two steps */
+		READING_RUNTIME, /* of a node on a runtime, which keeps nothing on its stack between two steps */
 		READING_GLOBALS, /* of a program in C that may also keep its state in main() */
 	} extent;
 	int users;

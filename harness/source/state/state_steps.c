@@ -40,7 +40,7 @@ struct state_log {
 		const struct trace_message *after;
 		struct value *map, *sent;
 		const char *quiet; /* says that it has changed nothing; NULL: it has */
-		bool is_exact;     /* it is one call of eddy's runtime */
+		bool is_exact;     /* its node has a runtime, and no threads */
 	} * steps;
 	size_t count, capacity;
 };

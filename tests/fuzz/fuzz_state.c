@@ -1,0 +1,110 @@
+/*
+ * Any bytes as the memory of a program in C, and as the variables that a probe has described. Reading them ends within
+ * its limits, a reading does not differ from itself, and the words for a change are one line.
+ */
+#include <sys/param.h>
+
+#include <stdlib.h>
+
+#include "harness/source/state/c_reader.h"
+#include "harness/source/state/datum_changes.h"
+
+#define PAGES 4 /* The input is repeated in them. They begin at the address 0, so that small numbers are pointers. */
+
+int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
+
+struct input {
+	const uint8_t *bytes;
+	size_t size;
+};
+
+#define POINTER(to)                                                       \
+	{                                                                 \
+		.kind = C_POINTER, .name = "", .size = 8, .target = &(to) \
+	}
+#define MEMBERS(array) .members = (array), .count = sizeof(array) / sizeof((array)[0])
+
+static const struct c_type item;
+static const struct c_type number = {.kind = C_SIGNED, .name = "int", .size = 4};
+static const struct c_type real = {.kind = C_REAL, .name = "double", .size = 8};
+static const struct c_type character = {.kind = C_CHAR, .name = "char", .size = 1};
+static const struct c_type json = {.kind = C_JSON, .name = "json_t", .size = 16};
+static const struct c_type word = {.kind = C_ARRAY, .name = "", .size = 8, .target = &character};
+static const struct c_type rest = {.kind = C_ARRAY, .name = "", .target = &number};
+static const struct c_type to_item = POINTER(item), to_items = POINTER(to_item), to_numbers = POINTER(number),
+			   to_text = POINTER(character), to_json = POINTER(json);
+
+static struct c_member item_members[] = {{"left", &to_item, 0, 0}, {"right", &to_item, 64, 0},
+    {"value", &to_json, 128, 0}, {"children", &to_items, 192, 0}, {"rest", &rest, 256, 0}};
+static const struct c_type item = {.kind = C_STRUCT, .name = "item", .size = 32, MEMBERS(item_members)};
+
+static struct c_member state_members[] = {{"table", &to_json, 0, 0}, {"root", &to_item, 64, 0},
+    {"numbers", &to_numbers, 128, 0}, {"count", &number, 192, 0}, {"bits", &number, 227, 5}, {"text", &to_text, 256, 0},
+    {"word", &word, 320, 0}, {"share", &real, 384, 0}};
+static const struct c_type state = {.kind = C_STRUCT, .name = "state", .size = 56, MEMBERS(state_members)};
+
+static bool
+read_page(const void *arg, uint64_t address, void *page)
+{
+	const struct input *input = arg;
+
+	if (address >= PAGES * C_MEMORY_PAGE || input->size == 0)
+		return false;
+	for (size_t i = 0; i < C_MEMORY_PAGE; i++)
+		((uint8_t *)page)[i] = input->bytes[(address + i) % input->size];
+	return true;
+}
+
+static struct state_reading *
+read_memory(struct input input)
+{
+	struct c_memory memory = {.read_page = read_page, .arg = &input};
+	struct state_reading *reading = c_reader_read(
+	    &memory, &(struct c_variable){.name = "", .type = &state}, &(struct c_type){.kind = C_STRUCT}, 0);
+
+	if (reading->work > 4 * DATUM_ITEMS_MAX)
+		abort();
+	c_memory_free(&memory);
+	return reading;
+}
+
+static struct state_reading *
+read_description(struct input input)
+{
+	struct state_reading *reading = state_reading_new();
+	const char *at = (const char *)input.bytes, *error;
+	const struct value *tree = json_read(&reading->arena, &at, at + input.size, &error);
+
+	reading->variables = datum_of_value(&reading->arena, tree != NULL ? tree : &value_nil);
+	return reading;
+}
+
+static void
+compare(struct state_reading *(*read)(struct input), struct input first, struct input second)
+{
+	struct state_reading *before = read(first), *again = read(first), *after = read(second);
+	const struct datum_changes changes = datum_changes_find(&after->arena, before->variables, after->variables);
+	struct buffer name = {0};
+
+	if (datum_changes_find(&again->arena, before->variables, again->variables).count > 0 ||
+	    before->hidden != again->hidden)
+		abort();
+	for (size_t i = 0; i < changes.count && read == read_memory; i++)
+		if (strpbrk(changes.items[i].text, "\t\n") != NULL)
+			abort();
+	datum_write_unread(&name, after->variables);
+	buffer_free(&name);
+	state_reading_drop(before);
+	state_reading_drop(again);
+	state_reading_drop(after);
+}
+
+int
+LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	const struct input first = {data, size / 2}, second = {data + size / 2, size / 2};
+
+	compare(read_memory, first, second);
+	compare(read_description, first, second);
+	return 0;
+}

@@ -1,0 +1,170 @@
+#!/bin/sh
+#
+# Under each row stands what its step has changed in the variables of a node, in C and in Python.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='state: '
+. tests/source/lib.sh
+
+# changes: prints the changes that the last run has under its rows, one on each line, as "MESSAGE|NODE: CHANGE|PLACE".
+changes() {
+	python3 - "$(find store -name explanation.json | sort | tail -n 1)" <<-'EOF'
+		import json, sys
+		for row in json.load(open(sys.argv[1]))["rows"]:
+		    for line in row.get("state", []):
+		        who, _, text = line["text"].partition(": ") if line["text"][0] != " " else (who, "", line["text"].strip())
+		        for change in text.split("; "):
+		            print(f"{row['what']}|{who}: {change}|{line.get('place', '')}")
+	EOF
+}
+
+# shapes FLAG...: simulates two nodes, and leaves all their changes in the file `changes`.
+shapes() {
+	about="state: $*: "
+	rm -rf store
+	check 'fails' expect 1 "$eddy" sim -w echo --node-count 2 --rate 30 --time-limit 2 --store store --transcript \
+		--minimise-budget 600 "$@"
+	changes >changes
+}
+
+# has_change NAME TEXT...: each of these must be a change, or begin one if it ends with "...".
+has_change() {
+	name=$1
+	shift
+	for text; do
+		case $text in
+		*...) text=${text%...} ;;
+		*) text="$text|" ;;
+		esac
+		check "$name" sh -c 'grep -F -e "$1" changes || { cat changes && exit 1; }' sh "$text"
+	done
+}
+
+tells_peers() {
+	has_change "a peer's message" '"count"}|n1: heard = 1, was 0'
+	has_change 'that changes nothing' '"ignore"}|n1: changed nothing'
+	has_change 'is not called so if a part is unreadable' \
+		"\"ignore again\"}|n1: no change seen, but eddy cannot read all of $1"
+	check "a client's request gets no such line" lacks '^echo.*(changed no|no change)' changes
+}
+
+shapes_in_c() {
+	shapes "$@"
+	has_change 'numbers' 'role = LEADER, was FOLLOWER' 'tilt = -2, was 0' 'share = 0.1, was 0'
+	has_change 'text' 'name = "tab\x09\xff", was NULL'
+	has_change 'arrays' 'grid[1][2] = 7, was 0' 'fixed[2] = {term: 3, text: "abc"}'
+	has_change 'a block, as far as it is in use' 'log = [{term: 4, text: "a"}], was NULL' 'log[1] = {term: 5, text: "a"}'
+	has_change 'a second pointer' 'newest = &log[1], was NULL'
+	has_change 'JSON' 'table["k"] = [1, 2.5, "x", true, null]' 'table["other"] = {}' 'table["k"] is gone, was [9, 2.5...'
+	has_change 'a queue' 'jobs.tqh_first = [{number: 1}, {number: 2}], was NULL' 'jobs.tqh_first loses [{number: 1}]'
+	has_change 'a cycle' 'ring = [{value: 0}, {value: 2}], was NULL' 'ring[1].value = 3, was 2'
+	has_change 'a wild pointer' 'n0: wild = <unreadable>, was NULL'
+	has_change 'a huge array' 'huge[1000] = 2, was 0' 'step = 22, was 21'
+	check 'only what has changed' test "$(grep -c -E 'n0: (share|role|node|heard)' changes)" -eq 2
+	check 'nothing of the end' lacks 'timer|<freed>' changes
+	tells_peers wild
+}
+
+shapes_in_c --node shapes.c
+check 'a change has its line' has_line "tilt.*shapes.c:[0-9, ]*$(line_of shapes.c CHANGES)\$" changes
+check 'eddy why prints them' says 0 '^ {16,}n1: heard = 1, was 0 .*shapes.c:[0-9]+$' "$eddy" why --transcript
+echo '{"changes": [7, {"after": "x", "sent": [1, null], "changed": [{"text": 3}]}, {"after": 5, "quiet": "q"}]}' \
+	>"$(find store -name source.json | sort | tail -n 1)"
+check 'a damaged source.json does no harm' says 0 '^This is the whole run' "$eddy" why --transcript
+
+# Without the checks there is only the optimised build, and the heap is glibc's.
+export EDDY_CHECKED=off
+shapes_in_c --node shapes.c
+check 'optimised code gets no lines' lacks 'shapes\.c' changes
+unset EDDY_CHECKED
+check 'a binary builds' "$eddy" build shapes.c -o built
+shapes_in_c --bin ./built
+
+shapes --bin ./shapes.py
+has_change 'attributes' 'replica.role = Role.LEADER, was Role.FOLLOWER' 'replica.log[0].term = 2, was 1'
+has_change 'a cycle' 'replica.log[0] = {owner: <replica>, term: 1}' "table[('k', 1)] = [1, <table>], was [1]"
+has_change 'sets' 'seen = {3}, was {}' 'seen gains {...' 'seen loses {3}'
+has_change 'a queue' "queue = ['job'], was []"
+has_change 'a huge list' "table['huge'] = [0, 1, 2..." 'step = 16, was 15'
+check 'a variable of main(), with its line' has_line "step = 4, was 3.*shapes.py:[0-9, ]*$(line_of shapes.py COUNTS)" changes
+check 'but none that serves one message' lacks ': (line|message|body|echo)\b' changes
+tells_peers hidden
+
+# ---- screens of shrunk runs ---------------------------------------------------------
+
+under() { grep -A "$1" -E -e "$2" "$said" >under && has_line "^ {16,}$3" under; }
+
+about='state: '
+check 'a state that is no struct' echoes 1 --node third.c
+check 'has the name of its pointer' under 1 '^> ' 'n0: count = 3, was 2 +handle_echo, third.c:[0-9]+$'
+check 'a program with its own main()' echoes 1 --bin count.c
+check 'shows its globals' under 2 '^> ' 'n0: texts\[2\] = "Please echo [0-9]+"'
+check 'and its static variables' under 2 '^> ' '.*count = 3, was 2'
+check 'but not its input' lacks ' input = '
+check 'one that was built elsewhere' build_threads cc -o in-c
+check 'with threads' echoes 1 --bin ./in-c -- wrong
+check 'does so, too' under 1 '^> ' 'n0: count = 3, was 2'
+check 'but not its lock' lacks ' guard[. ].*, was'
+check 'C++ builds' build_threads c++ -x c++ -o in-c++
+check 'another language' echoes 1 --bin ./in-c++ -- wrong
+check 'goes without' lacks '^ +n0: '
+
+sets() { "$eddy" sim g-set "$@" --node-count 2 --time-limit 3 --store store; }
+check 'a built-in node' says 1 . sets broken:g-set-overwrites
+check 'loses its element at this row' under 2 'n[01] -> n[01] +merge' 'n[01][^:]*: elements = \[\], was \[[0-9]+\]'
+check 'a reply that is dropped' says 1 . "$eddy" sim -w g-set --node-count 2 --time-limit 3 --bin ./spread.py -- drops
+check 'says so' under 1 'pull_ok \{values: \[[0-9]+\]\}' 'n[01] at the reply: changed no global variable'
+
+sed 's/offset == next_offset(k, key)/true/' "$root/nodes/kafka-plain.c" >twice.c
+cat >twice <<'EOF'
+format 2
+run -w kafka --node twice.c --node-count 2 --concurrency 2 --time-limit 3 --latency 1 --nemesis partition
+inspect all
+op 0.4 1 send [[:send "7" 3]]
+end 0.7
+conclude
+fault 0.3 start partition triggered {"n0" #{}, "n1" #{"n0"}}
+EOF
+check 'a message that is appended twice' says 1 . "$eddy" sim --replay twice --store store
+check 'shows that step' has_line '^ +n0[^:]*: logs\["7"\] = \[3, 3\], was \[3\] +(handle_replicate, )?twice.c:[0-9]+$'
+check "and the sender's timer" has_line '^ +n1: peers\[0\]\.appends = \[\], was '
+
+cat >killed <<'EOF'
+format 2
+run -w g-set --node broken:g-set-overwrites --node-count 1 --time-limit 3 --nemesis kill
+op 0.1 0 add 7
+fault 0.2 kill n0
+fault 0.3 restart n0
+final 1 0 read nil
+EOF
+check 'a node that restarts' says 1 . "$eddy" sim --replay killed --store store
+check 'shows what it has lost' under 1 'restart' 'n0: elements = \[\], was \[7\]'
+
+mkdir own && cp "$root/docs/tutorial/steps/8.9/node.h" "$root/nodes/g-counter-plain.c" own
+sed -i.old 's/"read_ok", "value"/"read_ok", "other"/' own/g-counter-plain.c
+check 'a runtime of your own' says 1 . "$eddy" sim g-counter own/g-counter-plain.c --node-count 1 --time-limit 1 \
+	--store store --transcript
+check 'has the state that its node_state() returns' has_line '^ +n0: counts\[0\] = [0-9]+, was 0'
+check 'and none of its own' lacks '^ +n0: node\.'
+
+check 'a challenge' says 1 '^ +n0: count = 3, was 2' "$eddy" glomers 1 third.c
+"$eddy" lab start echo --lang c --out ann >/dev/null && sed s/third_program/node_program/ third.c >ann/node.c
+check 'a lab in C' says 1 '^ +n[0-9]: count = 3, was 2' sh -c "cd ann && '$eddy' lab"
+"$eddy" lab start echo --lang python --out bob >/dev/null && cat >bob/node.py <<'EOF'
+import helper
+
+texts = []
+
+
+def handle(src, body):
+    texts.append(len(texts))
+    helper.reply(src, body, {"type": "echo_ok", "echo": body["echo"] if len(texts) != 2 else None})
+
+
+helper.run({"echo": handle}, lambda records: None)
+EOF
+check 'a lab in Python' says 1 '^ +n[0-9]: texts = \[0, 1\], was \[0\]' sh -c "cd bob && '$eddy' lab"
+check 'has nothing of the helper' lacks 'helper\..*, was'
+finish
