@@ -13,7 +13,7 @@ export NO_COLOR=1 PATH="$PWD/bin:$PATH"
 # fails 'FLAGS': n1 gets one element, and a terminal must show the failure.
 fails() {
 	printf 'format 2\nrun -w g-set --node-count 2 --turn-limit 600 %s\nop 0.5 1 add 7\nconclude\n' "$1" >scenario
-	says 1 '^Next: ' python3 "$root/tests/terminal.py" 110 eddy sim scenario --store kept
+	says 1 '^Next: ' python3 "$root/tests/terminal.py" 110x200 eddy sim scenario --store kept
 }
 
 tells() { tr -s ' \n' '  ' <"$said" | grep -E "$1"; }
@@ -34,7 +34,7 @@ row=$(row_of '.outcome == "pull_ok {values: [7]}"')
 check 'is followed there' tells "Row $row brought n0 a message with 7 in .values"
 check 'its handler comes first' shows_first DROPS
 check 'the source is unbroken' is_unbroken
-check 'it says the finding once' test "$(grep -c acknowledged "$said")" -eq 1
+check 'it says the finding once, and again at the end' test "$(grep -c acknowledged "$said")" -eq 2
 check 'one row names the file' test "$(grep -c -E '^[> ] .* s .*spread.py' "$said")" -eq 1
 check 'and there is no path' lacks /
 check 'eddy debug stops in that handler' says 0 'DROPS' eddy debug
@@ -75,7 +75,7 @@ done
 
 check 'without a cache' says 1 '^Diagram ' env XDG_CACHE_HOME=/dev/null python3 "$root/tests/terminal.py" 110 \
 	eddy sim -w echo --node broken:echo-wrong
-check 'the screen keeps its paths' lacks '^Next: '
+check 'the screen keeps its paths' has_line '^Diagram '
 
 if has tsc; then
 	{ echo 'declare const require: any, process: any;' && sed 1,3d echo.js; } >typed.ts

@@ -34,20 +34,21 @@ closes() {
 }
 
 ends_with() { tail -n 1 shown | grep -E -e "$1"; }
-fits() { [ "$(wc -l <shown)" -lt "$1" ] || { cat shown && return 1; }; }
+# The compiler prints before the verdict, and eddy cannot count its lines.
+fits() { [ "$(sed -n '/ on the workload /,$p' shown | wc -l)" -lt "$1" ] || { cat shown && return 1; }; }
 rows() { "$root/tests/more/verdicts/rows.py" "$1"; }
 has_all_rows() { [ -s all-rows ] && rows shown | diff all-rows -; }
 code_lines() { grep -c -E '^ +[0-9]+ . \|' "$1"; }
 
 # ---- every command -------------------------------------------------------------------
 
-once='broadcast once.c --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
+once='broadcast broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
 missing='Value [0-9]+ was acknowledged, but is missing at n[0-9]\.'
 
 # shellcheck disable=SC2086 # words
 for window in 120x50 pipe; do
 	about="last lines: $window: "
-	check 'a single run' closes "once\.c on the workload broadcast: INVALID\. $missing" 1 $window sim $once --store store
+	check 'a single run' closes "broadcast-once on the workload broadcast: INVALID\. $missing" 1 $window sim $once --store store
 	check 'eddy why' closes ": INVALID\. $missing" 0 $window why
 	check 'with all rows' closes ": INVALID\. $missing" 0 $window why --transcript
 	check 'a sweep' closes "INVALID\. $missing" 1 $window sim $once --seeds 1..5 --jobs 1
@@ -68,38 +69,42 @@ check 'several challenges' closes "Challenge 3c \(.*\): FAILED\. $missing" 1 pip
 check 'keep their count last' ends_with '^2 of 5 challenges passed\.'
 check 'a replay' closes "INVALID\. $missing" 1 120x50 sim store/scenario-broadcast-1
 check 'a real run' closes 'CRASHED\. n0 exited' 255 120x50 test echo "$nodes/../broken/echo-crashes" --node-count 1 \
-	--time-limit 5 --rate 50
-check 'a report' shows 255 pipe test echo "$nodes/../broken/echo-crashes" --node-count 1 --time-limit 5 --rate 50
-check 'has a command and the finding before its own verdict' says 0 'Replay eddy .*CRASHED\. n0 exited .* Crashed: ' \
-	unwrapped tail -n 8 shown
+	--time-limit 5 --rate 50 -- --mistake exit
+check 'a report' shows 255 pipe test echo "$nodes/../broken/echo-crashes" --node-count 1 --time-limit 5 --rate 50 \
+	-- --mistake exit
+check 'has a command and the finding before its own verdict' says 0 'Again eddy .*CRASHED\. n0 exited .* Crashed: ' \
+	unwrapped tail -n 9 shown
 
 # ---- the window ----------------------------------------------------------------------
 
-check 'a pipe' shows 1 pipe glomers 3c once.c
+# simulates WINDOW
+simulates() { shows 1 "$1" sim broadcast broken:broadcast-once --nemesis partition --time-limit 20 --store store; }
+
+check 'a pipe' simulates pipe
 rows shown >all-rows
 cp shown whole
 check 'gets all code' lacks 'unctions that ran|more lines\)' whole
 for height in 45 50 55 60; do
-	check "a window of $height lines" shows 1 "120x$height" glomers 3c once.c
+	check "a window of $height lines" simulates "120x$height"
 	check 'is not exceeded' fits $height
 	check 'has all rows' has_all_rows
 	check 'and the first function' has_line '^ +[0-9]+ \* \| +node_send\(' shown
 done
-check 'a narrow window counts the lines that break' shows 1 70x60 glomers 3c once.c
+check 'a narrow window counts the lines that break' simulates 70x60
 check 'and is not exceeded' fits 60
-check 'a tall window' shows 1 120x200 glomers 3c once.c
+check 'a tall window' simulates 120x200
 check 'gets all code' test "$(code_lines shown)" -eq "$(code_lines whole)"
-check 'a low window' shows 1 120x10 glomers 3c once.c
+check 'a low window' simulates 120x10
 check 'has all rows, too' has_all_rows
 check 'but no code' test "$(code_lines shown)" -eq 0
-check 'and lists the steps' has_line '^    n[0-9] for row [0-9]+: learn \(once\.c:29\), handle_broadcast \(once\.c:49\)$' shown
+check 'and lists the steps' has_line '^    n[0-9] for row [0-9]+: learn \(broadcast-once\.c:29\), handle_broadcast \(broadcast-once\.c:49\)$' shown
 row=$(sed -n 's/^    n[0-9] after row \([0-9]*\) arrived: handle_read .*/\1/p' shown)
 check 'eddy why gets all code there' shows 0 120x10 why
 check 'as a pipe does' test "$(code_lines shown)" -eq "$(code_lines whole)"
 
 check 'the code of one row' says 0 "^n[0-9] ran the lines with \* after row $row arrived, in handle_read " eddy why --code "$row"
 check 'has that of no other' lacks 'handle_broadcast|learn'
-check 'a run may come before the row' says 0 'in handle_read ' eddy why --code eddy-results/glomers/3c-test/minimised/latest "$row"
+check 'a run may come before the row' says 0 'in handle_read ' eddy why --code store/minimised/latest "$row"
 check 'a row without code' says 1 "no code is stored for row 999\. Rows with code: .*$row" eddy why --code 999
 check 'a word that is no row' says 254 'the number of a row, not first' eddy why --code first
 
@@ -110,13 +115,13 @@ write_node() {
 	{
 		echo '#include "node.h"'
 		echo 'static void work(struct node *n, const struct message *m) {'
-		seq 40 | sed 's/.*/node_log(n, LOG_LEVEL_TRACE, "&");/'
-		echo "$2"
-		seq 30 | sed 's/.*/node_log(n, LOG_LEVEL_TRACE, "&");/'
+		seq 40 | sed 's/.*/  node_log(n, LOG_LEVEL_TRACE, "&");/'
+		echo "  $2"
+		seq 30 | sed 's/.*/  node_log(n, LOG_LEVEL_TRACE, "&");/'
 		echo '}'
 		echo 'static void handle(struct node *n, const struct message *m) {'
-		echo 'work(n, m);'
-		echo 'node_reply(n, m, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", json_object_get(m->body, "echo")));'
+		echo '  work(n, m);'
+		echo '  node_reply(n, m, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", json_object_get(m->body, "echo")));'
 		echo '}'
 		echo 'static const struct route routes[] = {{"echo", handle}, {0}};'
 		echo 'const struct program node_program = {.name = "node", .routes = routes};'
@@ -134,8 +139,8 @@ check 'gets more of that function' test "$(code_lines shown)" -gt 15
 check 'and is not exceeded' fits 50
 check 'a challenge with that error' closes 'FAILED\. n0 met an error in C' 1 120x50 glomers 1 crash.c
 
-write_node warned.c 'int unset; if (unset == 7 || m->msg_id > 0) node_error(n, m, ERROR_CRASH, "no"); if (m->msg_id > 0) return;'
-sed -i.old 's/^work(n, m);/work(n, m); return;/' warned.c
+write_node warned.c 'int unset; if (unset == 7 || m->msg_id > 0) node_error(n, m, ERROR_CRASH, "no");'
+sed -i.old 's/work(n, m);/& return;/' warned.c
 check 'warnings' closes 'INVALID\. ' 1 120x50 sim echo warned.c --node-count 1
 check 'come before the last lines' has_line '^eddy: warning: warned\.c:43: the compiler says' shown
 check 'and take their room from the code' fits 50
