@@ -14,7 +14,7 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
-#define CHANGE_MARGIN 16 /* beside the column of numbers */
+#define CHANGE_MARGIN 18
 
 struct columns {
 	int number, who, what;
@@ -79,14 +79,13 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		screen_add_at(screen, is_event ? SCREEN_FAULT : SCREEN_MESSAGE, row->time_ns, text);
 }
 
-/* They are indented under the sender's column. */
 static void
-add_changes(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths)
+add_changes(struct screen *screen, struct arena *arena, const struct explanation_row *row)
 {
 	for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
 		screen_add_at(screen, SCREEN_CHANGE, row->time_ns,
-		    words_join(arena, arena_printf(arena, "%*s%s", widths.number + CHANGE_MARGIN, "", change->text),
-			"\t", change->place));
+		    words_join(
+			arena, arena_printf(arena, "%*s%s", CHANGE_MARGIN, "", change->text), "\t", change->place));
 }
 
 /* Returns what a run with steps has beside its rows, or NULL. */
@@ -154,7 +153,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 		screen_add(screen, SCREEN_EXTENT, extent_words(&arena, e));
 	for (size_t i = 0; i < e->row_count; i++) {
 		add_row(screen, &arena, &e->rows[i], widths, short_place(&arena, &e->rows[i], &last_place));
-		add_changes(screen, &arena, &e->rows[i], widths);
+		add_changes(screen, &arena, &e->rows[i]);
 	}
 	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
 	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the scripts that read this file
 #
-# What tests/more/languages/source.sh and debug.sh share. They work in $scratch, on copies of the programs in this folder.
+# What the tests of source lines in tests/more/languages/ share. They work in $scratch, on copies of these programs.
 
 root=$PWD
 eddy=$(cd "$build" && pwd)/bin/eddy

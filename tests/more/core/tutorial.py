@@ -15,7 +15,7 @@ quoted looks like this:
 
 It runs on a terminal. The patterns are regular expressions for the facts that the prose relies on, so they must also
 match when the page is rewritten. OUTPUT has what they match. With "status 1, rows:" it is a failure's screen up to its
-last row, without the places in the source.
+last row, with the changes of the state, but without the places in the source.
 
 A paragraph that begins with "The same command passes now" repeats the last quoted command, which must succeed.
 

@@ -25,7 +25,7 @@ def marks(run, name):
 
 def by_gcov(name, report):
     """Returns the lines that have run, and those that have not."""
-    own = Path(report).read_text().split(f"Source:{name}\n")[1].split("Source:")[0]
+    own = Path(report).read_text().split(f" 0:Source:{name}\n")[1].split(" 0:Source:")[0]
     counts = re.findall(r"^ *([0-9]+\*?|#####): *([0-9]+):", own, re.MULTILINE)
     ran = {int(number) for count, number in counts if count != "#####"}
     return ran, {int(number) for _, number in counts} - ran
@@ -46,6 +46,11 @@ def by_go(name, covering, run):
     return ran, skipped - ran
 
 
+def begins_statement(text, number):
+    """gcov also counts the heads of functions, labels, and the further lines of a statement."""
+    return re.match(r"\t+[^ \t].*[^:]$", text[number - 1]) is not None
+
+
 def main():
     tool, run, name, *rest = sys.argv[1:]
     if tool == "same":
@@ -57,7 +62,7 @@ def main():
     statements = {number for number in ran | skipped if re.search(r"\w", text[number - 1])}
     wrong = {"has run, but has no mark": ran - stars - dots, "has a star, but has not run": skipped & stars}
     if tool == "gcov":
-        wrong["has code, but gets a dot"] = (ran | skipped) & dots
+        wrong["is a statement, but gets a dot"] = {n for n in (ran | skipped) & dots if begins_statement(text, n)}
     found = [f"{name}:{n} {what}: {text[n - 1].strip()}" for what, lines in wrong.items() for n in lines & statements]
     print(f"{len(ran & statements)} lines have run, {len(skipped & statements)} have not", *found, sep="\n")
     assert ran & stars and not found

@@ -17,7 +17,7 @@ whole='whole run'
 # It must lack any text that begins with "!".
 reports() {
 	cat "$scratch/report"
-	sed -E -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
+	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
 	rest=$(cat "$scratch/line")
 	tr -s ' \n' '  ' <"$scratch/report" >>"$scratch/line" # what it must lack must not be in its source either
 	for text; do
@@ -87,12 +87,12 @@ replays() {
 }
 
 # with_screen FUNCTION WORKLOAD MISTAKE ...: the case runs on a terminal, and its screen must also be the one in
-# tests/causes/screens/. That leaves out the source, which tests/more/languages/source.sh checks.
+# tests/causes/screens/. That leaves out the source and the state, which tests/more/languages/ checks.
 with_screen() {
 	screen=tests/causes/screens/$2-$3 terminal='env NO_COLOR=1 python3 tests/terminal.py 120'
 	"$@"
 	terminal=''
-	sed -E -f tests/without-source.sed "$scratch/report" |
+	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" |
 		sed "s|$scratch/||g; s|$eddy|eddy|g" >"$scratch/screen"
 	[ -z "${REWRITE:-}" ] || cp "$scratch/screen" "$screen"
 	check "$2, $3: the whole screen" diff "$screen" "$scratch/screen"

@@ -33,7 +33,7 @@ shows() {
 
 is_one_screen() {
 	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/more/verdicts/tall-screens")
-	sed -E -f "$root/tests/without-source.sed" shown >plain
+	sed -E -f "$root/tests/without-state.sed" -f "$root/tests/without-source.sed" shown >plain
 	[ "$(wc -l <plain)" -le "${own_max:-$lines_max}" ] &&
 		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
 		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' plain)" -le $around_max ] &&
