@@ -217,6 +217,7 @@ load(struct image *image, pid_t pid)
 		image->turn_hook = add_hook(image, "node_turn");
 		image->receive_hook = add_hook(image, "node_receive");
 		image->free_hook = add_hook(image, "node_free");
+		image->describe_hook = add_hook(image, "node_describe");
 	}
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }

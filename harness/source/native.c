@@ -18,6 +18,7 @@ struct native {
 	size_t last;            /* the one that was met last; NONE: it is back */
 	struct number_map hits; /* in this epoch */
 	size_t epoch, turn;
+	bool is_checking; /* a stand-in is calling describe() or stop(), which the run itself did not */
 	size_t *out, out_count, out_capacity; /* until the next epoch that is watched */
 };
 
@@ -189,10 +190,12 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		execution_queue(image->execution, node);
 	} else if (address == image->turn_hook || address == image->receive_hook) {
 		image->uses_runtime = true;
+		n->is_checking = false;
 		c_watch_runtime(image, t, node, address == image->receive_hook);
-	} else if (address == image->free_hook) {
+	} else if (address == image->free_hook || address == image->describe_hook) {
 		c_watch_end(image->execution, node);
-	} else if ((line = image_line(image, address)) != NULL) {
+		n->is_checking = image->execution->is_stand_in;
+	} else if (!n->is_checking && (line = image_line(image, address)) != NULL) {
 		c_watch_line(image, t, node, n->out_count == 0);
 		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
 	}

@@ -38,8 +38,7 @@ struct plan {
 	struct explanation *explanation;
 	const struct deciding_point *points;
 	size_t point_count;
-	bool is_stand_in; /* the program is another build than that of the run */
-	FILE *result;     /* gets a map as JSON */
+	FILE *result; /* gets a map as JSON */
 };
 
 /* ---- before the replay -------------------------------------------------------------- */
@@ -242,7 +241,7 @@ finish_observing(struct source_replay *r)
 	struct buffer listing = {0}, outline = {0};
 	struct passages passages;
 
-	if (p->is_stand_in && (r->difference != NULL || x->step_count == 0 || find_obstacle(r) != NULL))
+	if (r->is_stand_in && (r->difference != NULL || x->step_count == 0 || find_obstacle(r) != NULL))
 		return;
 	if (!has_lines(p, map))
 		return;
@@ -350,7 +349,7 @@ use_unoptimised(struct source_replay *r)
 static const struct value *
 observe(struct explanation *e, const struct test_options *test, bool is_stand_in)
 {
-	struct plan p = {.explanation = e, .is_stand_in = is_stand_in};
+	struct plan p = {.explanation = e, .replay.is_stand_in = is_stand_in};
 	const struct value *source = NULL;
 
 	p.points = deciding_points(&e->arena, e, &p.point_count);

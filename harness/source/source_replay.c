@@ -289,7 +289,8 @@ observe(void)
 	struct test_options *test = &replay->test;
 
 	x = &replay->execution;
-	x->has_lab_helper = test->cluster.node.cooperative;
+	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
+	x->is_stand_in = replay->is_stand_in;
 	x->watches_all = replay->follower.watches_all;
 	observer = &watching;
 	replay->follower.tell = take_news;

@@ -16,7 +16,7 @@ void c_watch_runtime(struct image *, const struct thread *, int node, bool recei
 void c_watch_line(struct image *, const struct thread *, int node, bool has_seen_all);
 /* To be called before a step ends, while the process is still there. */
 void c_watch_settle(struct execution *, int node);
-/* The same for a node that gets a fatal signal, exits, or frees its state. That ends its step. */
+/* The same for a node that gets a fatal signal, exits, or describes or frees its state. That ends its step. */
 void c_watch_end(struct execution *, int node);
 /* To be called when it is gone. */
 void c_watch_forget(struct execution *, int node);

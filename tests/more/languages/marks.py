@@ -48,7 +48,7 @@ def by_go(name, covering, run):
 
 def begins_statement(text, number):
     """gcov also counts the heads of functions, labels, and the further lines of a statement."""
-    return re.match(r"\t+[^ \t].*[^:]$", text[number - 1]) is not None
+    return re.match(r"\t+[^ \t].*[^:]$", text[number - 1]) is not None and not text[number - 2].endswith(",")
 
 
 def main():

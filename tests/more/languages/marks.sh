@@ -47,6 +47,8 @@ int main(int argc, char **argv) { return node_main(&$(echo "$name" | tr - _)_pro
 	check 'and links' gcc --coverage -I"$root" -I"$root/common" -o counting "$name.o" main.c dump.c \
 		-Wl,--wrap=node_turn,--wrap=node_receive "$(dirname "$eddy")/../libcommon.a" -ljansson -lbsd -lz -lm
 	check 'repeats the run' counts "$@" --bin ./counting
+	rm "$name.gcda" # a stored run also calls describe()
+	"$eddy" sim -w "$@" --bin ./counting --seed 3 --date 2020-01-01 -q --minimise=false >/dev/null 2>&1
 	gcov -t "$name.c" >"$name.gcov" 2>/dev/null
 	check 'has the lines of gcov' python3 "$marks" gcov store/latest "$name.c" "$name.gcov"
 }
@@ -77,7 +79,7 @@ if has gcov && has gcc; then
 		with_gcov nodes/unique-ids.c unique-ids --node-count 2
 		with_gcov nodes/broadcast-plain.c broadcast $faults
 		with_gcov nodes/g-counter-plain.c g-counter --node-count 2
-		with_gcov nodes/kafka-plain.c kafka $faults
+		with_gcov nodes/kafka-plain.c kafka $faults --as-maelstrom # the log lacks the inspection
 		with_gcov nodes/txn-rw-register-plain.c txn-rw-register $faults --consistency-models read-committed
 		with_gcov nodes/lin-kv-plain.c lin-kv --node-count 3 --concurrency 6
 		with_gcov tests/source/third.c echo --node-count 1
