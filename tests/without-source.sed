@@ -1,8 +1,8 @@
 # For sed -E: takes all that is about the source off a screen: the places of rows and changes, the listing, and the next steps.
 # It also drops the sentence that repeats the verdict and the finding.
 /^ {20,}(after )?[^ ]*:[0-9]+( -> (after )?([^ ]+:)?[0-9]+)?$/d
-/^ {20,}([^ ]+, )?[^ ]+:[0-9]+(, [0-9]+)*$/d
-/^ {18}/s/  +([^ ]+, )?[^ ]+:[0-9]+(, [0-9]+)*$//
+/^ {20,}([^ ]+, )?[^ ]*:[0-9]+(, [0-9]+)*$/d
+/^ {18}/s/  +([^ ]+, )?[^ ]*:[0-9]+(, [0-9]+)*$//
 /^[> ] /s/  +(after )?[^ |]*:[0-9]+( -> (after )?([^ ]+:)?[0-9]+)?$//
 /^(The stack of|[^ ]+ ran the (lines with \*|marked line)|Functions that ran) /,/^$/d
 /^Debug  /d

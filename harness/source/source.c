@@ -430,7 +430,7 @@ source_attach(struct explanation *e, const struct value *source)
 	const struct value *senders = value_get(source, "senders");
 
 	e->source = source;
-	state_rows_attach(e, value_get(source, "changes"));
+	state_rows_attach(e, source);
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;
 		const char *request, *reply;

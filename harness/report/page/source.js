@@ -6,7 +6,7 @@
  * A turn is what one thread ran without a break, so a step may have several. Its `after` is the message that had just
  * arrived, or -1. A sender with `before` is only the last line of the program before a library sent the message. `rows`
  * has the message of each row of the transcript, or -1. `changes` has what steps have changed in the variables of their
- * nodes: a text and a place for each, how many `more` there are, or else the `quiet` words that say that there are none.
+ * nodes: a text and a place for each, and how many `more` there are. The `quiet` words say that there are none.
  *
  * @typedef {[file: number, number: number, inFunction: string, values?: string]} CodeLine
  * @typedef {{
@@ -49,7 +49,8 @@ const changesMade = new Map();
   const arrivalOf = (/** @type {number} */ message, /** @type {number} */ time) =>
     messages[message]?.ends.filter((end) => steps[end].got && steps[end].time <= time).pop();
   // A turn runs the timers that are due before its message.
-  const turnAt = new Map(steps.filter(({ got }) => got).map(({ lane, time, index }) => [`${lanes[lane]} ${time}`, index]));
+  const arrivals = steps.filter(({ got }) => got);
+  const turnAt = new Map(arrivals.map(({ lane, time, index }) => [`${lanes[lane]} ${time}`, index]));
 
   for (const change of source.changes) {
     const [time, after, , node] = change;

@@ -10,7 +10,7 @@ import os
 import sys
 from collections import deque
 from itertools import islice
-from types import FrameType, FunctionType, MemberDescriptorType, ModuleType
+from types import FrameType, FunctionType, MemberDescriptorType, MethodType, ModuleType
 
 TYPE_CHECKING = False  # importing typing would slow down each start
 if TYPE_CHECKING:
@@ -20,6 +20,7 @@ DEPTH_MAX = 16  # DATUM_DEPTH_MAX
 ITEMS_MAX = 5000
 TEXT_MAX = 2000
 PLAIN = (type(None), bool, int, float, complex)
+COLLECTIONS: dict[Any, str] = {dict: "map", list: "list", tuple: "list", deque: "list", set: "set", frozenset: "set"}
 # Their objects hold nothing of an algorithm.
 MACHINE_MODULES = {"_io", "_random", "_thread", "argparse", "concurrent", "functools", "io", "logging", "random",
                    "re", "selectors", "socket", "threading", "types", "typing", "__future__"}
@@ -91,7 +92,8 @@ def find_temporaries(text: str) -> dict[str, set[str]]:
         return {}
     nodes = list(ast.walk(tree))
     shared = {name for node in nodes if isinstance(node, (ast.Global, ast.Nonlocal)) for name in node.names}
-    scopes = {node.name: Scope(node.body) for node in nodes if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef))}
+    functions = (node for node in nodes if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)))
+    scopes = {function.name: Scope(function.body) for function in functions}
     scopes["<module>"] = Scope(tree.body)
     return {name: scope.in_loops - scope.kept - shared for name, scope in scopes.items()}
 
@@ -197,6 +199,15 @@ class Reader:
             return f"<{value.__name__ if kind is FunctionType else kind.__name__}>"
         return None
 
+    def hides_variables(self, value: Any) -> bool:
+        """Returns whether it is a closure or a method that leads to something which is not read otherwise."""
+        if type(value) is MethodType:
+            return is_own_class(type(value.__self__)) and id(value.__self__) not in self.names
+        if type(value) is not FunctionType or value.__code__.co_filename not in texts:
+            return False
+        read = {name for frame in lasting for name in frame.f_code.co_cellvars}
+        return not read.issuperset(value.__code__.co_freevars)
+
     def key(self, value: object, depth: int) -> str:
         tree = self.read(value, "...", depth)
         return tree if isinstance(tree, str) else words(tree)
@@ -223,14 +234,13 @@ class Reader:
         self.items += 1
         text, kind = self.leaf(value), type(value)
         if text is not None:
-            return text
+            return ["opaque", text] if self.hides_variables(value) else text
         if id(value) in self.names:
             return f"<{self.names[id(value)]}>"
         if depth >= DEPTH_MAX:
             return None
         self.names[id(value)] = name
-        for base, word in ((dict, "map"), (list, "list"), (tuple, "list"), (deque, "list"), (set, "set"),
-                           (frozenset, "set")):
+        for base, word in COLLECTIONS.items():
             if issubclass(kind, base):
                 items = dict.items(value) if base is dict else enumerate(base.__iter__(value))
                 tree = self.collect(word, list(islice(items, ITEMS_MAX + 1)), name, depth + 1)

@@ -259,13 +259,22 @@ compare_leaves(struct finder *f, const struct datum *before, const struct datum 
 	    datum_leaf(f->arena, "...%s", before->text + same), 0);
 }
 
+static bool
+is_shown_whole(struct finder *f, const struct datum *before, const struct datum *after)
+{
+	if (before->kind != after->kind)
+		return true;
+	if (after->kind == DATUM_MAP)
+		return after->count == 0 && !after->is_cut;
+	return (after->kind == DATUM_LIST || after->kind == DATUM_SET) && is_short(f, before) && is_short(f, after);
+}
+
 static void
 compare(struct finder *f, const struct datum *before, const struct datum *after)
 {
 	if (before->digest == after->digest || before->kind == DATUM_UNREAD || after->kind == DATUM_UNREAD)
 		return;
-	if (before->kind != after->kind ||
-	    ((after->kind == DATUM_LIST || after->kind == DATUM_SET) && is_short(f, before) && is_short(f, after)))
+	if (is_shown_whole(f, before, after))
 		note(f, " = ", after, before, 0);
 	else if (after->kind == DATUM_LEAF)
 		compare_leaves(f, before, after);
@@ -275,8 +284,6 @@ compare(struct finder *f, const struct datum *before, const struct datum *after)
 		compare_slots(f, before, after);
 	else if (after->kind == DATUM_SET)
 		compare_sets(f, before, after);
-	else if (after->kind == DATUM_MAP && after->count == 0 && !after->is_cut)
-		note(f, " = ", after, before, 0);
 	else
 		compare_keyed(f, before, after);
 }

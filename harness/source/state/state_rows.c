@@ -8,7 +8,7 @@
 #include "common/toolkit/array.h"
 #include "harness/value/bisect.h"
 
-#define COLUMNS      88 /* of a line with its place */
+#define COLUMNS      92 /* of a line with its place */
 #define STEP_LINES   3
 #define REPEAT_STEPS 3 /* of a node for a row that is repeated: the first ones, and the last */
 
@@ -32,11 +32,21 @@ struct row_steps {
 	size_t count, capacity;
 };
 
+struct line {
+	const char *who; /* NULL: it continues a step */
+	const char *text, *place;
+};
+
+/* Writes the lines under one row. */
 struct writer {
 	struct explanation *e;
 	struct arena *arena;
 	struct explanation_row *row;
-	struct explanation_change *last;
+	bool has_one_file; /* all the code that has run is in it */
+	struct line *lines;
+	size_t count, capacity;
+	size_t step, last_step; /* the first line of the step that is being written, and of the one before it */
+	bool is_last_plain;     /* that one is the first arrival of the row's message */
 };
 
 static const struct value *
@@ -125,40 +135,75 @@ add_step(struct explanation *e, struct row_steps *rows, const size_t *indices, c
 
 /* ---- lines -------------------------------------------------------------------------- */
 
-/* Nodes that have got one message and have changed the same share their line. */
+/* Adds a line to the step that is being written. */
 static void
-add_line(struct writer *w, const char *who, const char *text, const char *place)
+add_line(struct writer *w, const char *text, const char *place)
 {
-	struct explanation_change *change, *last = w->last;
-	const char *colon = last != NULL ? strstr(last->text, ": ") : NULL;
+	ARRAY_GROW(w->lines, w->count, w->capacity);
+	w->lines[w->count++] = (struct line){.text = text, .place = place};
+}
 
-	if (colon != NULL && *who != ' ' && strchr(who, ' ') == NULL && strcmp(colon + 2, text) == 0 &&
-	    strstr(last->text, " at ") == NULL && strstr(last->text, who) != last->text &&
-	    strcmp(last->place != NULL ? last->place : "", place != NULL ? place : "") == 0) {
-		last->text = arena_printf(w->arena, "%.*s, %s: %s", (int)(colon - last->text), last->text, who, text);
+/* Returns whether the lines of the step that is being written are those of the step before it. */
+static bool
+repeats_last_step(const struct writer *w)
+{
+	const size_t count = w->count - w->step;
+
+	if (w->step - w->last_step != count)
+		return false;
+	for (const struct line *line = w->lines + w->step; line < w->lines + w->count; line++)
+		if (strcmp(line->text, (line - count)->text) != 0 || strcmp(line->place, (line - count)->place) != 0)
+			return false;
+	return true;
+}
+
+/* Nodes that have changed the same at one message share their lines, as "n0, n2: term = 2, was 1". */
+static void
+end_step(struct writer *w, const struct placed *p, const char *who)
+{
+	const bool is_plain = p->role == ROLE_REQUEST && who == p->node;
+
+	if (w->count == w->step)
+		return;
+	if (is_plain && w->is_last_plain && repeats_last_step(w)) {
+		w->lines[w->last_step].who = words_join(w->arena, w->lines[w->last_step].who, ", ", who);
+		w->count = w->step;
 		return;
 	}
-	change = arena_alloc(w->arena, sizeof(*change));
-	*change = (struct explanation_change){
-	    .text = arena_printf(w->arena, "%s%s %s", who, *who != ' ' ? ":" : " ", text), .place = place};
-	for (char *tab = (char *)(uintptr_t)change->text; (tab = strchr(tab, '\t')) != NULL;)
-		*tab = ' ';
-	if (last != NULL)
-		last->next = change;
-	else
-		w->row->changes = change;
-	w->last = change;
+	w->lines[w->step].who = who;
+	w->last_step = w->step;
+	w->step = w->count;
+	w->is_last_plain = is_plain;
+}
+
+/* A tab would begin the place. */
+static const struct explanation_change *
+finish_lines(const struct writer *w)
+{
+	const struct explanation_change *next = NULL;
+
+	for (size_t i = w->count; i-- > 0;) {
+		const struct line *line = &w->lines[i];
+		struct explanation_change *change = arena_alloc(w->arena, sizeof(*change));
+		char *text = line->who != NULL ? arena_printf(w->arena, "%s: %s", line->who, line->text)
+					       : arena_printf(w->arena, "    %s", line->text);
+
+		for (char *tab = text; (tab = strchr(tab, '\t')) != NULL;)
+			*tab = ' ';
+		*change = (struct explanation_change){text, *line->place != '\0' ? line->place : NULL, next};
+		next = change;
+	}
+	return next;
 }
 
 static const char *
 who_of(const struct writer *w, const struct placed *p, bool has_time)
 {
-	const struct transcript_row *row = w->row->shown != NULL ? &w->e->transcript.rows[w->row->shown->number] : NULL;
 	const char *who = p->node;
 
 	if (p->role == ROLE_TIMER)
 		who = arena_printf(w->arena, "%s on a timer", p->node);
-	else if (p->role == ROLE_REPLY && row != NULL && row->message_count > 1)
+	else if (p->role == ROLE_REPLY && w->e->transcript.rows[w->row->shown->number].message_count > 1)
 		who = arena_printf(
 		    w->arena, "%s at %s's reply", p->node, trace_name(w->e->transcript.trace, p->message->src));
 	else if (p->role == ROLE_REPLY)
@@ -182,27 +227,38 @@ join_places(struct arena *arena, const char *places, const char *place)
 	return strcmp(last, place + file) == 0 ? places : arena_printf(arena, "%s, %s", places, place + file);
 }
 
-/* Adds one line with the changes from `*next` on. The function stands before the place if there is room for it. */
+/* Returns the places without their file, if that can only be the one of the rows. */
+static const char *
+shortest(const struct writer *w, const char *places)
+{
+	return w->has_one_file ? places + strcspn(places, ":") : places;
+}
+
+/* Adds one line with the changes from `*next` on. Its place gets the file and the function if there is room. */
 static void
-add_packed(struct writer *w, const char *who, const struct value *changes, size_t *next)
+add_packed(struct writer *w, size_t margin, const struct value *changes, size_t *next)
 {
 	const struct value *first = evidence_item(changes, (*next)++);
-	const char *text = evidence_text(first, "text"), *places = evidence_text(first, "place"), *joined;
-	const char *function = evidence_text(first, "function");
+	const char *text = evidence_text(first, "text"), *places = evidence_text(first, "place");
+	const char *function = evidence_text(first, "function"), *whole;
+	const size_t room = COLUMNS - MIN(margin + strlen(":   "), COLUMNS);
 
 	for (; *next < evidence_length(changes); ++*next) {
 		const struct value *change = evidence_item(changes, *next);
+		const char *longer = words_join(w->arena, text, "; ", evidence_text(change, "text"));
+		const char *joined = join_places(w->arena, places, evidence_text(change, "place"));
 
-		if ((joined = join_places(w->arena, places, evidence_text(change, "place"))) == NULL ||
-		    strlen(who) + strlen(text) + strlen(evidence_text(change, "text")) + strlen(joined) + 6 > COLUMNS)
+		if (joined == NULL || strlen(longer) + strlen(shortest(w, joined)) > room)
 			break;
-		text = words_join(w->arena, text, "; ", evidence_text(change, "text"));
+		text = longer;
 		places = joined;
 		function = strcmp(function, evidence_text(change, "function")) == 0 ? function : "";
 	}
-	if (*function != '\0' && strlen(who) + strlen(text) + strlen(function) + strlen(places) + 6 <= COLUMNS)
-		places = words_join(w->arena, function, ", ", places);
-	add_line(w, who, text, *places != '\0' ? places : NULL);
+	whole = *function != '\0' ? words_join(w->arena, function, ", ", places) : places;
+	if (strlen(text) + strlen(whole) <= room)
+		add_line(w, text, whole);
+	else
+		add_line(w, text, strlen(text) + strlen(places) <= room ? places : shortest(w, places));
 }
 
 static void
@@ -211,13 +267,13 @@ add_changes(struct writer *w, const struct placed *p, const struct value *change
 	const char *who = who_of(w, p, p->is_repeat || p->role == ROLE_TIMER);
 	size_t next = 0, more;
 
-	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || w->e->is_whole); line++) {
-		add_packed(w, who, changes, &next);
-		who = arena_printf(w->arena, "%*s", (int)strlen(p->node), "");
-	}
+	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || w->e->is_whole); line++)
+		add_packed(w, strlen(line == 0 ? who : "  "), changes, &next);
 	more = evidence_length(changes) - next + (size_t)evidence_number(p->step, "more");
 	if (more > 0 && next > 0)
-		w->last->text = arena_printf(w->arena, "%s; and %zu more", w->last->text, more);
+		w->lines[w->count - 1].text =
+		    arena_printf(w->arena, "%s; and %zu more", w->lines[w->count - 1].text, more);
+	end_step(w, p, who);
 }
 
 /* ---- the steps of a row -------------------------------------------------------------- */
@@ -306,7 +362,15 @@ add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
 			return;
 		same++;
 	}
-	add_line(w, who_of(w, p, same != count_arrivals(w->e, w->row->shown->number, p)), words, NULL);
+	add_line(w, words, "");
+	end_step(w, p, who_of(w, p, same != count_arrivals(w->e, w->row->shown->number, p)));
+}
+
+static void
+add_omission(struct writer *w, const struct placed *p, size_t count)
+{
+	add_line(w, arena_printf(w->arena, "... %s with changes", words_count(w->arena, count, "more step")), "");
+	end_step(w, p, who_of(w, p, false));
 }
 
 static void
@@ -326,15 +390,27 @@ write_row(struct writer *w, const struct row_steps *row)
 		else if (w->e->is_whole || before + 1 < REPEAT_STEPS || behind == 0)
 			add_changes(w, p, changes_of(p));
 		else if (before + 1 == REPEAT_STEPS)
-			add_line(w, p->node,
-			    arena_printf(w->arena, "... %s with changes", words_count(w->arena, behind, "more step")),
-			    NULL);
+			add_omission(w, p, behind);
 	}
+	w->row->changes = finish_lines(w);
+	free(w->lines);
+}
+
+static bool
+has_one_file(const struct value *files)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < evidence_length(files); i++)
+		count += evidence_length(evidence_field(evidence_item(files, i), "lines")) > 0;
+	return count == 1;
 }
 
 void
-state_rows_attach(struct explanation *e, const struct value *steps)
+state_rows_attach(struct explanation *e, const struct value *source)
 {
+	const struct value *steps = value_get(source, "changes");
+	const bool is_one_file = has_one_file(value_get(source, "files"));
 	struct row_steps *rows;
 	size_t *indices;
 
@@ -348,9 +424,11 @@ state_rows_attach(struct explanation *e, const struct value *steps)
 	for (size_t i = 0; i < evidence_length(steps); i++)
 		add_step(e, rows, indices, evidence_item(steps, i));
 	for (size_t i = 0; i < e->row_count; i++) {
-		e->rows[i].changes = NULL;
 		if (rows[i].count > 0)
-			write_row(&(struct writer){.e = e, .arena = &e->arena, .row = &e->rows[i]}, &rows[i]);
+			write_row(
+			    &(struct writer){
+				.e = e, .arena = &e->arena, .row = &e->rows[i], .has_one_file = is_one_file},
+			    &rows[i]);
 		free(rows[i].items);
 	}
 	free(indices);

@@ -9,7 +9,7 @@
 
 #include "harness/explain/explanation.h"
 
-/* Sets the `changes` of the rows from those of source.json, which may be NULL or damaged. */
-void state_rows_attach(struct explanation *, const struct value *steps);
+/* Sets the `changes` of the rows from the map of source.json, which may be NULL or damaged. */
+void state_rows_attach(struct explanation *, const struct value *source);
 
 #endif

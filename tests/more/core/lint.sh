@@ -92,7 +92,7 @@ each js node --check
 if command -v go >/dev/null; then
 	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
 	for files in "$scratch/*.go" tests/vtime/set.go tests/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
-		tests/labs/glomers/node.go tests/races/ids.go tests/source/echo.go; do
+		tests/labs/glomers/node.go tests/races/ids.go tests/source/echo.go tests/source/later.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
 	done
 	cp -R workloads/lab-kit/go "$scratch/kit"

@@ -40,7 +40,8 @@ def by_go(name, covering, run):
     for first, last, columns, i in re.findall(r"(\d+), (\d+), 0x(\w+), // \[(\d+)\]", Path(covering).read_text()):
         begin, end = int(columns, 16) & 0xFFFF, int(columns, 16) >> 16
         for number in range(int(first), int(last) + 1):
-            part = text[number - 1][:end - 1 if number == int(last) else None][begin - 1 if number == int(first) else 0:]
+            part = text[number - 1][:end - 1 if number == int(last) else None]
+            part = part[begin - 1 if number == int(first) else 0:]
             if re.search(r"\w", part.split("//")[0]):
                 (ran if int(i) in covered else skipped).add(number)
     return ran, skipped - ran

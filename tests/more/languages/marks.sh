@@ -15,8 +15,9 @@ cat >dump.c <<'EOF'
 #include <stdint.h>
 void __gcov_dump(void), __gcov_reset(void), __real_node_turn(void *, int64_t);
 void __real_node_receive(void *, const char *, size_t);
-void __wrap_node_turn(void *n, int64_t now) { __real_node_turn(n, now), __gcov_dump(), __gcov_reset(); }
-void __wrap_node_receive(void *n, const char *s, size_t l) { __real_node_receive(n, s, l), __gcov_dump(), __gcov_reset(); }
+static void save(void) { __gcov_dump(), __gcov_reset(); }
+void __wrap_node_turn(void *n, int64_t now) { __real_node_turn(n, now), save(); }
+void __wrap_node_receive(void *n, const char *s, size_t l) { __real_node_receive(n, s, l), save(); }
 EOF
 
 # observes WORKLOAD FLAG...: simulates a short run, whose lines are then in store/latest/source.json.

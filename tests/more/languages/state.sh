@@ -8,8 +8,8 @@ cd "$(dirname "$0")/../../.." || exit 1
 about='state: '
 . tests/source/lib.sh
 
-# changes: prints the changes that the last run has under its rows, one on each line, as "MESSAGE|NODE: CHANGE|PLACE".
-changes() {
+# list_changes: prints the changes under the rows of the last run, one on each line, as "MESSAGE|NODE: CHANGE|PLACE".
+list_changes() {
 	python3 - "$(find store -name explanation.json | sort | tail -n 1)" <<-'EOF'
 		import json, sys
 		for row in json.load(open(sys.argv[1]))["rows"]:
@@ -26,8 +26,10 @@ shapes() {
 	rm -rf store
 	check 'fails' expect 1 "$eddy" sim -w echo --node-count 2 --rate 30 --time-limit 2 --store store --transcript \
 		--minimise-budget 600 "$@"
-	changes >changes
+	list_changes >changes
 }
+
+has_text() { grep -F -e "$1" changes || { cat changes && return 1; }; }
 
 # has_change NAME TEXT...: each of these must be a change, or begin one if it ends with "...".
 has_change() {
@@ -38,7 +40,7 @@ has_change() {
 		*...) text=${text%...} ;;
 		*) text="$text|" ;;
 		esac
-		check "$name" sh -c 'grep -F -e "$1" changes || { cat changes && exit 1; }' sh "$text"
+		check "$name" has_text "$text"
 	done
 }
 
@@ -68,7 +70,7 @@ shapes_in_c() {
 }
 
 shapes_in_c --node shapes.c
-check 'a change has its line' has_line "tilt.*shapes.c:[0-9, ]*$(line_of shapes.c CHANGES)\$" changes
+check 'a change has its line' has_line "tilt.*:[0-9, ]*$(line_of shapes.c CHANGES)\$" changes
 check 'eddy why prints them' says 0 '^ {16,}n1: heard = 1, was 0 .*shapes.c:[0-9]+$' "$eddy" why --transcript
 echo '{"changes": [7, {"after": "x", "sent": [1, null], "changed": [{"text": 3}]}, {"after": 5, "quiet": "q"}]}' \
 	>"$(find store -name source.json | sort | tail -n 1)"
@@ -88,7 +90,8 @@ has_change 'a cycle' 'replica.log[0] = {owner: <replica>, term: 1}' "table[('k',
 has_change 'sets' 'seen = {3}, was {}' 'seen gains {...' 'seen loses {3}'
 has_change 'a queue' "queue = ['job'], was []"
 has_change 'a huge list' "table['huge'] = [0, 1, 2..." 'step = 16, was 15'
-check 'a variable of main(), with its line' has_line "step = 4, was 3.*shapes.py:[0-9, ]*$(line_of shapes.py COUNTS)" changes
+check 'a variable of main(), with its line' \
+	has_line "step = 4, was 3.*:[0-9, ]*$(line_of shapes.py COUNTS)" changes
 check 'but none that serves one message' lacks ': (line|message|body|echo)\b' changes
 tells_peers hidden
 
