@@ -121,7 +121,6 @@ reads_all(const json_t *value)
 	type checked_guard_##name parameters      \
 	{                                         \
 		type result;                      \
-                                                  \
 		__VA_ARGS__;                      \
 		result = name names;              \
 		call.is_running = false;          \
