@@ -364,7 +364,7 @@ close_marks(const struct sheet *sheet, const struct submission *s, bool has_erro
 	const struct stage *stage = sheet->failures > 0 || !has_error_in_c ? sheet->shown.stage : sheet->reviewed;
 	struct screen_verdict verdict = {.mood = SCREEN_BAD, .word = "FAILED", .rest = ""};
 
-	if (sheet->failures == 0 && !has_error_in_c && !closing_has_next())
+	if (stage == NULL || (sheet->failures == 0 && !has_error_in_c && !closing_has_next()))
 		return;
 	if (sheet->failures == 0)
 		verdict = (struct screen_verdict){.mood = has_error_in_c ? SCREEN_DOUBTFUL : SCREEN_GOOD,
