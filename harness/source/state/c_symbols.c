@@ -116,6 +116,8 @@ type_of(struct image *image, uint64_t id)
 		add_dimensions(image, type, answer);
 	if (type->kind == C_STRUCT || type->kind == C_UNION || type->kind == C_ENUM)
 		add_members(image, type, answer);
+	if (strcmp(type->name, "json_set") == 0 && strstr(fields[5], "common/json_set.h") != NULL)
+		type->count = 1; /* its index only repeats its items */
 	return type;
 }
 

@@ -208,7 +208,7 @@ who_of(const struct writer *w, const struct placed *p, bool has_time)
 		    w->arena, "%s at %s's reply", p->node, trace_name(w->e->transcript.trace, p->message->src));
 	else if (p->role == ROLE_REPLY)
 		who = arena_printf(w->arena, "%s at the reply", p->node);
-	if (!has_time)
+	if (!has_time || evidence_number(p->step, "time") < 0)
 		return who;
 	return arena_printf(w->arena, "%s at %s", who, words_time(w->arena, evidence_number(p->step, "time")));
 }
@@ -424,7 +424,8 @@ state_rows_attach(struct explanation *e, const struct value *source)
 	for (size_t i = 0; i < evidence_length(steps); i++)
 		add_step(e, rows, indices, evidence_item(steps, i));
 	for (size_t i = 0; i < e->row_count; i++) {
-		if (rows[i].count > 0)
+		if (rows[i].count > 0 &&
+		    (e->rows[i].time_ns >= 0 || e->is_whole || explanation_is_witness(&e->rows[i])))
 			write_row(
 			    &(struct writer){
 				.e = e, .arena = &e->arena, .row = &e->rows[i], .has_one_file = is_one_file},
