@@ -86,15 +86,11 @@ has_entered(const struct execution *x, const struct episode *e, const struct cod
 static void
 mark_callbacks(const struct execution *x, const struct passage *p, struct listed *lines)
 {
-	for (const struct code_step *step = x->steps + 1; step <= x->steps + x->step_count; step++) {
-		for (size_t i = step->first; i < step->end && step->strand->node == p->episode->node; i++) {
-			const struct code_line *line = x->visits[i].line;
-
-			if (passage_has(p, line) && line->function->first > p->first &&
-			    lines[line->number - p->first].mark == ' ' && !has_entered(x, p->episode, line->function))
-				lines[line->number - p->first] = (struct listed){.mark = CALLBACK_MARK};
-		}
-	}
+	for (const struct code_line *line = p->line->function->file->known; line != NULL; line = line->next)
+		if (line->function->first > p->first && passage_has(p, line) &&
+		    lines[line->number - p->first].mark == ' ' && execution_has_run(x, p->episode->node, line) &&
+		    !has_entered(x, p->episode, line->function))
+			lines[line->number - p->first] = (struct listed){.mark = CALLBACK_MARK};
 }
 
 /* Returns the lines from the passage's first on. The head of a function counts as run, with its decorators. */
@@ -111,8 +107,7 @@ list_lines(struct execution *x, const struct passage *p)
 	mark_lines(x, p, lines, p->episode, '*');
 	for (size_t i = 0; i < p->other_count; i++)
 		mark_lines(x, p, lines, p->others[i], other_marks[i]);
-	if (x->step_count > 0)
-		mark_callbacks(x, p, lines);
+	mark_callbacks(x, p, lines);
 	return lines;
 }
 

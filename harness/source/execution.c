@@ -76,7 +76,7 @@ is_lab_helper(const char *path)
 	       fnmatch("*/helper/*.go", path, 0) == 0;
 }
 
-const struct code_file *
+struct code_file *
 execution_file(struct execution *x, const char *path)
 {
 	struct code_file *file = execution_object(x, fnv_text(FNV_BASIS, path), sizeof(*file));
@@ -102,7 +102,7 @@ execution_file(struct execution *x, const char *path)
 struct code_line *
 execution_line(struct execution *x, const char *path, int64_t number, const char *name, int first)
 {
-	const struct code_file *file = execution_file(x, path);
+	struct code_file *file = execution_file(x, path);
 	const uint64_t key = fnv_text(digest_number(fnv_text(FNV_BASIS, path), (uint64_t)first), name);
 	struct code_function *function = execution_object(x, key, sizeof(*function));
 	struct code_line *line;
@@ -113,8 +113,10 @@ execution_line(struct execution *x, const char *path, int64_t number, const char
 		*function =
 		    (struct code_function){.file = file, .name = arena_printf(&x->arena, "%s", name), .first = first};
 	line = execution_object(x, digest_number(key, (uint64_t)number), sizeof(*line));
-	line->function = function;
-	line->number = (int)number;
+	if (line->function == NULL) {
+		*line = (struct code_line){.function = function, .number = (int)number, .next = file->known};
+		file->known = line;
+	}
 	return line;
 }
 
@@ -339,6 +341,18 @@ note_routine(const struct code_turn *turn, struct code_line *line)
 		line->is_routine = line->function->is_routine = true;
 }
 
+static uint64_t
+key_of_run(int node, const struct code_line *line)
+{
+	return digest_number(fnv_mix((uintptr_t)line), (uint64_t)node);
+}
+
+bool
+execution_has_run(const struct execution *x, int node, const struct code_line *line)
+{
+	return number_map_has(&x->ran, key_of_run(node, line));
+}
+
 void
 execution_visit(struct execution *x, struct strand *strand, struct code_line *line, const char *values, int64_t depth)
 {
@@ -349,6 +363,7 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	x->visits[x->visit_count++] =
 	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL, depth};
 	step->end++;
+	number_map_add(&x->ran, key_of_run(strand->node, line), 0);
 	if (turn->after != NULL && trace_is_client(x->trace, turn->after->src) &&
 	    strcmp(turn->after->type, "init") != 0) {
 		line->requests |= UINT64_C(1) << trace_type(turn->after) % 64;

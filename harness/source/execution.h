@@ -18,8 +18,9 @@ struct code_file {
 	const char *path, *name;
 	const char **lines; /* by their numbers, from 1 */
 	int count;
-	int64_t changed; /* in seconds since 1970 */
-	size_t number;   /* in the order in which files were met */
+	int64_t changed;         /* in seconds since 1970 */
+	size_t number;           /* in the order in which files were met */
+	struct code_line *known; /* those of its lines that were met, the newest first */
 	struct code_file *next;
 };
 
@@ -38,8 +39,9 @@ struct code_function {
 struct code_line {
 	struct code_function *function;
 	int number;
-	uint64_t requests; /* a bit for each type of the clients' requests after which it has run, but for init */
-	bool is_routine;   /* init has run it too, as it does the main loop and the helpers that send */
+	uint64_t requests;      /* a bit for each type of the clients' requests after which it has run, but for init */
+	bool is_routine;        /* init has run it too, as it does the main loop and the helpers that send */
+	struct code_line *next; /* in its file */
 };
 
 /* The user's frames, the innermost first. */
@@ -130,6 +132,7 @@ struct execution {
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */
 	uint64_t requests;                   /* those of all lines */
 	struct number_map coded;             /* see execution_note_code() */
+	struct number_map ran;               /* see execution_has_run() */
 	struct number_map numbers;
 	void **objects;
 	size_t object_capacity;
@@ -141,7 +144,7 @@ void execution_begin(struct execution *, const struct trace *);
 void *execution_object(struct execution *, uint64_t key, size_t size);
 
 /* Returns a file. It has no lines if it cannot be read. */
-const struct code_file *execution_file(struct execution *, const char *path);
+struct code_file *execution_file(struct execution *, const char *path);
 /* Returns a line, or NULL if its file cannot be read or is too short. */
 struct code_line *execution_line(struct execution *, const char *path, int64_t number, const char *function, int first);
 /* Notes that a line has code of its own, so that eddy would see it run. Tell all such lines of a file, or none. */
@@ -176,6 +179,8 @@ void execution_kill(struct execution *, int node);
 
 /* Returns how a message was sent, or NULL. The message may be NULL. */
 const struct code_sending *execution_sending(const struct execution *, const struct trace_message *);
+/* Returns whether a node has run a line in any step. */
+bool execution_has_run(const struct execution *, int node, const struct code_line *);
 /* Returns the text of a line. */
 const char *execution_text(const struct code_line *);
 /* Return such a text without its indentation, and the width of that. */

@@ -14,12 +14,16 @@ uint64_t
 c_length_integer(struct c_memory *m, const struct c_type *type, uint64_t address, uint64_t offset, unsigned width)
 {
 	const unsigned bits = width > 0 ? MIN(width, 64) : 8 * (unsigned)MIN(type->size, 8);
-	unsigned char bytes[9];
+	unsigned char bytes[9] = {0};
 	uint64_t value = 0;
 
 	c_memory_read(m, address + offset / 8, bytes, (offset % 8 + bits + 7) / 8);
-	for (unsigned i = 0; i < bits; i++)
-		value |= (uint64_t)(bytes[(offset % 8 + i) / 8] >> (offset % 8 + i) % 8 & 1) << i;
+	for (unsigned i = 0; i < 8; i++)
+		value |= (uint64_t)bytes[i] << 8 * i;
+	if (offset % 8 != 0)
+		value = value >> offset % 8 | (uint64_t)bytes[8] << (64 - offset % 8);
+	if (bits < 64)
+		value &= ~(UINT64_MAX << bits);
 	if ((type->kind == C_SIGNED || type->kind == C_CHAR) && bits > 0 && bits < 64 && value >> (bits - 1) != 0)
 		value |= UINT64_MAX << bits;
 	return value;

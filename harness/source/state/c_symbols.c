@@ -249,11 +249,10 @@ find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, 
 	return (struct c_variable){0};
 }
 
-/* Looks for `.state_size = sizeof(struct kafka)`, or for a cast of node_state(). */
+/* Looks in a file for `.state_size = sizeof(struct kafka)`, or for a cast of node_state(), with a type of this unit. */
 static struct c_variable
-find_named_type(struct image *image, const struct image_unit *unit, uint64_t size)
+find_named_type(struct image *image, const struct code_file *file, const struct image_unit *unit, uint64_t size)
 {
-	const struct code_file *file = execution_file(image->execution, unit->path);
 	const char *fields[IMAGE_FIELDS];
 
 	for (char *answer = image_ask(image, "types %" PRIu64, unit->number); image_next(&answer, fields);) {
@@ -269,28 +268,47 @@ find_named_type(struct image *image, const struct image_unit *unit, uint64_t siz
 	return (struct c_variable){0};
 }
 
-static struct c_variable
-find_state(struct image *image, const struct image_unit *unit, uint64_t size)
+static bool
+sets_state_size(struct image *image, const struct image_unit *unit)
 {
-	struct c_variable state = find_pointer(image, unit, size, false);
+	const struct code_file *file = execution_file(image->execution, unit->path);
 
-	if (state.type == NULL)
-		state = find_named_type(image, unit, size);
-	return state.type != NULL ? state : find_pointer(image, unit, size, true);
+	for (int i = 1; i <= file->count; i++)
+		if (strstr(file->lines[i], ".state_size") != NULL)
+			return true;
+	return false;
 }
 
-/* eddy has the algorithms of all built-in nodes in it, so the unit of the program comes first, if it has one. */
+/* Returns the index of the program's unit, or the count of units. A checked build runs a copy of the struct program. */
+static size_t
+find_program(struct image *image, uint64_t program)
+{
+	for (size_t i = 0; i < image->unit_count; i++)
+		if (defines(image, &image->units[i], program))
+			return i;
+	for (size_t i = 0; i < image->unit_count && image->execution->linked == NULL; i++)
+		if (sets_state_size(image, &image->units[i]))
+			return i;
+	return image->unit_count;
+}
+
+/* Only the program's own file counts, since the algorithms of other nodes may be linked in, too. */
 struct c_variable
 c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 {
-	struct c_variable state = {0};
-	size_t own = 0;
+	const struct c_variable unknown = {.name = "node_state()", .type = type_of(image, 0)};
+	const size_t own = find_program(image, program);
+	struct c_variable state;
 
-	while (own < image->unit_count && !defines(image, &image->units[own], program))
-		own++;
+	if (own == image->unit_count)
+		return unknown;
+	state = find_pointer(image, &image->units[own], size, false);
 	for (size_t i = 0; i < image->unit_count && state.type == NULL; i++)
-		state = find_state(image, &image->units[(own + i) % image->unit_count], size);
-	return state.type != NULL ? state : (struct c_variable){.name = "node_state()", .type = type_of(image, 0)};
+		state = find_named_type(image, execution_file(image->execution, image->units[own].path),
+		    &image->units[(own + i) % image->unit_count], size);
+	if (state.type == NULL)
+		state = find_pointer(image, &image->units[own], size, true);
+	return state.type != NULL ? state : unknown;
 }
 
 /* Returns NULL if a type has no such member. */

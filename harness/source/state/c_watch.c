@@ -17,9 +17,9 @@
 #include "state_steps.h"
 
 /* In the items of struct state_reading. */
-#define STEP_WORK   40000    /* after so many, the lines of a step get no more readings */
-#define LINES_WORK  2000000  /* nor those of any step */
-#define REPLAY_WORK 20000000 /* after so many there are no readings at all */
+#define STEP_WORK   40000   /* after so many, the lines of a step get no more readings */
+#define LINES_WORK  2000000 /* nor those of any step */
+#define REPLAY_WORK 6000000 /* after so many there are no readings at all */
 #define PAGE_WORK   8
 
 /* What eddy knows of a compiled program. */
@@ -130,15 +130,18 @@ take_reading(struct execution *x, struct watched *w, int node)
 	state_steps_see(x, node, reading, &stack);
 }
 
-/* Earlier turns may not have been watched, so the step needs a first reading of its own. */
+/* A step needs a first reading of its own, unless the last one `is_fresh`. */
 static void
-begin_step(struct execution *x, struct watched *w, int node, const struct trace_message *after)
+begin_step(struct execution *x, struct watched *w, int node, const struct trace_message *after, bool is_fresh)
 {
 	state_steps_abandon(x, node);
-	state_steps_lose(x, node);
+	if (!is_fresh)
+		state_steps_lose(x, node);
 	state_steps_begin(x, node, after);
 	w->work = 0;
-	take_reading(x, w, node);
+	w->is_behind = false;
+	if (!is_fresh)
+		take_reading(x, w, node);
 }
 
 void
@@ -149,7 +152,7 @@ c_watch_begin(struct execution *x, int node)
 	if (w->image != NULL && w->image->uses_runtime)
 		state_steps_abandon(x, node); /* the runtime will begin its own */
 	else if (w->image != NULL)
-		begin_step(x, w, node, x->nodes[node].turn.after);
+		begin_step(x, w, node, x->nodes[node].turn.after, false);
 }
 
 /* A node that is slow may read several messages in one turn. So the line tells which one it is. */
@@ -174,13 +177,15 @@ c_watch_runtime(struct image *image, const struct thread *t, int node, bool rece
 {
 	struct execution *x = image->execution;
 	struct watched *w = watched_of(x, node);
+	bool is_fresh;
 
 	if (!c_symbols_is_c(image))
 		return;
 	c_watch_settle(x, node);
+	is_fresh = state_steps_is_open(x, node) && w->node == t->args[0] && !x->nodes[node].turn.is_start;
 	state_steps_end(x, node);
-	*w = (struct watched){.image = image, .pid = t->tracee->pid, .node = t->args[0]};
-	begin_step(x, w, node, receives ? message_at(x, t, node) : NULL);
+	*w = (struct watched){.image = image, .pid = t->tracee->pid, .node = t->args[0], .digest = w->digest};
+	begin_step(x, w, node, receives ? message_at(x, t, node) : NULL, is_fresh);
 }
 
 void
@@ -191,7 +196,7 @@ c_watch_line(struct image *image, const struct thread *t, int node, bool has_see
 
 	if (!image->uses_runtime && (w->image != image || w->pid != t->tracee->pid) && c_symbols_is_c(image)) {
 		*w = (struct watched){.image = image, .pid = t->tracee->pid};
-		begin_step(x, w, node, x->nodes[node].turn.after);
+		begin_step(x, w, node, x->nodes[node].turn.after, false);
 	}
 	w->is_behind |= !has_seen_all;
 	if (w->image != image || !state_steps_is_open(x, node))

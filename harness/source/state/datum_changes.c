@@ -8,7 +8,7 @@
 #include "fnv.h"
 #include "harness/value/number_map.h"
 
-#define ITEM_CHANGES 3  /* an item of a list with more is shown whole */
+#define ITEM_CHANGES 3  /* a short item of a list with more is shown whole */
 #define SHORT        28 /* bytes of a short collection */
 #define ROOM         56 /* for a new value */
 #define OLD_ROOM     32 /* for the one that it replaces */
@@ -66,7 +66,7 @@ compare_item(struct finder *f, const struct datum *in, const char *key, size_t i
 	else
 		compare(f, before, after);
 	if (key == NULL && after != NULL && after->kind == DATUM_RECORD && f->changes.count > count + ITEM_CHANGES &&
-	    f->changes.more == 0) {
+	    f->changes.more == 0 && strstr(words_of(f, after, ROOM, 0), "...") == NULL) {
 		f->changes.count = count;
 		note(f, " = ", after, before, 0);
 	}
