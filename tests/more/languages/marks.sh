@@ -80,7 +80,7 @@ if has gcov && has gcc; then
 		with_gcov nodes/unique-ids.c unique-ids --node-count 2
 		with_gcov nodes/broadcast-plain.c broadcast $faults
 		with_gcov nodes/g-counter-plain.c g-counter --node-count 2
-		with_gcov nodes/kafka-plain.c kafka $faults --as-maelstrom # the log lacks the inspection
+		with_gcov nodes/kafka-plain.c kafka $faults --strict # or the inspection is off the record
 		with_gcov nodes/txn-rw-register-plain.c txn-rw-register $faults --consistency-models read-committed
 		with_gcov nodes/lin-kv-plain.c lin-kv --node-count 3 --concurrency 6
 		with_gcov tests/source/third.c echo --node-count 1
