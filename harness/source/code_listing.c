@@ -327,7 +327,7 @@ code_listing_write(struct buffer *to, struct buffer *outline, struct execution *
 		write_heading(to, x, p, i == 0);
 		piece.code = piece.anchor = to->length;
 		has_dot |= write_lines(to, x, p, &piece);
-		for (size_t k = 0; k < p->other_count && x->visit_count > 0; k++)
+		for (size_t k = 0; k < MIN(p->other_count, PASSAGE_OTHERS) && x->visit_count > 0; k++)
 			buffer_printf(to, "The lines with %c ran in another step: at %s %s.\n", other_marks[k],
 			    trace_name(x->trace, p->others[k]->node), p->others[k]->occasion);
 		piece.end = to->length;
