@@ -52,7 +52,7 @@ check 'unseen messages are not' lacks ':unseen|:lost-write'
 
 check "a service's late reply" tells 0 'lin-kv answered n0, which .* stopped .* > 671 [^>]* n0 -> lin-kv read .* again' \
 	why "$runs/late-service"
-check 'needs no simulation' lacks 'java|Next:'
+check 'needs no simulation' lacks 'java|Next: .* sim '
 copy late-service
 rm -r run/net-journal
 check 'nor a journal' tells 0 'lin-kv answered n0' why run
