@@ -562,10 +562,11 @@ class Tests:
         assert "12 *" in self.texts("#source .listing:last-child .number"), "the receiver is missing"
 
     def changes(self) -> None:
-        keeps = f'kept = []\ndef handle(me, src, body):\n    if "element" in body: kept.append({HOSTILE!r}[:30])\n'
+        keeps = f'kept = []\ndef handle(me, src, body):\n    if "element" in body: kept.append({HOSTILE!r})\n'
         self.open_source("set.py", FORGETFUL.replace("def handle(me, src, body):\n", keeps))
-        change = f"n0: kept = [{HOSTILE[:30]!r}], was []"
-        assert [text.strip().startswith(change) for text in self.texts("#transcript .change")] == [True]
+        change = f"n0: kept[0] = {HOSTILE!r}"
+        under_rows = [text.strip() for text in self.texts("#transcript .change")]
+        assert under_rows == [change + "handle, set.py:12"], under_rows
         self.browser.click(":21")
         assert not self.texts("#details .change"), "the client's step has changed nothing"
         self.browser.press("#scroller", ARROW_RIGHT)

@@ -131,7 +131,8 @@ is_message(const struct datum *d)
 	return keys == 2;
 }
 
-/* A variable that holds the latest input or output only repeats the rows. */
+/* A variable that holds the latest input or output only repeats the rows. One that ends with its function is no news.
+ */
 static void
 compare_keyed(struct finder *f, const struct datum *before, const struct datum *after)
 {
@@ -144,7 +145,7 @@ compare_keyed(struct finder *f, const struct datum *before, const struct datum *
 		if ((old != NULL || !before->is_cut) && (f->name.length > 0 || !is_message(item->value)))
 			compare_item(f, after, item->key, 0, old, item->value);
 	}
-	for (size_t i = 0; i < gone->count; i++)
+	for (size_t i = 0; i < gone->count && f->name.length > 0; i++)
 		compare_item(f, before, gone->items[i].key, 0, gone->items[i].value, NULL);
 	number_map_free(&places);
 }

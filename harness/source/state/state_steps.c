@@ -186,7 +186,8 @@ record(
 	    .map = map,
 	    .sent = value_collection(&x->arena, VALUE_VECTOR),
 	    .is_exact = after->extent == READING_RUNTIME};
-	if (changes.count == 0 && before->hidden == after->hidden)
+	if (changes.count == 0 && before->hidden == after->hidden &&
+	    before->variables->count == after->variables->count)
 		log->steps[log->count - 1].quiet = quiet_words(&x->arena, step->after, before, after);
 }
 
