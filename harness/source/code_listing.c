@@ -14,6 +14,8 @@
 #define NAMES_MAX 20 /* of the functions that lie deeper */
 #define ROWS_MAX  8  /* that are named for a function */
 
+#define CALLBACK_MARK '~'
+
 static const char other_marks[PASSAGE_OTHERS] = {'+', 'x', 'o'};
 
 /* Returns a line with its number. It has no column for stars if the language does not tell what ran. */
@@ -34,6 +36,11 @@ struct listed {
 	int distance; /* from the nearest one that ran */
 	char mark;
 	const char *values, *label;
+};
+
+/* The numbers of a piece of the outline, as offsets in the listing. */
+struct piece {
+	size_t start, code, anchor, code_end, end;
 };
 
 static int
@@ -65,6 +72,27 @@ mark_lines(struct execution *x, const struct passage *p, struct listed *lines, c
 		lines[e->anchor->number - p->first].label = e->label;
 }
 
+/* Returns whether an episode has run any line of a function. */
+static bool
+has_entered(const struct execution *x, const struct episode *e, const struct code_function *function)
+{
+	for (size_t i = 0; i < e->count; i++)
+		if (x->visits[e->visits[i]].line->function == function)
+			return true;
+	return false;
+}
+
+/* A callback stands inside the function that hands it over, but runs in a step of its own. */
+static void
+mark_callbacks(const struct execution *x, const struct passage *p, struct listed *lines)
+{
+	for (const struct code_line *line = p->line->function->file->known; line != NULL; line = line->next)
+		if (line->function->first > p->first && passage_has(p, line) &&
+		    lines[line->number - p->first].mark == ' ' && execution_has_run(x, p->episode->node, line) &&
+		    !has_entered(x, p->episode, line->function))
+			lines[line->number - p->first] = (struct listed){.mark = CALLBACK_MARK};
+}
+
 /* Returns the lines from the passage's first on. The head of a function counts as run, with its decorators. */
 static struct listed *
 list_lines(struct execution *x, const struct passage *p)
@@ -79,6 +107,7 @@ list_lines(struct execution *x, const struct passage *p)
 	mark_lines(x, p, lines, p->episode, '*');
 	for (size_t i = 0; i < p->other_count; i++)
 		mark_lines(x, p, lines, p->others[i], other_marks[i]);
+	mark_callbacks(x, p, lines);
 	return lines;
 }
 
@@ -124,17 +153,19 @@ write_line(struct buffer *to, struct execution *x, const struct passage *p, int 
 		buffer_printf(to, "%s\n", words_join(&x->arena, text, "  <- ", label));
 }
 
-/* Returns whether a line has got a dot. */
+/* Returns whether a line has got a dot. It sets the piece's `anchor` and `code_end`. */
 static bool
-write_lines(struct buffer *to, struct execution *x, const struct passage *p)
+write_lines(struct buffer *to, struct execution *x, const struct passage *p, struct piece *piece)
 {
 	const struct listed *lines = list_lines(x, p);
 	const int context = context_of(p, lines);
-	bool has_dot = false;
+	bool has_dot = false, has_callback = false;
 
 	for (int i = 0; i < length_of(p); i++) {
 		int folded = 0;
 
+		if (p->first + i <= p->line->number)
+			piece->anchor = to->length;
 		while (i + folded < length_of(p) && lines[i + folded].distance > context)
 			folded++;
 		if (folded > CONTEXT) {
@@ -144,8 +175,13 @@ write_lines(struct buffer *to, struct execution *x, const struct passage *p)
 			write_line(to, x, p, p->first + i, lines[i]);
 			has_dot |=
 			    lines[i].distance > 0 && execution_is_codeless(x, p->line->function->file, p->first + i);
+			has_callback |= lines[i].mark == CALLBACK_MARK;
 		}
 	}
+	piece->code_end = to->length;
+	if (has_callback)
+		buffer_printf(to, "The lines with %c are those of an inner function, and ran in another step of %s.\n",
+		    CALLBACK_MARK, trace_name(x->trace, p->episode->node));
 	return has_dot;
 }
 
@@ -199,30 +235,112 @@ write_names(struct buffer *to, const struct passages *all)
 		buffer_append_string(to, ".\n");
 }
 
-void
-code_listing_write(struct buffer *to, struct execution *x, const struct passages *all)
+/* ---- the outline -------------------------------------------------------------------- */
+
+static struct piece
+piece_without_code(size_t start, size_t end)
 {
+	return (struct piece){.start = start, .code = end, .anchor = end, .code_end = end, .end = end};
+}
+
+static void
+write_numbers(struct buffer *outline, const char *role, const struct buffer *listing, struct piece piece)
+{
+	const size_t offsets[] = {piece.start, piece.code, piece.anchor, piece.code_end, piece.end};
+
+	buffer_append_string(outline, role);
+	for (size_t i = 0, at = 0, line = 0; i < sizeof(offsets) / sizeof(offsets[0]); i++) {
+		for (; at < offsets[i]; at++)
+			line += listing->bytes[at] == '\n';
+		buffer_printf(outline, "\t%zu", line);
+	}
+}
+
+static void
+write_step(struct buffer *outline, struct execution *x, const struct episode *e, const struct code_line *line)
+{
+	buffer_printf(outline, "\t%s %s\t%s (%s)\n", trace_name(x->trace, e->node), e->occasion, line->function->name,
+	    execution_place(x, line));
+}
+
+/* Returns how many passages it takes to show the line of a failure that is in one step. */
+static size_t
+count_needed(const struct passages *all)
+{
+	const struct passage *first = all->items;
+
+	for (size_t i = 0; i < all->count && first->point->weight == WEIGHT_EXACT && first[i].point == first->point;
+	     i++)
+		if (first[i].line == first->episode->anchor)
+			return i + 1;
+	return 0;
+}
+
+/* The first one that is only named gets the line with all their names, which begins at `start`. */
+static void
+outline_names(
+    struct buffer *outline, struct execution *x, const struct passages *all, const struct buffer *listing, size_t start)
+{
+	for (const struct passage *p = all->items; p < all->items + all->count; p++) {
+		if (!p->is_only_named)
+			continue;
+		write_numbers(outline, "named", listing, piece_without_code(start, listing->length));
+		write_step(outline, x, p->episode, p->line);
+		start = listing->length;
+	}
+}
+
+static void
+outline_passage(struct buffer *outline, struct execution *x, const struct passage *p, const char *role,
+    const struct buffer *listing, struct piece piece)
+{
+	write_numbers(outline, role, listing, piece);
+	write_step(outline, x, p->episode, p->line);
+	for (size_t k = 0; k < p->other_count; k++) {
+		const struct episode *other = p->others[k];
+
+		write_numbers(outline, "also", listing, piece_without_code(piece.end, piece.end));
+		write_step(outline, x, other, passage_has(p, other->anchor) ? other->anchor : p->line);
+	}
+}
+
+/* ---- all passages ------------------------------------------------------------------- */
+
+void
+code_listing_write(struct buffer *to, struct buffer *outline, struct execution *x, const struct passages *all)
+{
+	const size_t needed = count_needed(all);
 	bool has_dot = false, is_partial = false;
+	size_t start;
 
 	for (size_t i = 0; i < all->count; i++) {
 		const struct passage *p = &all->items[i];
+		struct piece piece = {.start = to->length};
 
 		if (p->is_only_named)
 			continue;
 		write_heading(to, x, p, i == 0);
-		has_dot |= write_lines(to, x, p);
-		for (size_t k = 0; k < p->other_count && x->visit_count > 0; k++)
+		piece.code = piece.anchor = to->length;
+		has_dot |= write_lines(to, x, p, &piece);
+		for (size_t k = 0; k < MIN(p->other_count, PASSAGE_OTHERS) && x->visit_count > 0; k++)
 			buffer_printf(to, "The lines with %c ran in another step: at %s %s.\n", other_marks[k],
 			    trace_name(x->trace, p->others[k]->node), p->others[k]->occasion);
+		piece.end = to->length;
+		outline_passage(outline, x, p, i < needed ? "needed" : "function", to, piece);
 		is_partial |= p->episode->is_partial;
 	}
+	start = to->length;
 	write_names(to, all);
+	outline_names(outline, x, all, to, start);
+	start = to->length;
 	if (is_partial)
 		buffer_append_string(
 		    to, "A step was too long to watch it all, so lines without a star may have run, too.\n");
 	if (has_dot)
 		buffer_append_string(
 		    to, "A line with a dot has no code of its own, so eddy cannot tell whether it ran.\n");
+	write_numbers(outline, "note", to, piece_without_code(start, to->length));
+	buffer_append_string(outline, "\t\t\n");
 }
 
 /* ---- where strands wait ------------------------------------------------------------- */

@@ -18,8 +18,9 @@ struct code_file {
 	const char *path, *name;
 	const char **lines; /* by their numbers, from 1 */
 	int count;
-	int64_t changed; /* in seconds since 1970 */
-	size_t number;   /* in the order in which files were met */
+	int64_t changed;         /* in seconds since 1970 */
+	size_t number;           /* in the order in which files were met */
+	struct code_line *known; /* those of its lines that were met, the newest first */
 	struct code_file *next;
 };
 
@@ -38,8 +39,9 @@ struct code_function {
 struct code_line {
 	struct code_function *function;
 	int number;
-	uint64_t requests; /* a bit for each type of the clients' requests after which it has run, but for init */
-	bool is_routine;   /* init has run it too, as it does the main loop and the helpers that send */
+	uint64_t requests;      /* a bit for each type of the clients' requests after which it has run, but for init */
+	bool is_routine;        /* init has run it too, as it does the main loop and the helpers that send */
+	struct code_line *next; /* in its file */
 };
 
 /* The user's frames, the innermost first. */
@@ -70,6 +72,7 @@ struct code_visit {
 struct code_turn {
 	int64_t time_ns;
 	const struct trace_message *after; /* the message that has just arrived; NULL: none has */
+	bool is_arrival;                   /* that message has begun this very turn */
 	bool is_watched, is_start;         /* `is_start`: the node has not answered init before */
 	size_t number, visits;
 	size_t gaps; /* how many earlier turns of its node were not watched to their end */
@@ -84,6 +87,7 @@ struct code_step {
 
 struct code_sending {
 	size_t step, visits; /* the number of its step, and how many visits came before it */
+	size_t state_step;   /* as in its node */
 	struct code_stack stack;
 	bool is_batched;  /* it was written together with other lines */
 	bool is_queued;   /* it has waited in the startup queue of eddy's runtime */
@@ -99,6 +103,7 @@ struct code_node {
 	struct buffer printing;      /* the beginning of a line */
 	struct code_sending begun;   /* who wrote that */
 	size_t gaps;                 /* as in a turn, with the present one */
+	size_t state_step;           /* the number of its latest one (state_steps.h); 0: it has had none */
 	size_t strays;               /* its lines that were no messages */
 	struct code_crash {
 		struct code_stack stack; /* empty: it has no frame of the user's */
@@ -120,11 +125,14 @@ struct execution {
 	const char *strand_word;             /* "thread" */
 	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
+	bool is_stand_in;                    /* the program is the checked build of the one that has run */
+	bool watches_all;                    /* turns, up to the end of the replay */
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */
 	uint64_t requests;                   /* those of all lines */
 	struct number_map coded;             /* see execution_note_code() */
+	struct number_map ran;               /* see execution_has_run() */
 	struct number_map numbers;
 	void **objects;
 	size_t object_capacity;
@@ -135,6 +143,8 @@ void execution_begin(struct execution *, const struct trace *);
 /* Returns the object that has this key, which is a digest. For a new key it makes a zeroed one of this size. */
 void *execution_object(struct execution *, uint64_t key, size_t size);
 
+/* Returns a file. It has no lines if it cannot be read. */
+struct code_file *execution_file(struct execution *, const char *path);
 /* Returns a line, or NULL if its file cannot be read or is too short. */
 struct code_line *execution_line(struct execution *, const char *path, int64_t number, const char *function, int first);
 /* Notes that a line has code of its own, so that eddy would see it run. Tell all such lines of a file, or none. */
@@ -169,6 +179,8 @@ void execution_kill(struct execution *, int node);
 
 /* Returns how a message was sent, or NULL. The message may be NULL. */
 const struct code_sending *execution_sending(const struct execution *, const struct trace_message *);
+/* Returns whether a node has run a line in any step. */
+bool execution_has_run(const struct execution *, int node, const struct code_line *);
 /* Returns the text of a line. */
 const char *execution_text(const struct code_line *);
 /* Return such a text without its indentation, and the width of that. */

@@ -4,6 +4,7 @@
 #if TRACER
 #include "common/toolkit/array.h"
 #include "fnv.h"
+#include "harness/source/state/c_watch.h"
 #include "harness/value/bisect.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -17,6 +18,7 @@ struct native {
 	size_t last;            /* the one that was met last; NONE: it is back */
 	struct number_map hits; /* in this epoch */
 	size_t epoch, turn;
+	bool is_checking; /* a stand-in is calling describe() or stop(), which the run itself did not */
 	size_t *out, out_count, out_capacity; /* until the next epoch that is watched */
 };
 
@@ -176,6 +178,29 @@ depth_of(const struct image *image, const struct thread *t)
 	return (int64_t)(base - thread_get(t, CPU_STACK));
 }
 
+static void
+note_address(struct native *n, const struct thread *t, int node, uint64_t address)
+{
+	struct image *image = n->image;
+	struct code_line *line;
+
+	if (address == image->hook) {
+		note_hook(image, t, node);
+	} else if (address == image->queue_hook) {
+		execution_queue(image->execution, node);
+	} else if (address == image->turn_hook || address == image->receive_hook) {
+		image->uses_runtime = true;
+		n->is_checking = false;
+		c_watch_runtime(image, t, node, address == image->receive_hook);
+	} else if (address == image->free_hook || address == image->describe_hook) {
+		c_watch_end(image->execution, node);
+		n->is_checking = image->execution->is_stand_in;
+	} else if (!n->is_checking && (line = image_line(image, address)) != NULL) {
+		c_watch_line(image, t, node, n->out_count == 0);
+		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
+	}
+}
+
 bool
 native_trapped(struct execution *x, const struct thread *stopped, int node)
 {
@@ -183,7 +208,6 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	struct native *n = native_of(x, stopped, false);
 	struct image *image = native_image(x, stopped);
 	struct thread t = *stopped; /* the scheduler's copy of the registers must stay */
-	struct code_line *line;
 	uint64_t address;
 	size_t i;
 
@@ -198,12 +222,8 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	leave_last(n, &t, is_watched);
 	thread_patch(&t, address, &image->code[i], cpu.trap.length);
 	n->last = i;
-	if (is_watched && address == image->hook)
-		note_hook(image, &t, node);
-	else if (is_watched && address == image->queue_hook)
-		execution_queue(x, node);
-	else if (is_watched && (line = image_line(image, address)) != NULL)
-		execution_visit(x, strand_of(image, &t, node), line, NULL, depth_of(image, &t));
+	if (is_watched)
+		note_address(n, &t, node, address);
 	return true;
 }
 
@@ -217,6 +237,7 @@ native_note_end(struct execution *x, const struct thread *stopped, int node, boo
 
 	if (image == NULL || image->language->stack != NULL || !thread_load(&t))
 		return;
+	c_watch_end(x, node);
 	stack = image_unwind(image, &t, !is_exit);
 	(is_exit ? execution_exit : execution_crash)(x, strand_of(image, &t, node), &stack);
 }

@@ -16,7 +16,6 @@ export XDG_CACHE_HOME="$scratch/cache"
 # with_code CODE: node.c is echo.c with this code in line 12.
 with_code() { sed "12s|.*|$1|" echo.c >node.c; }
 simulate() { "$eddy" sim echo "$@" --node-count 2 --time-limit 2 --minimise-budget 0; }
-ends_with() { tail -n 1 "$said" >last && has_line "$1" last; }
 
 # ---- sources ----------------------------------------------------------------------
 
@@ -75,12 +74,31 @@ if echo | ${CC:-cc} -fanalyzer -fsyntax-only -x c - 2>/dev/null; then
 	unset='int *p = malloc(sizeof(*p)); node_log(n, LOG_LEVEL_TRACE, "%d", *p + 1); free(p);'
 	with_code "$unset $wrong"
 	check 'a failure' says 1 . simulate node.c
-	check "ends with the compiler's warning" ends_with 'node.c:12: the compiler says: .*uninitialized'
+	check "has the compiler's warning" has_line 'node.c:12: the compiler says: .*uninitialized'
 	check 'once' test "$(grep -c 'compiler says' "$said")" -eq 1
 	with_code "char id[3]; snprintf(id, sizeof(id), \"%d\", (int)m->msg_id); $wrong"
 	check 'a text that is cut' says 1 'node.c:12: the compiler says: .*truncated' "$eddy" glomers 1 node.c
 	printf 'int one(void) {}\nint two(void) {}\n' >twice.c && with_code "$wrong"
 	check 'a text is not repeated for each line' says 1 'twice.c:1, 2: the compiler says: control' simulate node.c twice.c
+	cat >unpack.c <<-'EOF'
+		#include <stdarg.h>
+		int vunpack(const char *, va_list);
+		static int unpack(const char *format, ...) {
+			va_list list;
+			int status;
+			va_start(list, format);
+			status = vunpack(format, list);
+			va_end(list);
+			return status;
+		}
+		int unpacked(void) { int key; return unpack("i", &key) ? key + 1 : 0;
+		}
+		int never_set(void) { int key; return key + 1; }
+	EOF
+	printf '#include <stdarg.h>\nint vunpack(const char *f, va_list l) { return *va_arg(l, int *) = *f; }\n' >vunpack.c
+	check 'a variable that is never set' says 1 'unpack.c:13: the compiler says: .*uninitialized' \
+		simulate node.c unpack.c vunpack.c
+	check 'but not one that is set through a format' lacks 'unpack.c:11.*compiler says'
 	with_code "$unset json_array_size(m->body);"
 	check 'a pass' says 0 '^Valid' simulate node.c
 	check 'has neither these nor doubts' lacks '^eddy: warning'
