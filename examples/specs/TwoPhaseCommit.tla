@@ -32,7 +32,7 @@ VARIABLES balances,  \* by node: money
           locks,     \* by participant, and then by id: [coordinator, change, vote]
           undecided, \* by coordinator, and then by id: [changes, yes_voters]
           ids,       \* by coordinator: the number of its last transaction
-          channel    \* by sender, and then by receiver: the messages under way, in order
+          channel    \* by sender, and then by receiver: the messages in flight, in order
 
 vars == <<balances, locks, undecided, ids, channel>>
 
@@ -155,7 +155,7 @@ Atomicity ==
 
 NoNegativeBalance == \A n \in Nodes : \A account \in DOMAIN balances[n] : balances[n][account] >= 0
 
-\* The decision on each lock is still to be made, or under way.
+\* The decision on each lock is still to be made, or in flight.
 NoForgottenLock ==
   \A n \in Nodes : \A id \in DOMAIN locks[n] :
     LET from == locks[n][id].coordinator

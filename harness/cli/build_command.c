@@ -15,7 +15,7 @@ static const char usage[] =
     "Compiles a node in C. It defines one struct program for eddy's runtime, or has its own main().\n"
     "  -o, --output FILE   the program to make (default: NODE, or NODE-sim, in this folder)\n"
     "  --sim               make an eddy with the node in it, for a debugger or another machine\n"
-    "  --checked           make the checked build, which stops at an error in C and names its line\n"
+    "  --checked           make the checked build, which stops at a memory error and names its line\n"
     "CC names the compiler; CFLAGS and LDFLAGS are added to its flags.\n";
 
 struct arguments {

@@ -45,7 +45,7 @@ find_demo(struct arena *arena, const char *workload)
 	const struct test_case *found;
 
 	if (casefile_read(arena, path, workload, &cases, &error))
-		buffer_printf(&error, "%s: no case of a right node without arguments", path);
+		buffer_printf(&error, "%s: no case of a correct node without arguments", path);
 	STAILQ_FOREACH (found, &cases, link)
 		if (found->expected == OUTCOME_VALID && !case_is_broken(found) && found->node_args[0] == NULL)
 			break;

@@ -162,7 +162,7 @@ tell_found(struct request *r, const struct recurrence *found)
 	struct screen screen = {0};
 
 	if (found->likeness == LIKENESS_ERROR_IN_C)
-		how = "meets an error in C";
+		how = "misuses memory or the runtime";
 	else if (!r->real.has_failed)
 		how = "fails, although no failure is known of the stored run";
 	else if (found->likeness == LIKENESS_OTHER)
@@ -171,7 +171,7 @@ tell_found(struct request *r, const struct recurrence *found)
 		    failure_words(&r->arena, found->failure), found->tried, wanted);
 	else
 		how = arena_printf(&r->arena, "fails in the same way (%s)%s", wanted,
-		    found->likeness == LIKENESS_PARTLY ? ", and also in a graver one, which is shown" : "");
+		    found->likeness == LIKENESS_PARTLY ? ", and also in a more severe one, which is shown" : "");
 	screen_add(&screen, SCREEN_CAVEAT,
 	    arena_printf(&r->arena, "This is another run, simulated with the flags of %s. Its seed %" PRIu64 " %s.",
 		r->folder, found->seed, how));

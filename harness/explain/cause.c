@@ -81,7 +81,7 @@ write_parting(struct buffer *to, struct arena *arena, const struct cause *cause)
 			    ? arena_printf(arena, "without row %zu", cause->faults.rows[cause->faults.count - 1])
 			    : "without faults";
 	buffer_printf(
-	    to, "The run %s parts from this one at row %zu: there %s.\n", other, parting->row, parting->there);
+	    to, "The run %s diverges from this one at row %zu: there %s.\n", other, parting->row, parting->there);
 }
 
 const char *

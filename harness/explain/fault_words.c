@@ -22,9 +22,9 @@ static const struct wording {
     {"kill", "start", "", "killed", "the killed nodes restart", true},
     {"start-lie", "stop-lie", "messages of ", " begin to be lies", "the lies end", false},
     {"start-lag", "stop-lag", "the network will delay one request of ", " to a service", "the lag ends", false},
-    {"hold", "release-all", "the network holds back what is under way ", "", "the network releases all it holds", true},
-    {"copy", "release-all", "the network keeps a copy of what is under way ", "", NULL, true},
-    {"drop", "", "the network drops what is under way ", "", NULL, true},
+    {"hold", "release-all", "the network holds back what is in flight ", "", "the network releases all it holds", true},
+    {"copy", "release-all", "the network keeps a copy of what is in flight ", "", NULL, true},
+    {"drop", "", "the network drops what is in flight ", "", NULL, true},
     {"release", "", "the network releases what it holds ", "", NULL, false},
     {0},
 };

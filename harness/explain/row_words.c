@@ -168,7 +168,7 @@ without_reply(const struct wording *w, const struct trace_message *m)
 	if (!trace_is_whole(w->t->trace))
 		return "";
 	if (m->copies == 0)
-		return "still under way";
+		return "still in flight";
 	if (value_get(m->body, "in_reply_to") != NULL)
 		return "";
 	if (value_get(m->body, "msg_id") == NULL)
@@ -206,7 +206,7 @@ note_reply(struct wording *w, const struct trace_message *m, const struct trace_
 	if (reply->dropped != NULL)
 		note(w, "reply lost (%s)", reply->dropped);
 	else if (reply->copies == 0 && trace_is_whole(w->t->trace))
-		note(w, "reply still under way");
+		note(w, "reply still in flight");
 	if (transcript_time_out(w->t, w->row) != NULL)
 		note(w, "after the time-out");
 	note_arrival(w, true);

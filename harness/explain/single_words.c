@@ -121,7 +121,7 @@ single_words(struct arena *arena, const struct op *op)
 	case FORM_MESSAGE:
 		return arena_printf(arena, "the network %s message %s of those %s from %s to %s",
 		    interception_words(op), words_value(arena, value->items[NUMBER]),
-		    is(op, "release") ? "held" : "under way", value->items[SRC]->text, value->items[DEST]->text);
+		    is(op, "release") ? "held" : "in flight", value->items[SRC]->text, value->items[DEST]->text);
 	case FORM_TIMER:
 		return arena_printf(arena, "the clocks of %s skip %s, and its timer fires", value->items[0]->text,
 		    words_duration(arena, value->items[1]->integer));

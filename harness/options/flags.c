@@ -141,7 +141,7 @@ const struct flag flags[] = {
 	.help = "mean delay of every message on top of --latency, as between real processes"},
     {"ordered-links", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.ordered_links),
 	.help = "messages from one node to another arrive in order and only once, as over TCP; a loss resets the "
-		"link, and loses the later ones that are under way"},
+		"link, and loses the later ones that are in flight"},
     {"clients", IN_RUN, GROUP_CLIENTS, ROLE_RUN, &flag_clients, .metavar = "PATTERNS",
 	.offset = AT(test.schedule.patterns), .initial = "plain",
 	.help = "client patterns that Maelstrom lacks, separated by commas: unique, chain, recall, chase, crowd, "

@@ -310,7 +310,7 @@ checked_run_count_words(struct arena *arena)
 	const unsigned long count = tally->whole + tally->partly;
 	const char *in_part = count == 1 ? ", but only its beginning" : ", long runs only in part";
 
-	return arena_printf(arena, "%lu %s checked for errors in C%s.\n", count, count == 1 ? "run was" : "runs were",
+	return arena_printf(arena, "%lu %s checked for memory errors%s.\n", count, count == 1 ? "run was" : "runs were",
 	    tally->partly > 0 ? in_part : "");
 }
 
@@ -325,7 +325,7 @@ checked_run_warnings(struct arena *arena, const char *prefix, const char *word, 
 		return text;
 	if (!has_failed && tally->not_started + tally->broken_off > 0)
 		text = arena_printf(arena,
-		    "%s%sthe checked build %s, unlike the plain one, so errors in C may be missed\n", text, prefix,
+		    "%s%sthe checked build %s, unlike the plain one, so memory errors may be missed\n", text, prefix,
 		    tally->not_started > 0 ? "died at its start" : "broke off");
 	in_child_free(tally, sizeof(*tally));
 	tally = NULL;
@@ -340,19 +340,19 @@ extent_words(struct arena *arena, const struct options *o)
 
 	if (o->test.cluster.node.checked &&
 	    (tally->broken_off > 0 || checked_build_kind(o->test.cluster.node.bin) == CHECKED_KIND_UNKNOWN))
-		return "no run is known to have been checked for errors in C";
+		return "no run is known to have been checked for memory errors";
 	if (o->test.cluster.node.checked || (tally->whole >= tally->runs && !o->explore.wanted))
-		return o->sweep || o->explore.wanted ? "all runs were checked for errors in C"
-						     : "the run was checked for errors in C";
+		return o->sweep || o->explore.wanted ? "all runs were checked for memory errors"
+						     : "the run was checked for memory errors";
 	if (o->sweep)
 		return arena_printf(arena,
-		    "%" PRIu64 " of %" PRIu64 " seeds were checked for errors in C%s; --checked checks all", checked,
+		    "%" PRIu64 " of %" PRIu64 " seeds were checked for memory errors%s; --checked checks all", checked,
 		    tally->runs, tally->partly > 0 ? ", long runs only in part" : "");
 	if (checked == 0)
-		return "no run was checked for errors in C; `eddy sim --checked` shows why";
+		return "no run was checked for memory errors; `eddy sim --checked` shows why";
 	if (o->explore.wanted)
-		return "only one run before the search was checked for errors in C; --checked checks all";
-	return "only the beginning of this long run was checked for errors in C; --checked checks all";
+		return "only one run before the search was checked for memory errors; --checked checks all";
+	return "only the beginning of this long run was checked for memory errors; --checked checks all";
 }
 
 int

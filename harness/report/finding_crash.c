@@ -28,7 +28,7 @@ static const char *
 what_it_did(struct arena *arena, const struct ending *ending)
 {
 	if (ending->is_error_in_c)
-		return "met an error in C";
+		return "misused memory or the runtime";
 	switch (ending->kind) {
 	case ENDING_EXITED:
 		return arena_printf(arena, "exited with status %d", ending->number);

@@ -147,7 +147,7 @@ see_turn(struct follower *f, int node, int64_t time_ns, bool has_message)
 	const struct followed_node *n = &f->nodes[node];
 	struct code_turn turn = {.time_ns = time_ns, .is_arrival = has_message, .is_start = !n->has_started};
 
-	if (has_message || (f->has_threads && time_ns - n->arrived_ns < f->slack_ns))
+	if (has_message || (f->reacts_late && time_ns - n->arrived_ns < f->slack_ns))
 		turn.after = n->arrived;
 	turn.is_watched = f->watches_all || turn.is_start;
 	for (size_t i = 0; i < f->window_count && !turn.is_watched; i++)

@@ -34,7 +34,7 @@ struct follower {
 	const struct trace *trace;
 	bool watches_all;    /* otherwise it watches init and the windows */
 	int64_t slack_ns;    /* how long a node may take to begin with a message, or to send what it has printed */
-	bool has_threads;    /* otherwise a turn without a message has nothing to do with the last one */
+	bool reacts_late;    /* otherwise a turn without a message has nothing to do with the last one */
 	int64_t end_ns;      /* it tells NEWS_END at the first turn after this time */
 	bool may_be_longer;  /* more messages than those of the trace are no departure */
 	const char *failure; /* the signature of the run (failure.h); NULL: any will do */

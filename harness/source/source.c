@@ -98,11 +98,13 @@ watch_until_reply(struct plan *p, const struct trace_message *m)
 static void
 begin_replay(struct source_replay *r, const struct test_options *test, const struct trace *trace)
 {
+	const struct node_options *node = &test->cluster.node;
+
 	r->test = *test;
 	r->stop = SOURCE_REPLAY_NO_STOP;
 	r->follower.trace = trace;
 	r->follower.slack_ns = slack_of(test);
-	r->follower.has_threads = server_is_traced(&test->cluster.node);
+	r->follower.reacts_late = server_is_traced(node) && (node->races != RACES_NONE || server_processors(node) == 1);
 	r->follower.may_be_longer = !trace_is_whole(trace);
 }
 

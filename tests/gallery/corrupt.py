@@ -15,7 +15,7 @@ from stored import Run
 
 # A change is a regular expression and its replacement. The log of a run that ends its process can refute these, too.
 OF_MESSAGES = [(r"(?<=n\d -> )n\d", "n7"), (r"pass \{message: ", r"\g<0>7"), (r"messages: \[\]", "messages: [...]"),
-               (r"pass \{message: \d+", "pass {..."), ("broadcast_ok", "still under way"), (r"lost \(partition\)", "pass_ok")]
+               (r"pass \{message: \d+", "pass {..."), ("broadcast_ok", "still in flight"), (r"lost \(partition\)", "pass_ok")]
 RUNS = {
     "-w broadcast --node broken:broadcast-once --node-count 3 --rate 1 --time-limit 2 --latency 10 --nemesis partition "
     "--nemesis-interval 1": OF_MESSAGES + [

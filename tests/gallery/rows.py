@@ -154,7 +154,7 @@ class Explanation:
         if m.reply:
             return shows(text, m.reply)
         if not m.arrivals:
-            return text == (f"lost ({m.dropped})" if m.dropped else "still under way")
+            return text == (f"lost ({m.dropped})" if m.dropped else "still in flight")
         if text == "no direct reply":
             return not any(b.cause in group and b.dest == m.src for b in self.run.messages.values())
         if "msg_id" not in m.body or "in_reply_to" in m.body or op.get("node", m.dest) != m.dest:
@@ -187,7 +187,7 @@ class Explanation:
             notes.update({f"answered by {reply.src}": reply.src != m.dest, "from an old state": reply.why == "old",
                           "without in_reply_to": "msg_id" in m.body and "in_reply_to" not in reply.body,
                           "reply forged": reply.why == "lie", f"reply lost ({reply.dropped})": reply.dropped,
-                          "reply still under way": not reply.dropped and not reply.arrivals})
+                          "reply still in flight": not reply.dropped and not reply.arrivals})
         return [note for note, is_due in notes.items() if is_due]
 
     def is_true_note(self, note, group, end):
@@ -403,7 +403,7 @@ def check_logged(output, log):
         for cut in re.finditer(r"(?<![,:]) (?=[a-z(])|$", text):
             if shows(text[:cut.start()], m):
                 outcome = re.sub(r"(^| )\([^{]*(\(last: .*)?\)$", "", text[cut.end():])
-                if outcome in ("lost", "still under way"):
+                if outcome in ("lost", "still in flight"):
                     return m.id not in received
                 back = (sent[i] for i in range(at + 1, len(sent)) if sent[i].dest == m.src)
                 return m.id in received and (not outcome or outcome.startswith("no ") or any(

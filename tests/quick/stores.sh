@@ -109,7 +109,7 @@ for damage in "rm run/$stripe" ": >run/$stripe" "edit $stripe s/gossip/gossop/" 
 	copy broadcast-lost
 	eval "$damage" 2>/dev/null
 	check "$damage" tells 0 'net-journal is cut or damaged .* missing at n1 .* gossip' why run
-	check 'absence proves nothing' lacks 'lost \(|no reply|under way|last attempt|no message'
+	check 'absence proves nothing' lacks 'lost \(|no reply|in flight|last attempt|no message'
 	check 'the counts are not compared' tells 0 ' AGREE .* the journal is not whole' compare run
 done
 

@@ -186,7 +186,7 @@ a_lost_request_has_no_reply(void **state)
 	begin("");
 	assert_string_equal(rows(), "1|n0 -> n1|ask|ask_ok|reply lost (loss)\n"
 				    "2|n0 -> n1|ask|lost (loss)|timer\n"
-				    "3|n0 -> n1|ask|still under way|timer\n");
+				    "3|n0 -> n1|ask|still in flight|timer\n");
 }
 
 static void

@@ -12,14 +12,14 @@ const struct meaning bank_meanings[] = {
     {"no-order", "The bank is not strict serializable."},
     {"unequal-reads", "Final reads returned different balances."},
     {"wrong-balance", "A final balance does not follow from the transfers."},
-    {"wrong-snapshot", "The balances of a snapshot and its money under way do not add up to the total."},
+    {"wrong-snapshot", "The balances of a snapshot and its money in flight do not add up to the total."},
     {"wrong-total", "The balances of a read do not add up to the total."},
 
     /* Other keys of the result. */
     {"loose-count", "How many transfers of a bank were not tried in every order, since too many were open."},
     {"read-count", "How many reads were judged."},
     {"snapshot-count", "How many snapshots were judged."},
-    {"under-way-count", "How many snapshots found money under way."},
+    {"under-way-count", "How many snapshots found money in flight."},
     {0},
 };
 

@@ -81,7 +81,7 @@ judge_balances(const struct bounds *b, const struct posting *p, struct named_err
 		named_error_tell(b->ledger->arena, error, NULL, p->ended,
 		    "The %s at %.3f s has %lld for account %d%s. The transfers until then leave at %s %lld in it.",
 		    p->asked->f, named_error_seconds(p->ended), seen, account,
-		    p->kind == POSTING_SNAPSHOT && !b->booked ? ", with its money under way" : "",
+		    p->kind == POSTING_SNAPSHOT && !b->booked ? ", with its money in flight" : "",
 		    seen < low ? "least" : "most", seen < low ? low : high);
 		return;
 	}

@@ -141,7 +141,7 @@ finish(struct c_object *o, const struct attempt *attempt, const char *output)
 static int
 give_up(const struct c_object *o, const char *reason)
 {
-	return tool_fail(EXIT_CRASH, "%s is not checked for errors in C, since %s", o->program->name, reason);
+	return tool_fail(EXIT_CRASH, "%s is not checked for memory errors, since %s", o->program->name, reason);
 }
 
 /*

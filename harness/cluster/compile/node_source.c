@@ -364,7 +364,7 @@ follow_origin(const char *binary, enum node_linking linking, step_fn *const *ste
 		      "C. Build it again",
 		    change, binary);
 	else if (status != 0 && status != 128 + SIGINT)
-		warnx("warning: %s is not checked for errors in C, since its sources do not compile here", binary);
+		warnx("warning: %s is not checked for memory errors, since its sources do not compile here", binary);
 	if (change != NULL || status != 0)
 		c_program_set_facts(binary, UNPROVEN | (change != NULL ? C_IS_STALE : C_LACKS_BUILD));
 	arena_free(&arena);

@@ -74,7 +74,7 @@ struct cost_hop {
 
 /* One hop, or several similar ones. */
 struct cost_row {
-	const char *who, *what, *notes; /* "n0 -> n1", "gossip", "kept until a timer"; the notes may be NULL */
+	const char *who, *what, *notes; /* "n0 -> n1", "gossip", "waited until a timer"; the notes may be NULL */
 	int64_t ns[COST_PHASES];
 	const struct trace_message *example; /* the first attempt of its longest hop, but for replies */
 };

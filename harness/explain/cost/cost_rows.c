@@ -15,7 +15,7 @@
 enum folding { FOLD_NOTHING, FOLD_LINKS, FOLD_TYPES };
 
 const char *const cost_phase_names[COST_PHASES] = {
-    [COST_KEPT] = "kept", [COST_RESENDING] = "resending", [COST_UNDER_WAY] = "under way", [COST_QUEUED] = "queued"};
+    [COST_KEPT] = "waiting", [COST_RESENDING] = "resending", [COST_UNDER_WAY] = "in flight", [COST_QUEUED] = "queued"};
 
 static int64_t
 duration_of(const struct cost_hop *hop)
@@ -137,7 +137,7 @@ kept_words(struct arena *arena, const struct transcript *t, const struct cost_ho
 	if (cause == hop->before)
 		return NULL;
 	kept = hop->before->dest == m->src
-		   ? arena_printf(arena, "kept %s", how_long)
+		   ? arena_printf(arena, "waited %s", how_long)
 		   : arena_printf(arena, "%s waited %s", name_of(arena, t, hop->before->dest), how_long);
 	if (m->cause == TRACE_TIMER)
 		return arena_printf(arena, "%suntil a timer%s", kept,
@@ -227,7 +227,7 @@ cost_path_words(struct arena *arena, const struct cost_path *path, const struct 
 {
 	const char *length = length_words(arena, path, t), *parts[COST_PHASES];
 	const char *whole = words_join(arena, words_duration(arena, path->whole_ns), " and ", length);
-	const char *nowhere = t->trace->has_queues ? "waited nowhere" : "no node kept it";
+	const char *nowhere = t->trace->has_queues ? "waited nowhere" : "no node delayed it";
 	int64_t ns[COST_PHASES] = {0}, waited_ns;
 	size_t count = 0;
 

@@ -230,7 +230,7 @@ print_search(
 	if (found)
 		printf("run %" PRId64 " fails\n", summary_number(run, "runs"));
 	else if (run->results != NULL && run->status == 0)
-		printf("nothing %sfound in %" PRId64 " run%s\n", known != NULL ? "graver " : "",
+		printf("nothing %sfound in %" PRId64 " run%s\n", known != NULL ? "more severe " : "",
 		    summary_number(run, "runs"), summary_number(run, "runs") == 1 ? "" : "s");
 	else if (run->results != NULL && summary_number(run, "runs") == 0 &&
 		 summary_number(run, "too_many_messages") == 0)

@@ -293,7 +293,7 @@ try_program(const struct submission *s, const struct stage *stage, const struct 
 	if (mystery && why != NULL)
 		return arena_printf(s->arena, "%s must lead to a wrong answer, but gives no verdict: %s", name, why);
 	return mystery ? arena_printf(s->arena, "the mystery program survives %s", name)
-		       : arena_printf(s->arena, "even the right program does not pass %s: %s", name, why);
+		       : arena_printf(s->arena, "even the correct program does not pass %s: %s", name, why);
 }
 
 const char *

@@ -32,6 +32,7 @@ c_review_run(const struct submission *s, const struct options *options, enum che
 void
 c_review_print(const struct submission *s, const char *store)
 {
-	puts("\nThe checked build has found an error in C. The result above is from the plain build.\n");
+	puts(
+	    "\nThe checked build found a misuse of memory or the runtime. The result above is from the plain build.\n");
 	submission_print_screen(s, store, true);
 }

@@ -5,7 +5,7 @@
 #include "harness/present/checked_run.h"
 #include "submission.h"
 
-#define C_REVIEW_BUT ", but the checked build has found an error in C" /* follows the verdict PASSED */
+#define C_REVIEW_BUT ", but the checked build failed" /* follows the verdict PASSED */
 
 /*
  * Tries a simulation whose program is a checked build. If that ends with an error in C, it shrinks the run, keeps it in

@@ -64,7 +64,7 @@ mkdir class && "$eddy" lab start echo --lang c --out class/ann >/dev/null
 with_code 'int other(void); other();' && cp node.c class/ann && cp echo.c class/ann/old.c
 printf '/* "other.c" */\nint other(void) { return 0; }\n#ifdef TEST\nint main(void) {}\n#endif\n' >class/ann/other.c
 check 'the files beside node.c, but no older copy' says 0 '^20 of 20' "$eddy" lab --in class/ann --stage 1
-check 'it says how much was checked' has_line '^Of stage 1, [1-9][0-9]* runs? w[a-z]+ checked for errors in C'
+check 'it says how much was checked' has_line '^Of stage 1, [1-9][0-9]* runs? w[a-z]+ checked for memory errors'
 check 'also in a class' says 0 'ann +[1-9][0-9]+' "$eddy" lab grade --lab echo --seeds 1 --out marks class
 
 # ---- the compiler -----------------------------------------------------------------
@@ -108,7 +108,7 @@ fi
 
 check 'a sweep' says 0 ' 3 of 9 seeds were checked' simulate echo.c --seeds 9
 check 'all of it' says 0 'all runs were checked' simulate echo.c --seeds 2 --checked
-check 'a challenge' says 0 '^1 run was checked for errors in C\.$' "$eddy" glomers 1 echo.c --search 0
+check 'a challenge' says 0 '^1 run was checked for memory errors\.$' "$eddy" glomers 1 echo.c --search 0
 check 'real time' says 0 'the run was checked' "$eddy" test echo echo.c --node-count 1 --time-limit 1 --rate 50
 printf 'run -w echo --node echo.c\nop 0 0 echo "a"\nop 1 0 echo "\\":7319428650174600003"\n' >digits
 check 'a text that looks like a freed value' says 0 '^Valid' "$eddy" sim digits
@@ -155,7 +155,7 @@ check 'another failure is shown' says 255 'in another way.* exited with status 3
 	unwrapped "$eddy" sim store/latest --seeds 2
 with_code 'json_decref(json_pack("i", m->msg_id));'
 "$eddy" build node.c
-check 'an error in C ends the search, also with --checked' says 255 'Its seed 1 meets an error in C' \
+check 'an error in C ends the search, also with --checked' says 255 'Its seed 1 misuses memory or the runtime' \
 	unwrapped "$eddy" sim store/latest --checked
 with_code ''
 "$eddy" build node.c

@@ -69,7 +69,7 @@ glomers --stage 3d --bin "$nodes/broadcast" -- --batch-ms 1100 --collect-ms 500 
 check 'a bound decides' test $? -eq 1
 check 'and is named' grep -e 'misses a bound. Median latency .* is not < 400' slow
 check 'with the slowest value' grep -e '^The slowest value, [0-9]*, was last seen missing after [0-9]* ms' slow
-check 'and where it has waited' grep -E -e '^  n[0-9]+ -> n[0-9]+ +log +[0-9.]+ .* kept until a timer' slow
+check 'and where it has waited' grep -E -e '^  n[0-9]+ -> n[0-9]+ +log +[0-9.]+ .* waited until a timer' slow
 check 'too many messages are counted' says 1 '^    [0-9]+ log +[0-9]+ +100 %' \
 	glomers --stage 3e --bin "$nodes/broadcast-flood"
 check 'a long test that fails early ends early' says 1 'FAILED in the first 2 s of the test$' \

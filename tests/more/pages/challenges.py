@@ -202,7 +202,7 @@ def test_a_missed_bound_has_its_costs_and_a_waterfall(page: Page) -> None:
     paste(page, GOSSIPS_IN_BATCHES)
     equal(result(page), "FAILED")
     costs = " ".join(page.text("#exam-costs pre").split())
-    assert re.search(r"timers \d+ 100 % .* The slowest value, .* kept until a timer line 6", costs), costs
+    assert re.search(r"timers \d+ 100 % .* The slowest value, .* waited until a timer line 6", costs), costs
     page.shows_as_text("#exam-costs", "<img id=evil>")
     page.wait("document.querySelector('#exam-costs img').naturalWidth > 0")
     contains(unquote(page.each("#exam-costs img", "src")[0]), "&lt;img id=evil&gt;")

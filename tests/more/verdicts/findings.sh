@@ -132,7 +132,7 @@ challenge() { eddy glomers "$1" "$node" --jobs 1 --stage-limit 1200 --search "$2
 
 copy txn-rw-register "$reads_zero" "$stays_alone"
 check 'a challenge begins with the gravest' says 0 'PASSED, but a write to key .* is not visible' challenge 6b 1200
-check 'its further tests go on' has_line 'a swarm with partitions: nothing graver found'
+check 'its further tests go on' has_line 'a swarm with partitions: nothing more severe found'
 check 'each kind is listed once' test "$(grep -c '^Warning: .*\(nobody wrote\|never written\)' screen)" -eq 1
 check 'with a command that explains it' says 1 'was never written' \
 	sh -c "$(sed -n 's/^  Explain it: \(.*unwritten-read.*\)/\1 --time-limit 1/p' screen)"

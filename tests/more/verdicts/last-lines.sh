@@ -129,7 +129,7 @@ write_node() {
 }
 
 write_node crash.c '*(volatile int *)(intptr_t)m->msg_id = 0;'
-check 'a crash in a low window' closes 'CRASHED\. n0 met an error in C.* a NULL pointer was used\.' \
+check 'a crash in a low window' closes 'CRASHED\. n0 misused memory or the runtime.* a NULL pointer was used\.' \
 	255 120x10 sim echo crash.c --node-count 1
 check 'has its line' has_line '^ +43 \* \| .*<- crashes here' shown
 check 'and its stack' says 0 'work \(crash\.c:43\) handle \(crash\.c:76\)' unwrapped cat shown
@@ -137,7 +137,7 @@ check 'but little else' test "$(code_lines shown)" -eq 5
 check 'a higher one' shows 255 120x50 sim echo crash.c --node-count 1
 check 'gets more of that function' test "$(code_lines shown)" -gt 15
 check 'and is not exceeded' fits 50
-check 'a challenge with that error' closes 'FAILED\. n0 met an error in C' 1 120x50 glomers 1 crash.c
+check 'a challenge with that error' closes 'FAILED\. n0 misused memory or the runtime' 1 120x50 glomers 1 crash.c
 
 write_node warned.c 'int unset; if (unset == 7 || m->msg_id > 0) node_error(n, m, ERROR_CRASH, "no");'
 sed -i.old 's/work(n, m);/& return;/' warned.c
@@ -146,7 +146,7 @@ check 'come before the last lines' has_line '^eddy: warning: warned\.c:43: the c
 check 'and take their room from the code' fits 50
 
 write_node survived.c 'json_decref(json_pack("i", m->msg_id));'
-check 'a pass with an error in C' closes 'PASSED, but the checked build has found an error in C\. n0 met an error in C' \
+check 'a pass with an error in C' closes 'PASSED, but the checked build failed\. n0 misused memory or the runtime' \
 	0 120x50 glomers 1 survived.c
 
 # ---- what a node has printed -------------------------------------------------------------
