@@ -584,10 +584,11 @@ static const struct datum *
 read_value(struct reader *r, const struct c_type *type, uint64_t address, const struct way *way)
 {
 	struct datum *d;
+	uint64_t word;
 
 	if (++r->reading->work > r->reading->limit || way->depth > DATUM_DEPTH_MAX)
 		return &datum_unread;
-	if (!c_memory_read(r->memory, address, &(uint64_t){0}, MIN(type->size, sizeof(uint64_t))))
+	if (!c_memory_read(r->memory, address, &word, MIN(type->size, sizeof(word))))
 		return c_json_unreadable(r->reading, r->memory);
 	if (is_unset(r, address, type->size))
 		return &datum_unset;

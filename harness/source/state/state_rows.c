@@ -42,6 +42,7 @@ struct writer {
 	struct explanation *e;
 	struct arena *arena;
 	struct explanation_row *row;
+	size_t number;     /* that of the row; 0: it is a moment or a step */
 	bool has_one_file; /* all the code that has run is in it */
 	struct line *lines;
 	size_t count, capacity;
@@ -203,7 +204,7 @@ who_of(const struct writer *w, const struct placed *p, bool has_time)
 
 	if (p->role == ROLE_TIMER)
 		who = arena_printf(w->arena, "%s on a timer", p->node);
-	else if (p->role == ROLE_REPLY && w->e->transcript.rows[w->row->shown->number].message_count > 1)
+	else if (p->role == ROLE_REPLY && w->e->transcript.rows[w->number].message_count > 1)
 		who = arena_printf(
 		    w->arena, "%s at %s's reply", p->node, trace_name(w->e->transcript.trace, p->message->src));
 	else if (p->role == ROLE_REPLY)
@@ -363,7 +364,7 @@ add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
 		same++;
 	}
 	add_line(w, words, "");
-	end_step(w, p, who_of(w, p, same != count_arrivals(w->e, w->row->shown->number, p)));
+	end_step(w, p, who_of(w, p, same != count_arrivals(w->e, w->number, p)));
 }
 
 static void
@@ -376,6 +377,7 @@ add_omission(struct writer *w, const struct placed *p, size_t count)
 static void
 write_row(struct writer *w, const struct row_steps *row)
 {
+	w->number = w->row->shown != NULL ? w->row->shown->number : 0;
 	for (const struct placed *p = row->items; p < row->items + row->count; p++) {
 		size_t before, behind;
 
