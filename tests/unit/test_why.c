@@ -33,7 +33,7 @@ static const struct {
 	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 at 1.406 s|share {post: 46}|reaches n2 at "
 	"1.396 s"},
     {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 --consistency-models prefix",
-	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (timer; arrives at"},
+	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (caused by row 7; arrives at"},
     {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4",
 	"The final read at n1 still has it|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
     {"-w or-set --node broken:g-set-once --time-limit 10 --nemesis partition --nemesis-interval 2",

@@ -16,6 +16,7 @@ export XDG_CACHE_HOME="$scratch/cache"
 # ---- their number
 
 counter=$scratch/counter
+# shellcheck disable=SC2016 # the script that is written expands it
 printf '#!/bin/sh\necho "has $(nproc) processors" >&2\nexec "%s"\n' "$build_path/bin/echo" >"$counter"
 chmod +x "$counter"
 one='-w echo --node-count 1 --time-limit 1'
