@@ -323,7 +323,8 @@ part_processors() (
 		more_processors 'Redis with Sentinel' $sentinel $load
 		more_processors PySyncObj $syncobj $load
 	fi
-	! find_postgres || more_processors PostgreSQL $postgres $load
+	! find_postgres ||
+		more_processors PostgreSQL $postgres $load --consistency-models serializable -- --isolation serializable
 	command_line "$build/bin/eddy sim $flags --bin SET  # and with --processors 1; the sets of tests/vtime/"
 	command_line "$build/bin/eddy sim $etcd $load  # and the other servers"
 )

@@ -22,7 +22,7 @@ start() {
 	check "the skeleton in $language has no warnings" test ! -s "$student/eddy-results/build/node.log"
 	check "every task needs work in $language" grep -q '^{"points": *0,' "$student/eddy-results/marks.json"
 	check "and what comes with it is well-formed" expect 1 \
-		grep -E 'does not build|node n[0-9]+ ended|\.txt:|right program|No such file|edn: [^e]' \
+		grep -E 'does not build|node n[0-9]+ ended|\.txt:|correct program|No such file|edn: [^e]' \
 		"$student/eddy-results/marks.json"
 }
 
