@@ -1,8 +1,8 @@
 /*
- * Finds the message that has caused a node with threads to send another one, under --races or with one processor. Such
- * a node may do so a moment after the delivery. So recent deliveries are remembered, and matched
- * by their contents. A type of message that any node has once sent without a match comes from the program's own timers,
- * and is not matched again.
+ * Finds the message that has caused a node with threads to send another one. Such a node may do so a moment after the
+ * delivery, if a thread sleeps or is stalled in between. So recent deliveries are remembered, and matched by their
+ * contents. A type of message that any node has once sent without a match comes from the program's own timers, and is
+ * not matched again. Only the search for storms uses this: the recorded causes of a run do not.
  */
 #ifndef CAUSES_H
 #define CAUSES_H

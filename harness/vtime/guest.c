@@ -166,7 +166,7 @@ deliver(void *arg, const struct envelope *envelope)
 		if (guest->stirred && !guest->killed)
 			turn(guest, NULL);
 	} else if (!guest->killed) {
-		if (server_is_threaded(&guest->server) && reacts_late(guest))
+		if (server_is_threaded(&guest->server))
 			storm_reacts_late(guest->node.net);
 		if (guest->due <= guest_monotonic(guest))
 			storm_timer_is_due(guest->node.net);
