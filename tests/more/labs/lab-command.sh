@@ -134,7 +134,7 @@ check 'also after shrinking' one_value --minimise-budget 3600
 check 'which has led to another one' test "$(awk '{ print $3 }' "$scratch/values")" != "$unshrunk"
 
 begin members python
-answer 4 break-4.txt 'even the right program' 'op 1 0 members nil'
+answer 4 break-4.txt 'even the correct program' 'op 1 0 members nil'
 
 begin unique-ids javascript
 right=tests/labs/unique-ids/judge-4.edn

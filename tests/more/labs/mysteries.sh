@@ -51,7 +51,7 @@ tries 0 '^100 of 100' one
 tries 1 'the mystery program survives' three
 check 'the student can replay that' "$eddy" sim --replay "$solved/eddy-results/scenario" -q
 programs right.py hidden/wrong.py
-tries 1 'even the right program' one
+tries 1 'even the correct program' one
 programs hidden/wrong.py hidden/right.c
 tries 0 '^100 of 100' one
 mkdir "$scratch/class" && cp -R "$solved" "$scratch/class/ada"
