@@ -118,7 +118,7 @@ sets() { "$eddy" sim g-set "$@" --node-count 2 --time-limit 3 --store store; }
 check 'a built-in node' says 1 . sets broken:g-set-overwrites
 check 'loses its element at this row' under 2 'n[01] -> n[01] +merge' 'n[01][^:]*: elements = \[\], was \[[0-9]+\]'
 check 'a reply that is dropped' says 1 . "$eddy" sim -w g-set --node-count 2 --time-limit 3 --bin ./spread.py -- drops
-check 'says so' under 2 'pull_ok \{values: \[[0-9]+\]\}' 'n[01] at the reply: changed no global variable'
+check 'says so' under 2 'n0 -> n1 +pull +pull_ok \{values: \[[0-9]+\]\}' 'n0 at the reply: changed no global variable'
 
 sed 's/offset == next_offset(k, key)/true/' "$root/nodes/kafka-plain.c" >twice.c
 cat >twice <<'EOF'
