@@ -59,9 +59,10 @@ topics	:= $(call folders_of,$(shell grep -s -l '^const struct program ' nodes/*/
 algorithms_h := $(filter-out $(wildcard $(topics:%=%/*.h)),$(wildcard nodes/*/*.h $(topics:%=%/*/*.h)))
 algorithms := $(call folders_of,$(algorithms_h))
 public	:= common common/compat $(algorithms)
-# The algorithms once lay in nodes/ itself, where a program could include "raft/raft.h".
-earlier_nodes := common/compat/nodes
-override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -iquote $(earlier_nodes) -I$(BUILD)/gen
+# All algorithms and programs once lay in nodes/ itself. Links keep the includes of that time working, such as
+# "raft/raft.h", "lin-kv.c" and "../../nodes/lin-kv.c".
+earlier_nodes := common/compat/nodes common/compat/tests/broken
+override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) $(earlier_nodes:%=-iquote %) -I$(BUILD)/gen
 ifdef portable
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
 override CPPFLAGS += -DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off
@@ -159,7 +160,7 @@ $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/g
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
-	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home") -I"$$home"/$(earlier_nodes)' \
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home") $(earlier_nodes:%=-I"$$home"/%)' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
 $(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),$(compat)/compat.h)
@@ -493,7 +494,7 @@ rewrite: all $(BUILD)/unit/test_raft_scenarios
 ## formats the C files
 format:
 	@./run.sh --deps tidy >&2
-	clang-format -i $$(git ls-files '*.c' '*.h')
+	clang-format -i $$(git ls-files '*.c' '*.h' ':!common/compat/nodes')
 
 ## removes the build
 clean:

@@ -80,7 +80,8 @@ install_libraries() {
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
-	cp -R -P common/compat/nodes "$to/include/eddy/common/compat"
+	mkdir -p "$to/include/eddy/common/compat/nodes"
+	cp -R -P $(find common/compat/nodes -type l ! -name '*.c') "$to/include/eddy/common/compat/nodes"
 }
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.

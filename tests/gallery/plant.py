@@ -118,7 +118,7 @@ def place_of(edit):
     if len(exact) == 1 or edit.start in exact:
         return edit.path, exact[0] if len(exact) == 1 else edit.start
     others = (str(path.relative_to(ROOT)) for folder in FOLDERS
-              for path in sorted((ROOT / folder).rglob("*" + Path(edit.path).suffix)))
+              for path in sorted((ROOT / folder).rglob("*" + Path(edit.path).suffix)) if not path.is_symlink())
     places = best_places(edit, own) or best_places(edit, others)
     subject = f"The change at {edit.path}:{edit.start + 1}"
     where = " and ".join(f"{path}:{at + 1}" for path, at in places)

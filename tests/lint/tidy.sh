@@ -14,12 +14,12 @@ flags=${TIDY_FLAGS:-}
 . tests/parts.sh
 . tests/lint/files.sh
 
-sources=$(find common harness nodes workloads tests -name '*.[ch]' | sort)
+sources=$(find common harness nodes workloads tests -type f -name '*.[ch]' | sort)
 scripts=$(find_files -name '*.sh')
 # With their headers, which are linted as files of their own: it may be that only old tests include them.
 new_tests=$(printf '%s\n' $sources | grep '^tests/' | not_old)
 # The core: it must not use clocks, randomness, output or global state.
-core=$(find nodes common -name '*.c' ! -path common/runtime/stdio.c ! -path common/runtime/turns.c \
+core=$(find nodes common -type f -name '*.c' ! -path common/runtime/stdio.c ! -path common/runtime/turns.c \
 	! -path 'common/runtime/*main.c' ! -path 'common/checked/*' | sort)
 
 # ---- tools ------------------------------------------------------------------
@@ -49,7 +49,7 @@ checked() {
 		--suppress=funcArgOrderDifferent --suppress='nullPointer:tests/*' $in_old_headers \
 		--language=c -D__linux__ '-D_Noreturn=__attribute__((noreturn))' -I"$scratch/include" \
 		$(echo " $flags" | sed 's/ -isystem */ -I/g') \
-		common harness nodes workloads $new_tests
+		-icommon/compat/nodes common harness nodes workloads $new_tests
 }
 
 shell_checked() { shellcheck $scripts .ci/run; }

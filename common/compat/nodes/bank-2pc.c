@@ -1,0 +1,1 @@
+../../../nodes/transactions/bank-2pc.c

@@ -1,0 +1,1 @@
+../../../nodes/transactions/bank-saga.c

@@ -1,0 +1,1 @@
+../../../nodes/gossip/broadcast-flood.c

@@ -1,0 +1,1 @@
+../../../nodes/gossip/broadcast-plumtree.c

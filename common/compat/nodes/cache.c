@@ -1,0 +1,1 @@
+../../../nodes/systems/cache.c

@@ -1,0 +1,1 @@
+../../../nodes/clocks/causal-vector.c

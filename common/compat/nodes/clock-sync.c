@@ -1,0 +1,1 @@
+../../../nodes/clocks/clock-sync.c

@@ -1,0 +1,1 @@
+../../../nodes/one-decision/consensus-paxos.c

@@ -1,0 +1,1 @@
+../../../nodes/systems/consumer-group.c

@@ -1,0 +1,1 @@
+../../../nodes/elections/election-bully.c

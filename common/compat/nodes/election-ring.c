@@ -1,0 +1,1 @@
+../../../nodes/elections/election-ring.c

@@ -1,0 +1,1 @@
+../../../nodes/systems/g-counter-retry.c

@@ -1,0 +1,1 @@
+../../../nodes/services/g-counter-seq-kv.c

@@ -1,0 +1,1 @@
+../../../nodes/crdts/g-set.c

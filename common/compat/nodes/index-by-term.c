@@ -1,0 +1,1 @@
+../../../nodes/partitioning/index-by-term.c

@@ -1,0 +1,1 @@
+../../../nodes/quorums/kafka-isr.c

@@ -1,0 +1,1 @@
+../../../nodes/services/kafka-lin-kv.c

@@ -1,0 +1,1 @@
+../../../nodes/systems/limit-window.c

@@ -1,0 +1,1 @@
+../../../nodes/systems/lin-kv-bigtable.c

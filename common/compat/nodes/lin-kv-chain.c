@@ -1,0 +1,1 @@
+../../../nodes/quorums/lin-kv-chain.c

@@ -1,0 +1,1 @@
+../../../nodes/byzantine/lin-kv-pbft.c

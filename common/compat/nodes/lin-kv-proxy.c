@@ -1,0 +1,1 @@
+../../../nodes/services/lin-kv-proxy.c

@@ -1,0 +1,1 @@
+../../../nodes/partitioning/lin-kv-sharded.c

@@ -1,0 +1,1 @@
+../../../nodes/consensus/lin-kv.c

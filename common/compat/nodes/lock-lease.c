@@ -1,0 +1,1 @@
+../../../nodes/elections/lock-lease.c

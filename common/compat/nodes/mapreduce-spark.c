@@ -1,0 +1,1 @@
+../../../nodes/systems/mapreduce-spark.c

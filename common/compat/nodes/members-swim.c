@@ -1,0 +1,1 @@
+../../../nodes/failure-detection/members-swim.c

@@ -1,0 +1,1 @@
+../../../nodes/crdts/or-set.c

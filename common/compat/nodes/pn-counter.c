@@ -1,0 +1,1 @@
+../../../nodes/crdts/pn-counter.c

@@ -1,0 +1,1 @@
+../../../nodes/quorums/register-abd.c

@@ -1,0 +1,1 @@
+../../../nodes/quorums/register-dynamo.c

@@ -1,0 +1,1 @@
+../../../nodes/partitioning/register-parity.c

@@ -1,0 +1,1 @@
+../../../nodes/crdts/text-fugue.c

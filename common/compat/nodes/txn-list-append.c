@@ -1,0 +1,1 @@
+../../../nodes/transactions/txn-list-append.c

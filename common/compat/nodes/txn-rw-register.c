@@ -1,0 +1,1 @@
+../../../nodes/transactions/txn-rw-register.c
