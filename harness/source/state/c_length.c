@@ -1,4 +1,7 @@
-/* A name alone proves little. So the block must also fit the length, or a capacity beside it. */
+/*
+ * Finds the member that holds the length of an array on the heap. A name alone proves little, so the block must also
+ * fit the length, or a capacity beside it.
+ */
 #include "c_length.h"
 
 #include <sys/param.h>

@@ -1,4 +1,4 @@
-/* Typedefs and qualifiers are resolved here, so that eddy gets only the layouts. */
+/* Reads types from DWARF. It resolves typedefs and qualifiers, so that eddy gets only the layouts. */
 #include "types.h"
 
 #include <inttypes.h>
