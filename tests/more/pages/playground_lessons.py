@@ -203,7 +203,7 @@ def test_the_tutorial_stands_beside_its_run(page: Page) -> None:
     page.load(PLAYGROUND)
     choose(page, "tutorial", "3-2")
     shows_section(page, "A partition")
-    contains(page.text("#chapter"), "its sender never finds out")
+    contains(" ".join(page.text("#chapter").split()), "its sender never finds out")
     equal(["".join(state.split()) for state in page.browser.sees("#cards .member")], ["valuesnone", "values1"])
     assert page.browser.sees("#code-file"), "the code is out of sight"
     assert not any(page.each("#chapter details", "open")), "an answer is given away"
