@@ -58,8 +58,9 @@ shell_checked() { shellcheck $scripts .ci/run; }
 
 # Each rule prints what breaks it.
 
+# Some awks count bytes and others characters. In the C locale all count bytes, so only a character's first is kept.
 text_rules() {
-	awk '
+	LC_ALL=C awk '
 	function complain(what) { print FILENAME ":" FNR ": " what }
 	FNR == 1 && FILENAME ~ /\.[ch]$/ && !/^\/[*\/]/ { complain("a file opens with a comment that says why it exists") }
 	/[ \t\r]$/ { complain("white space at the end of the line") }
@@ -67,6 +68,7 @@ text_rules() {
 	/TO[D]O|FIX[M]E|(^|[^X])XX[X]([^X]|$)/ { complain("something is left to be done") }
 	FILENAME ~ /\.[ch]$/ {
 		line = $0
+		gsub(/[\200-\277]/, "", line)
 		while ((at = index(line, "\t")) > 0)
 			line = substr(line, 1, at - 1) sprintf("%" (8 - (at - 1) % 8) "s", "") substr(line, at + 1)
 		if (length(line) > 120)
