@@ -58,7 +58,7 @@ shell_checked() { shellcheck $scripts .ci/run; }
 
 # Each rule prints what breaks it.
 
-# Some awks count bytes and others characters. In the C locale all count bytes, so only a character's first is kept.
+# Some awks count bytes and others characters. In the C locale all count bytes, so a UTF-8 character is made one byte.
 text_rules() {
 	LC_ALL=C awk '
 	function complain(what) { print FILENAME ":" FNR ": " what }
@@ -68,7 +68,7 @@ text_rules() {
 	/TO[D]O|FIX[M]E|(^|[^X])XX[X]([^X]|$)/ { complain("something is left to be done") }
 	FILENAME ~ /\.[ch]$/ {
 		line = $0
-		gsub(/[\200-\277]/, "", line)
+		gsub(/([\302-\337]|[\340-\357][\200-\277]|[\360-\364][\200-\277][\200-\277])[\200-\277]/, "x", line)
 		while ((at = index(line, "\t")) > 0)
 			line = substr(line, 1, at - 1) sprintf("%" (8 - (at - 1) % 8) "s", "") substr(line, at + 1)
 		if (length(line) > 120)
