@@ -37,6 +37,7 @@
   let chosen = homeStep;
   /** @type {Entry[]} */
   let found = [];
+  let hasStarted = false; // whether goToStart() has had a view to scroll
 
   function arrange(layout = newLayout()) {
     const { messages: shown, folded } = layout.shown;
@@ -116,6 +117,15 @@
     else byId("note").textContent = "The linked step is outside the period that this page holds.";
   }
 
+  /** Goes to where the page opens. */
+  function goToStart() {
+    goHome();
+    if (!run.focus && document.body.dataset.time) goToTime(Number(document.body.dataset.time));
+    if (run.focus && document.body.dataset.time) showWitnesses();
+    followLink();
+    hasStarted = diagram.scroller.clientHeight > 0;
+  }
+
   function refilter() {
     found = search(filter());
     if (text.value === "") showChronicle();
@@ -167,11 +177,13 @@
   });
   for (const control of [type, node, text, fold, echoes]) control.addEventListener("input", refilter);
   window.addEventListener("hashchange", followLink);
-  window.addEventListener("resize", () => {
+  // In a frame, this script may run before the page has a size, and the window then gets no resize event.
+  new ResizeObserver(() => {
     diagram.resize();
     diagram.redraw();
     overview.redraw();
-  });
+    if (!hasStarted) goToStart();
+  }).observe(diagram.scroller, { box: "border-box" });
 
   for (const choice of [...new Set(messages.map((message) => message.type))].sort())
     type.add(new Option(choice, choice));
@@ -186,9 +198,6 @@
   showChronicle();
   overview.redraw();
   arrange(diagram.layout);
-  goHome();
-  if (!run.focus && document.body.dataset.time) goToTime(Number(document.body.dataset.time));
-  if (run.focus && document.body.dataset.time) showWitnesses();
-  followLink();
+  goToStart();
   diagram.scroller.focus({ preventScroll: true });
 })();

@@ -20,6 +20,11 @@ BROADCAST = [*QUIET, "-w", "broadcast", "--topology", "total"]
 FLOOD = [*BROADCAST, "--node", "broadcast-flood"]
 ONCE = [*BROADCAST, "--node", "broken:broadcast-once"]
 ELECTION = [*QUIET, "-w", "election", "--node", "election-raft"]
+SIZE_FRAMES_LATE = """(() => {
+  const style = document.head.appendChild(document.createElement("style"));
+  style.textContent = "iframe { max-width: 0; max-height: 0 }";
+  document.addEventListener("load", () => style.remove(), true);
+})()"""
 
 
 def card(node: int) -> str:
@@ -218,6 +223,21 @@ def test_a_short_run_has_no_violation_so_far(page: Page) -> None:
         contains(page.verdict(), "✓ No violation so far")
         with page.diagram():
             contains(page.text("body > :not(script)"), "No violation so far")
+
+
+def test_the_diagram_opens_at_the_present_whenever_its_frame_gets_a_size(page: Page) -> None:
+    def opening() -> tuple[int, str]:
+        with page.diagram():
+            return page.each("#scroller", "scrollTop")[0], page.text("#drawing")
+
+    with page.playing(*FLOOD, "--rate", "10"):
+        page.seek(3)
+        first = opening()
+        assert first[0] > 0, "the diagram is at its beginning"
+        for _ in range(10):  # the frame's script and its first layout come in either order
+            equal(opening(), first)
+        page.browser.run(SIZE_FRAMES_LATE)
+        equal(opening(), first)
 
 
 def test_end_here_and_go_on(page: Page) -> None:

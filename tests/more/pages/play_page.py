@@ -16,6 +16,8 @@ from playing import BUILD, contains, equal, run_tests, serving
 PLAYGROUND = (BUILD / "playground/index.html").as_uri()
 IS_IDLE = "document.querySelector('#cluster[aria-busy=false]')"
 IS_JUDGED = f"{IS_IDLE} && !document.querySelector('#verdict.stale')"
+DIAGRAM_FITS = """document.getElementById('scroller').clientWidth > 0 &&
+  document.getElementById('diagram').getAttribute('width') >= document.getElementById('scroller').clientWidth"""
 
 # The page has asked for each frame earlier than this script, so it has drawn when the condition is tested.
 WAIT = """new Promise((resolve) => {
@@ -122,6 +124,7 @@ class Page:
             # Firefox answers a script with null if the blank page gives way to the diagram meanwhile.
             poll(lambda: self.browser.run("document.querySelectorAll('#drawing *').length"),
                  lambda: "the diagram is empty")
+            poll(lambda: self.browser.run(DIAGRAM_FITS), lambda: "the diagram does not fit its frame")
             yield
         finally:
             self.browser.command("SwitchToFrame", id=None)
