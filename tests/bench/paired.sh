@@ -137,9 +137,10 @@ row_verdicts() {
 
 # ---- the tutorial -----------------------------------------------------------------
 
-# Its passing commands compile a C file, and now also make and run a checked build.
+# Its passing commands compile a C file, and now also make and run a checked build. The files are those of the
+# earlier commit, since its eddy cannot compile a node that uses a later addition to the headers.
 row_checked() {
-	local limit=2 n=nodes
+	local limit=2 n=${earlier%/*}/nodes
 
 	export XDG_CACHE_HOME=$scratch/cache
 	compare 'one echo node' 0 run sim echo $n/echo.c --node-count 1
