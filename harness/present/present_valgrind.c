@@ -17,12 +17,13 @@
 #define NODE_MESSAGES 200  /* that the node gets */
 
 static int
-simulate(void *test)
+simulate(void *arg)
 {
+	struct test_options *test = arg;
 	struct run run;
 
 	run_test(&run, test);
-	return 0;
+	return fflush(test->messages) == 0 ? 0 : 1;
 }
 
 /* Returns the log of a run's messages, or NULL. Without a store, the beginning of a simulation is repeated. */

@@ -39,11 +39,15 @@ place_of(const struct c_program *p, const char *line)
 	return arena_printf(p->arena, "%s:%ld", strrchr(path, '/') + 1, strtol(colon + 1, NULL, 10));
 }
 
-/* A report has a title, the frames of the use, and perhaps ORIGIN with more frames. */
+/*
+ * A report has a title and the frames of the use. It may go on with the frames that allocated the address, and with
+ * ORIGIN and its frames. A line with nothing but the process id ends it.
+ */
 static const char *
 read_log(const struct c_program *p, char *log)
 {
 	const char *use = NULL, *origin = NULL;
+	bool is_use = true;
 
 	for (const char *line; (line = strsep(&log, "\n")) != NULL;) {
 		const char *place = place_of(p, line);
@@ -51,12 +55,14 @@ read_log(const struct c_program *p, char *log)
 		if (strstr(line, ORIGIN) != NULL)
 			origin = strstr(line, ORIGIN "stack") != NULL ? "a local variable of this function"
 								      : "memory that was allocated here";
-		else if (strstr(line, " at 0x") == NULL && strstr(line, " by 0x") == NULL)
-			use = origin = NULL;
+		else if (line[strspn(line, "=0123456789 ")] == '\0')
+			use = origin = NULL, is_use = true;
+		else if (strstr(line, " Address 0x") != NULL)
+			is_use = false;
 		else if (place != NULL && origin != NULL)
 			return arena_printf(p->arena, "%s: Valgrind says: %s was never set, but is used%s%s", place,
 			    origin, use != NULL ? " at " : "", use != NULL ? use : "");
-		else if (use == NULL)
+		else if (use == NULL && is_use)
 			use = place;
 	}
 	return NULL;
