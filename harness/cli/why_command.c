@@ -253,7 +253,7 @@ static const struct command_flag flags[] = {
     {0},
 };
 
-/* The first argument is a run if there is such a folder. */
+/* The first argument is a run if there is such a folder. The number of a row may come before it. */
 static int
 take_arguments(struct request *request, char *const words[])
 {
@@ -261,6 +261,8 @@ take_arguments(struct request *request, char *const words[])
 		request->run = *words++;
 	if (*words != NULL && request->code && (request->row = strtonum(*words, 1, INT32_MAX, NULL)) != 0)
 		words++;
+	if (*words != NULL && request->row != 0 && request->run == NULL && file_is_folder(*words))
+		request->run = *words++;
 	if (*words != NULL)
 		request->value = *words++;
 	if (request->code && (request->value != NULL || request->transcript))
