@@ -83,7 +83,7 @@ pair_by_ids(struct arena *arena, const struct transcript *t)
 		const struct trace_message *m = &trace->messages[e->message];
 		const struct value *id = value_get(m->body, e->what == TRACE_SEND ? "in_reply_to" : "msg_id");
 
-		if (id != NULL && e->what == TRACE_RECEIVE && transcript_entry(t, m)->request == NULL)
+		if (id != NULL && e->what == TRACE_RECEIVE && value_get(m->body, "in_reply_to") == NULL)
 			note_request(&p, m, id);
 		else if (id != NULL && e->what == TRACE_SEND)
 			note_reply(&p, m, id);

@@ -27,7 +27,8 @@ index_of(const struct exporting *x, const struct trace_message *m)
 
 /*
  * What a node sends for a reply stands beside the request of that reply, as the next call of the same handler does. So
- * does a message that is sent again.
+ * does a message that is sent again. Zipkin takes the receiver of a span's parent for its sender, so a message begins a
+ * trace of its own if no span around it is that of its sender.
  */
 static void
 place_span(struct exporting *x, const struct trace_message *m)
@@ -44,6 +45,12 @@ place_span(struct exporting *x, const struct trace_message *m)
 	else
 		x->parents[own] =
 		    x->parents[index_of(x, before)] != NULL ? x->parents[index_of(x, before)] : x->roots[own];
+	if (x->t->entries[own].request != NULL)
+		return;
+	while (x->parents[own] != NULL && x->parents[own]->dest != m->src)
+		x->parents[own] = x->parents[index_of(x, x->parents[own])];
+	if (x->parents[own] == NULL)
+		x->roots[own] = m;
 }
 
 /* Ids differ from those of other runs, so that one viewer can hold several. */

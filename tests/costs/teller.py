@@ -6,6 +6,7 @@ packed   its messages have the values in a form that eddy cannot see
 late     it shows a value only two ticks after it was told, as if the message had just announced it
 hasty    it repeats after 30 ms
 counted  its messages also have a small number that is no value
+stamped  its messages have no msg_id, and its receipts have the value in both id fields
 markup   the type of its messages is full of markup and control characters
 """
 import json
@@ -27,7 +28,8 @@ def send(dest, **body):
 
 def tell(peer, value):
     more = {"known": len(values)} if habit == "counted" else {}
-    send(peer, type=TELL, msg_id=value, value=hex(value) if habit == "packed" else value, **more)
+    more["number" if habit == "stamped" else "msg_id"] = value
+    send(peer, type=TELL, value=hex(value) if habit == "packed" else value, **more)
 
 
 def handle(src, body):
@@ -48,6 +50,8 @@ def handle(src, body):
         for peer in peers:
             owed.add((peer, body["message"]))
             tell(peer, body["message"])
+    if "number" in body:
+        more["msg_id"] = body["msg_id"] = body["number"]
     send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **more)
 
 

@@ -4,6 +4,13 @@
 
 #define NONE (-1)
 
+/* A reply whose request is unknown equals other replies, but answers something else. */
+static bool
+is_reply(const struct trace_message *m)
+{
+	return value_get(m->body, "in_reply_to") != NULL;
+}
+
 static uint64_t
 link_and_content(const struct trace_message *m)
 {
@@ -22,7 +29,7 @@ cost_earlier_attempts(struct arena *arena, const struct transcript *t)
 		const struct trace_message *m = &trace->messages[i], *reply = t->entries[i].reply;
 		int64_t *lost;
 
-		if (!trace_is_inside(trace, m) || t->entries[i].request != NULL)
+		if (!trace_is_inside(trace, m) || t->entries[i].request != NULL || is_reply(m))
 			continue;
 		lost = number_map_add(&last, link_and_content(m), NONE);
 		if (*lost != NONE && trace_cause(trace, m) == NULL)
@@ -66,7 +73,7 @@ repeated_in(const struct transcript *t, struct number_map *map, const struct tra
 	const struct trace_message *reply = transcript_entry(t, m)->reply;
 	const int64_t index = *number_map_add(map, link_and_content(m), NONE);
 
-	if (index == NONE || may_have_stored(t, m))
+	if (index == NONE || is_reply(m) || may_have_stored(t, m))
 		return NULL;
 	if (reply != NULL && trace_content(reply) != trace_content(t->entries[index].reply))
 		return NULL;

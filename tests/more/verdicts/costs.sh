@@ -96,6 +96,24 @@ early=$(($(grep -c '"type":"send".*"type": *"tell"' hasty/latest/messages.jsonl)
 check 'hasty repeats are counted' says 0 "before a reply could arrive: $early tell\\." why hasty
 check 'and so are their values' has_line "already had them: $early of $((early + values))\\. .* such values: $early tell\\."
 
+habit=stamped
+teller sim -w broadcast --node-count 3 --time-limit 2 --rate 20 --latency 100 --store stamped >stamped.txt
+check 'a receipt with both ids is no request' says 0 ' [0-9]+ tell_ok [0-9]+ ' why stamped
+check 'and no repeat' lacks '(epeat|again|before a reply)[^.]* tell_ok'
+
+# Zipkin takes the caller of a span from its parent.
+links_are_true() {
+	"$eddy" sim lin-kv --node-count 3 --latency 10 --time-limit 5 --rate 20 --store raft &&
+		"$eddy" why --zipkin raft.json raft/latest && python3 - <<-'END'
+			import json
+			spans = {span["id"]: span for span in json.load(open("raft.json"))}
+			inner = [span for span in spans.values() if "parentId" in span]
+			assert inner and all(spans[s["parentId"]]["localEndpoint"] == s["remoteEndpoint"] for s in inner)
+			assert all(spans[s["parentId"]]["traceId"] == s["traceId"] for s in inner)
+		END
+}
+check "each span's parent is that of its sender" links_are_true
+
 habit=counted
 teller sim -w broadcast --node-count 3 --time-limit 2 --rate 20 --latency 0 --store counted >counted.txt
 check 'a counter is no value' says 0 '^Servers sent' why counted
