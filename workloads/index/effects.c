@@ -41,7 +41,7 @@ describe(struct effects *e, const struct op *op)
 		effects_state(e, other);
 	} else {
 		effects_key(e, &key, asked);
-		effects_written(e);
+		effects_written(e, other);
 		effects_key(e, &attribute, other);
 	}
 }

@@ -43,7 +43,7 @@ describe(struct effects *e, const struct value *txn, const struct key_kind *kind
 		else if (kind == &list_key)
 			effects_acknowledged(e, value);
 		else if (value->type != VALUE_NIL)
-			effects_written(e);
+			effects_written(e, value);
 	}
 }
 

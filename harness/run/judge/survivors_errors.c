@@ -95,6 +95,25 @@ judge_sum(struct review *r, const struct checked_key *key, const struct key_view
 }
 
 static uint64_t
+judge_overwrite(struct review *r, const struct checked_key *key, const struct key_view *view)
+{
+	const struct replaced_state *old = &key->replaced;
+
+	if (old->state == NULL || view->read < old->write || !value_equal(view->state, old->state) ||
+	    value_table_find(&key->repeated, old->state) != VALUE_TABLE_NONE)
+		return 0;
+	if (review_error(r, &missing, key->key, NULL)) {
+		review_title(
+		    r, "a write to %s is missing at the survivor %s", name_of(r, key), op_at(r, view->read)->node);
+		review_witness(r, op_at(r, old->read), "The survivor %s showed %s", op_at(r, old->read)->node,
+		    review_text(r, old->state));
+		review_witness(r, op_at(r, old->write), "Then it acknowledged a write of another value");
+		witness_state(r, view);
+	}
+	return 1;
+}
+
+static uint64_t
 judge_state(struct review *r, const struct checked_key *key, const struct key_view *view)
 {
 	const char *node = op_at(r, view->read)->node;
@@ -109,7 +128,7 @@ judge_state(struct review *r, const struct checked_key *key, const struct key_vi
 		return 1;
 	}
 	if (key->written == 0 || view->state->type != VALUE_NIL)
-		return 0;
+		return judge_overwrite(r, key, view);
 	if (review_error(r, &missing, key->key, NULL)) {
 		review_title(r, "a write to %s is missing at the survivor %s", name_of(r, key), node);
 		review_witness(

@@ -74,7 +74,8 @@ effects_add(struct effects *e, int64_t delta)
 		add_saturating(&key->least, delta);
 	if (e->counts || delta > 0)
 		add_saturating(&key->most, delta);
-	effects_written(e);
+	if (e->counts)
+		key->written = e->noted;
 }
 
 static void
@@ -141,11 +142,32 @@ effects_state_unordered(struct effects *e, const struct value *items)
 		value_push(effects_arena(e), set, e->view->items.values[i]);
 }
 
-void
-effects_written(struct effects *e)
+/* Returns the index of a survivor, or -1 for any other node. */
+static int
+survivor_named(const struct effects *e, const char *name)
 {
-	if (e->counts)
-		e->keys[e->key].written = e->noted;
+	for (int node = 0; node < e->outage.node_count; node++)
+		if (strcmp(e->options.nodes[node], name) == 0)
+			return e->survivors[node] ? node : -1;
+	return -1;
+}
+
+/* A value that was written twice may come back, since one of its writes may take effect late. */
+void
+effects_written(struct effects *e, const struct value *value)
+{
+	struct checked_key *key = &e->keys[e->key];
+	const size_t count = key->values.count;
+	const struct key_view *view;
+
+	if (e->op->type != OP_FAIL && value_table_add(&key->values, value) < count)
+		value_table_add(&key->repeated, value);
+	if (!e->counts)
+		return;
+	key->written = e->noted;
+	view = &key->views[survivor_named(e, e->op->node)];
+	if (effects_is_question(e->op) && view->state != NULL && view->state->type != VALUE_NIL)
+		key->replaced = (struct replaced_state){view->state, view->read, e->noted};
 }
 
 void
@@ -187,15 +209,6 @@ note_integers(struct effects *e, const struct value *value)
 		note_integers(e, value_at(value, i));
 }
 
-static bool
-is_survivor(const struct effects *e, const char *name)
-{
-	for (int node = 0; node < e->outage.node_count; node++)
-		if (strcmp(e->options.nodes[node], name) == 0)
-			return e->survivors[node];
-	return false;
-}
-
 static void
 note_until(struct effects *e, size_t end)
 {
@@ -203,7 +216,7 @@ note_until(struct effects *e, size_t end)
 		e->op = &e->history->ops[e->noted];
 		if (!op_is_client(e->op))
 			continue;
-		e->counts = e->op->type == OP_OK && is_survivor(e, e->op->node);
+		e->counts = e->op->type == OP_OK && survivor_named(e, e->op->node) != -1;
 		if (e->op->type != OP_INVOKE)
 			e->workload->describe(e, e->op);
 		else if (!effects_is_question(e->op))
@@ -250,6 +263,8 @@ survivors_free_keys(struct effects *e)
 		for (int node = 0; node < e->outage.node_count; node++)
 			value_table_free(&e->keys[i].views[node].items);
 		value_table_free(&e->keys[i].items);
+		value_table_free(&e->keys[i].values);
+		value_table_free(&e->keys[i].repeated);
 		free(e->keys[i].views);
 		free(e->keys[i].origins);
 	}

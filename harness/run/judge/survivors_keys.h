@@ -30,7 +30,12 @@ struct checked_key {
 		bool is_shown;
 	} * origins; /* by item */
 	size_t origin_capacity;
-	size_t written; /* the last write or add that a survivor has acknowledged */
+	size_t written;                      /* the last write or add that a survivor has acknowledged */
+	struct value_table values, repeated; /* that may have been written to a register: at all, and more than once */
+	struct replaced_state {
+		const struct value *state; /* a survivor has shown it, and then acknowledged a write; NULL: none has */
+		size_t read, write;
+	} replaced;
 	bool is_counter;
 	int64_t least, most; /* the bounds of a counter */
 };

@@ -58,6 +58,8 @@ bool effects_is_question(const struct op *);
 void effects_key(struct effects *, const struct key_kind *, const struct value *key);
 /* Says that it adds to a counter, whose state is the sum. */
 void effects_add(struct effects *, int64_t delta);
+/* Says that it writes this value to a register. Its state is then never nil again, nor one that its node has shown. */
+void effects_written(struct effects *, const struct value *);
 
 /* The remaining functions ignore an operation that has not succeeded. */
 
@@ -73,8 +75,6 @@ void effects_next(struct effects *, int64_t offset);
 void effects_state(struct effects *, const struct value *);
 /* The same for a collection whose order means nothing. */
 void effects_state_unordered(struct effects *, const struct value *items);
-/* Says that it has written the key, whose state is never nil again. */
-void effects_written(struct effects *);
 /* Says that its answer takes the node with this name to be alive. */
 void effects_alive(struct effects *, const struct value *node);
 
