@@ -220,15 +220,15 @@ build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
 	return status;
 }
 
-/* A test knows only the program that it runs. So that leads to the checked build, as its source does. */
-static void
-link_checked_to_plain(struct arena *arena, const char *bin)
+void
+bin_source_set_checked(const char *plain, const char *checked)
 {
-	const char *plain = bin_source_program(bin, BIN_PLAIN), *checked = bin_source_program(bin, BIN_CHECKED);
-	const char *path = plain != NULL && checked != NULL ? c_program_real_name(arena, plain) : NULL;
+	struct arena arena = {0};
+	const char *path = plain != NULL && checked != NULL ? c_program_real_name(&arena, plain) : NULL;
 
-	if (path != NULL && setenv(variable_for(arena, path, BIN_CHECKED), checked, 1) == -1)
+	if (path != NULL && setenv(variable_for(&arena, path, BIN_CHECKED), checked, 1) == -1)
 		trouble_err("setenv");
+	arena_free(&arena);
 }
 
 static int
@@ -248,8 +248,8 @@ build_variant(const struct recipe *recipe, const char *bin, enum bin_variant var
 
 	job.folder = tool_quote(&arena, job.is_file ? dirname(arena_printf(&arena, "%s", path)) : path);
 	status = build(recipe, &job, variable_for(&arena, path, variant));
-	if (status == 0 && variant == BIN_CHECKED)
-		link_checked_to_plain(&arena, bin);
+	if (status == 0 && variant == BIN_CHECKED) /* a test knows only the program that it runs */
+		bin_source_set_checked(bin_source_program(bin, BIN_PLAIN), bin_source_program(bin, BIN_CHECKED));
 	arena_free(&arena);
 	return status;
 }

@@ -30,6 +30,8 @@ int bin_source_build(const char *bin, enum bin_variant, bool quiet);
  * NULL if there is none. The path and its file stay the same until the process that has built it ends.
  */
 const char *bin_source_program(const char *bin, enum bin_variant);
+/* Lets that be the BIN_CHECKED of a binary, by its absolute path. It does nothing if either is NULL. */
+void bin_source_set_checked(const char *plain, const char *checked);
 
 /*
  * Call it at the end of a command. If the runs since the build have been slow, and another build would be faster, it

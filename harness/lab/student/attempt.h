@@ -39,6 +39,8 @@ attempt_fn attempt_review;
 const char *attempt_program(const struct submission *, const struct stage *, struct shell_words *words);
 /* The same for the checked build of a program that has been built. Returns false if there is none. */
 bool attempt_checked_program(const struct submission *, const struct stage *, struct shell_words *words);
+/* Makes that build, if it may run unconfined, so that the replay of a failure watches code that is not optimised. */
+void attempt_prepare_replay(const struct submission *, const struct stage *);
 /* Returns the path of the plain build, or NULL in a class, where no compiler may see the source outside its sandbox. */
 const char *attempt_trusted_program(const struct submission *, const struct stage *);
 /* Checks that the program to repair differs from the lab's in few lines. */

@@ -55,6 +55,7 @@ attempt_cause(const struct submission *s, const struct stage *stage)
 
 	if (choose_program(s, stage, &program) != NULL)
 		return NULL;
+	attempt_prepare_replay(s, stage);
 	attempt_minimise(s, &program);
 	return with_program(s, stage, submission_screen_title(s, folder_path(s->arena, s->out, ATTEMPT_RUNS)));
 }

@@ -4,6 +4,8 @@
 #include <sys/param.h>
 
 #include "attempt.h"
+#include "harness/cluster/compile/bin_source.h"
+#include "harness/cluster/compile/node_source.h"
 #include "harness/lab/folder.h"
 #include "kit.h"
 
@@ -149,17 +151,37 @@ attempt_program(const struct submission *s, const struct stage *stage, struct sh
 					      : source.why;
 }
 
-bool
-attempt_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
+/* Returns the absolute path of the checked build, or NULL. It adds the flags that name it. */
+static const char *
+add_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
 {
 	struct source source;
+	const char *name, *file;
 
 	if (!find_source(&source, s, stage) || !folder_has(s->arena, source.language->folder, KIT_CHECK) ||
 	    !folder_has(s->arena, s->out, arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", source.stem)))
-		return false;
+		return NULL;
+	name = arena_printf(s->arena, "%s-checked", source.stem);
+	file = arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", name);
 	shell_words_add(words, "--checked");
-	return add_program(s, stage, &source, KIT_CHECK, arena_printf(s->arena, "%s-checked", source.stem), words) ==
-	       NULL;
+	if (add_program(s, stage, &source, KIT_CHECK, name, words) != NULL || !folder_has(s->arena, s->out, file))
+		return NULL;
+	return folder_path(s->arena, folder_absolute(s->arena, s->out), file);
+}
+
+bool
+attempt_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
+{
+	return add_checked_program(s, stage, words) != NULL;
+}
+
+void
+attempt_prepare_replay(const struct submission *s, const struct stage *stage)
+{
+	const char *plain = s->node == NULL && stage->task != TASK_BREAK ? attempt_trusted_program(s, stage) : NULL;
+
+	if (plain != NULL && node_source_is_checked())
+		bin_source_set_checked(plain, add_checked_program(s, stage, &(struct shell_words){.arena = s->arena}));
 }
 
 const char *

@@ -135,6 +135,7 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 	why = (run.crashed ? run.mishap.node != NULL : run.results != NULL) ? read_trace(s->arena, &run, &trace) : NULL;
 	if (why == NULL) {
 		if (run_exit_status(&run) != 0) {
+			attempt_prepare_replay(s, stage);
 			report_explain(&run, test, &context, &screen);
 		} else if (!attempt_budgets(&finding, line, test, &run, &trace)) {
 			context.shows_source = finding.misses != MISSES_NO_COST && s->confine == NULL;
