@@ -242,6 +242,7 @@ explanation_write(struct buffer *to, const struct explanation *e)
 		value_put_int(&arena, map, "steps-left-out", (int64_t)e->slice.steps_left_out);
 	}
 	put_value(&arena, map, "cause", e->cause != NULL ? cause_value(&arena, e->cause) : NULL);
+	put_text(&arena, map, "state-note", e->state_note);
 	put_text(&arena, map, "trail", e->trail.words);
 	put_text(&arena, map, "advice", e->advice);
 	json_write(to, map);

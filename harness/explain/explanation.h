@@ -57,6 +57,7 @@ struct explanation {
 	struct slice slice;
 	struct explanation_row *rows;
 	size_t row_count;
+	const char *state_note;     /* what the changes under the rows lack; NULL or empty: nothing */
 	const struct value *source; /* what an observed replay has added; NULL: nothing */
 };
 

@@ -112,7 +112,13 @@ look_lint() {
 	have pyflakes3 || need pyflakes pyflakes3 python3-pyflakes ''
 }
 
+look_oracle() {
+	look_gallery
+	echo '#include <uthash.h>' | ${CC:-cc} -E - >/dev/null 2>&1 || need uthash uthash-dev uthash-devel uthash
+}
+
 look_languages() {
+	look_oracle
 	have python3 || need Python python3 python3 python
 	have ruby || need Ruby ruby ruby ruby
 	have node || need Node.js nodejs nodejs node

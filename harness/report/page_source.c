@@ -171,6 +171,11 @@ copy_changes(struct copier *c, const struct value *step)
 	    number_on_page(c, m), (long long)evidence_number(step, "more"));
 	add_excerpt(&c->changes, evidence_text(step, "node"));
 	add_excerpt(&c->changes, evidence_text(step, "quiet"));
+	if (evidence_length(changed) > 0 &&
+	    (value_get(step, "or-after") != NULL || value_get(step, "or-timer") != NULL)) {
+		add_excerpt(&c->changes, "For this message, an earlier one, or a timer:");
+		add_excerpt(&c->changes, "");
+	}
 	for (size_t i = 0; i < evidence_length(changed); i++) {
 		add_excerpt(&c->changes, evidence_text(evidence_item(changed, i), "text"));
 		add_excerpt(&c->changes, evidence_text(evidence_item(changed, i), "place"));

@@ -148,6 +148,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	if (e->costs != NULL)
 		screen_add_costs(
 		    screen, e->costs, e->finding.misses == MISSES_TIME ? COSTS_TIME_FIRST : COSTS_MESSAGES_FIRST);
+	screen_add(screen, SCREEN_EXTENT, e->state_note);
 	screen_add(screen, SCREEN_EXTENT, omission_words(&arena, &e->slice));
 	if (e->transcript.count > 0 && (e->costs == NULL || e->is_whole))
 		screen_add(screen, SCREEN_EXTENT, extent_words(&arena, e));

@@ -1,10 +1,6 @@
 /* Follows the visits with a stack of its own. Recursion counts as one call. */
 #include "calls.h"
 
-#include <stdlib.h>
-
-#include "memory.h"
-
 /* A call, as it stands at a visit. */
 struct frame {
 	const struct code_visit *visit; /* its latest */
@@ -99,20 +95,4 @@ calls_of(struct execution *x, const struct episode *e)
 	for (size_t i = 0; i < calls.count; i++)
 		add_callees(&calls, frames, e->count, &calls.items[i]);
 	return calls;
-}
-
-struct code_stack
-calls_at_last_visit(struct execution *x)
-{
-	const struct code_step *step = &x->steps[x->step_count];
-	struct frame *frames = memory_resize(NULL, step->end - step->first, sizeof(*frames));
-	const struct frame *top = NULL;
-	struct code_stack stack = {0};
-
-	for (size_t i = 0; i < step->end - step->first; top = &frames[i++])
-		frames[i] = frame_at(&x->visits[step->first + i], top);
-	for (; top != NULL; top = top->caller)
-		execution_push(&stack, top->visit->line);
-	free(frames);
-	return stack;
 }

@@ -22,7 +22,4 @@ struct calls {
  */
 struct calls calls_of(struct execution *, const struct episode *);
 
-/* Returns the calls that were open at the latest visit, as far as its step has run lines of them. */
-struct code_stack calls_at_last_visit(struct execution *);
-
 #endif

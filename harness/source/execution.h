@@ -126,7 +126,6 @@ struct execution {
 	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
 	bool is_stand_in;                    /* the program is the checked build of the one that has run */
-	bool watches_all;                    /* turns, up to the end of the replay */
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */

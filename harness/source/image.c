@@ -188,12 +188,14 @@ by_address(const void *a, const void *b)
 	return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
-/* Returns the address of a function of eddy's runtime, or 0. */
+/* Returns the address of a function of eddy's runtime, or 0. The library of pkg-config has renamed them all. */
 static uint64_t
 add_hook(struct image *image, const char *function)
 {
-	const uint64_t address = strtoull(image_ask(image, "symbol %s", function), NULL, 10);
+	uint64_t address = strtoull(image_ask(image, "symbol eddy.%s", function), NULL, 10);
 
+	if (address == 0)
+		address = strtoull(image_ask(image, "symbol %s", function), NULL, 10);
 	if (address != 0)
 		add_address(image, address);
 	return address;

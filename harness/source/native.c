@@ -196,7 +196,7 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		c_watch_end(image->execution, node);
 		n->is_checking = image->execution->is_stand_in;
 	} else if (!n->is_checking && (line = image_line(image, address)) != NULL) {
-		c_watch_line(image, t, node, n->out_count == 0);
+		c_watch_line(image, t, node, line, n->out_count == 0);
 		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
 	}
 }

@@ -101,10 +101,8 @@ static void
 note_state(struct execution *x, int node, const struct value *event)
 {
 	const struct code_stack stack = stack_of(x, evidence_item(event, 2));
-	struct state_reading *reading = state_reading_new();
 
-	reading->variables = datum_of_value(&reading->arena, evidence_item(event, 3));
-	state_steps_see(x, node, reading, &stack);
+	state_steps_see(x, node, state_reading_of_value(evidence_item(event, 3)), &stack);
 }
 
 static void

@@ -347,6 +347,28 @@ use_unoptimised(struct source_replay *r)
 	return checked_options_use_in_test(&r->test);
 }
 
+/* What a restart has forgotten is known only if the node was watched from its last message on. */
+static void
+watch_restarts(struct follower *f)
+{
+	const struct trace *trace = f->trace;
+	const int64_t end_ns = f->end_ns;
+	int64_t *last_ns = memory_zero(trace->endpoint_count * sizeof(*last_ns));
+
+	for (size_t i = 0; i < trace->event_count && trace->events[i].time_ns <= end_ns; i++) {
+		const struct trace_event *event = &trace->events[i];
+		const struct trace_message *m = &trace->messages[event->message];
+
+		if (event->what != TRACE_RECEIVE)
+			continue;
+		if (event->time_ns > 0 && trace_is_client(trace, m->src) && strcmp(m->type, "init") == 0)
+			follower_watch(f, m->dest, last_ns[m->dest], event->time_ns);
+		last_ns[m->dest] = event->time_ns;
+	}
+	f->end_ns = end_ns;
+	free(last_ns);
+}
+
 /* With `is_stand_in` it watches an unoptimised build, and returns NULL unless that has repeated the run exactly. */
 static const struct value *
 observe(struct explanation *e, const struct test_options *test, bool is_stand_in)
@@ -360,6 +382,7 @@ observe(struct explanation *e, const struct test_options *test, bool is_stand_in
 		watch_only_examples(&p);
 	else
 		watch_rows(&p);
+	watch_restarts(&p.replay.follower);
 	p.replay.follower.failure = e->failure != NULL ? e->failure : "";
 	if (budget_time_left() > 0 && (!is_stand_in || use_unoptimised(&p.replay)))
 		source = carry_out(&e->arena, &p, finish_observing);

@@ -120,7 +120,7 @@ source_data_put(struct value *map, const struct episodes *all)
 		value_push(&x->arena, steps, step_value(x, &x->steps[i]));
 	value_put_string(&x->arena, map, "files", files_value(x));
 	value_put_string(&x->arena, map, "steps", steps);
-	value_put_string(&x->arena, map, "changes", state_steps_value(x));
+	state_steps_put(x, map);
 }
 
 const struct value *

@@ -59,22 +59,27 @@ end_step(int node)
 	state_steps_end(x, node);
 }
 
-/* Threads may need several turns for one message. */
+static void
+begin_step(int node, const struct state_inputs *inputs)
+{
+	if (x->nodes[node].turn.is_watched) {
+		state_steps_begin(x, node, inputs);
+		c_watch_begin(x, node);
+	}
+}
+
+/* The steps of a process begin in on_turn(), since its threads may need several turns for one message. */
 static void
 begin_turn(int node, struct code_turn turn)
 {
 	const struct code_turn *last = &x->nodes[node].turn;
-	const bool continues =
-	    turn.after != NULL && !turn.is_arrival && turn.after == last->after && turn.is_watched && last->is_watched;
 
-	if (!continues)
-		end_step(node);
 	turn.is_watched &= debugged == NULL;
+	if (x->linked != NULL || !turn.is_watched || !last->is_watched || turn.is_start != last->is_start)
+		end_step(node);
 	execution_turn(x, running = node, turn);
-	if (!continues && turn.is_watched) {
-		state_steps_begin(x, node, turn.after);
-		c_watch_begin(x, node);
-	}
+	if (x->linked != NULL)
+		begin_step(node, &(struct state_inputs){.messages = {turn.after}, .count = turn.after != NULL});
 }
 
 static _Noreturn void
@@ -184,8 +189,14 @@ on_executed(struct thread *t)
 static void
 on_turn(struct machine *m)
 {
-	if (node_of(m) >= 0)
-		running = node_of(m);
+	if (node_of(m) >= 0) {
+		const struct state_inputs inputs = state_inputs_of_turn(x, running = node_of(m), m);
+
+		if (!inputs.goes_on || !state_steps_is_open(x, running)) {
+			end_step(running);
+			begin_step(running, &inputs);
+		}
+	}
 	if (replay->unanswered != NULL && x->nodes[running].turn.after == replay->unanswered)
 		stuck = m;
 }
@@ -265,6 +276,7 @@ resume(struct thread *t, int request, int signal)
 		if (debugged == NULL && x->visit_count > replay->stop)
 			open_debugger(t);
 		native_prepare(x, t, running);
+		c_watch_resume(x, t, running);
 		probe_prepare(x, t, running);
 		stop = debugger != NULL && running == debugged_node ? debugger_resume(debugger, t, request, signal)
 								    : shim_resume(t, request, signal);
@@ -291,7 +303,6 @@ observe(void)
 	x = &replay->execution;
 	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
 	x->is_stand_in = replay->is_stand_in;
-	x->watches_all = replay->follower.watches_all;
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

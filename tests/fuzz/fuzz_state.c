@@ -7,7 +7,8 @@
 #include <stdlib.h>
 
 #include "harness/source/state/c_reader.h"
-#include "harness/source/state/datum_changes.h"
+#include "harness/source/state/datum_words.h"
+#include "harness/source/state/state_lines.h"
 
 #define PAGES 4 /* The input is repeated in them. They begin at the address 0, so that small numbers are pointers. */
 
@@ -24,7 +25,8 @@ struct input {
 	}
 #define MEMBERS(array) .members = (array), .count = sizeof(array) / sizeof((array)[0])
 
-static const struct c_type item;
+static const struct c_type item, job;
+static const struct c_type unknown = {.kind = C_UNKNOWN, .name = ""};
 static const struct c_type number = {.kind = C_SIGNED, .name = "int", .size = 4};
 static const struct c_type real = {.kind = C_REAL, .name = "double", .size = 8};
 static const struct c_type character = {.kind = C_CHAR, .name = "char", .size = 1};
@@ -32,16 +34,24 @@ static const struct c_type json = {.kind = C_JSON, .name = "json_t", .size = 16}
 static const struct c_type word = {.kind = C_ARRAY, .name = "", .size = 8, .target = &character};
 static const struct c_type rest = {.kind = C_ARRAY, .name = "", .target = &number};
 static const struct c_type to_item = POINTER(item), to_items = POINTER(to_item), to_numbers = POINTER(number),
-			   to_text = POINTER(character), to_json = POINTER(json);
+			   to_text = POINTER(character), to_json = POINTER(json), to_job = POINTER(job),
+			   to_void = POINTER(unknown);
 
 static struct c_member item_members[] = {{"left", &to_item, 0, 0}, {"right", &to_item, 64, 0},
     {"value", &to_json, 128, 0}, {"children", &to_items, 192, 0}, {"rest", &rest, 256, 0}};
 static const struct c_type item = {.kind = C_STRUCT, .name = "item", .size = 32, MEMBERS(item_members)};
 
+static struct c_member entry_members[] = {{"tqe_next", &to_job, 0, 0}, {"tqe_prev", &to_items, 64, 0}};
+static const struct c_type entry = {.kind = C_STRUCT, .name = "", .size = 16, MEMBERS(entry_members)};
+static struct c_member job_members[] = {{"one", &entry, 0, 0}, {"other", &entry, 128, 0}, {"data", &to_void, 256, 0}};
+static const struct c_type job = {.kind = C_STRUCT, .name = "job", .size = 40, MEMBERS(job_members)};
+static struct c_member head_members[] = {{"tqh_first", &to_job, 0, 0}, {"tqh_last", &to_items, 64, 0}};
+static const struct c_type head = {.kind = C_STRUCT, .name = "", .size = 16, MEMBERS(head_members)};
+
 static struct c_member state_members[] = {{"table", &to_json, 0, 0}, {"root", &to_item, 64, 0},
     {"numbers", &to_numbers, 128, 0}, {"count", &number, 192, 0}, {"bits", &number, 227, 5}, {"text", &to_text, 256, 0},
-    {"word", &word, 320, 0}, {"share", &real, 384, 0}};
-static const struct c_type state = {.kind = C_STRUCT, .name = "state", .size = 56, MEMBERS(state_members)};
+    {"word", &word, 320, 0}, {"share", &real, 384, 0}, {"jobs", &head, 448, 0}};
+static const struct c_type state = {.kind = C_STRUCT, .name = "state", .size = 72, MEMBERS(state_members)};
 
 static bool
 read_page(const void *arg, uint64_t address, void *page)
@@ -71,11 +81,12 @@ read_memory(struct input input)
 static struct state_reading *
 read_description(struct input input)
 {
-	struct state_reading *reading = state_reading_new();
+	struct arena arena = {0};
 	const char *at = (const char *)input.bytes, *error;
-	const struct value *tree = json_read(&reading->arena, &at, at + input.size, &error);
+	const struct value *tree = json_read(&arena, &at, at + input.size, &error);
+	struct state_reading *reading = state_reading_of_value(tree != NULL ? tree : &value_nil);
 
-	reading->variables = datum_of_value(&reading->arena, tree != NULL ? tree : &value_nil);
+	arena_free(&arena);
 	return reading;
 }
 
@@ -83,17 +94,17 @@ static void
 compare(struct state_reading *(*read)(struct input), struct input first, struct input second)
 {
 	struct state_reading *before = read(first), *again = read(first), *after = read(second);
-	const struct datum_changes changes = datum_changes_find(&after->arena, before->variables, after->variables);
-	struct buffer name = {0};
+	const struct datum_changes changes = datum_changes_find(&after->arena, before, after, first.size % 4 == 3);
+	const struct line_reading readings[] = {{before, NULL}, {again, NULL}, {after, NULL}};
 
-	if (datum_changes_find(&again->arena, before->variables, again->variables).count > 0 ||
-	    before->hidden != again->hidden)
+	if (datum_changes_find(&again->arena, before, again, false).count > 0 || before->digest != again->digest)
 		abort();
-	for (size_t i = 0; i < changes.count && read == read_memory; i++)
-		if (strpbrk(changes.items[i].text, "\t\n") != NULL)
+	for (size_t i = 0; i < changes.count; i++) {
+		if (read == read_memory && strpbrk(changes.items[i].text, "\t\n") != NULL)
 			abort();
-	datum_write_unread(&name, after->variables);
-	buffer_free(&name);
+		state_lines_find(&after->arena, &changes.items[i], readings, 3);
+	}
+	datum_unread_name(&after->arena, after);
 	state_reading_drop(before);
 	state_reading_drop(again);
 	state_reading_drop(after);

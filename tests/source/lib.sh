@@ -30,3 +30,30 @@ echoes() {
 
 # Optimisation would merge the lines that return.
 build_threads() { "$@" -g -O0 threads.c -pthread -ljansson; }
+
+# list_changes: prints the changes under the rows of the last run, one on each line, as "MESSAGE|NODE: CHANGE|PLACE".
+list_changes() {
+	python3 - "$(find store -name explanation.json | sort | tail -n 1)" <<-'EOF'
+		import json, sys
+		for row in json.load(open(sys.argv[1]))["rows"]:
+		    for line in row.get("state", []):
+		        who, _, text = line["text"].partition(": ") if line["text"][0] != " " else (who, "", line["text"].strip())
+		        for change in text.split("; "):
+		            print(f"{row['what']}|{who}: {change}|{line.get('place', '')}")
+	EOF
+}
+
+has_text() { grep -F -e "$1" changes || { cat changes && return 1; }; }
+
+# has_change NAME TEXT...: each of these must be a change, or begin one if it ends with "...".
+has_change() {
+	name=$1
+	shift
+	for text; do
+		case $text in
+		*...) text=${text%...} ;;
+		*) text="$text|" ;;
+		esac
+		check "$name" has_text "$text"
+	done
+}

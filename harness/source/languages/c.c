@@ -5,8 +5,10 @@
 #if TRACER
 #include <fnmatch.h>
 #include <limits.h>
+#include <stdlib.h>
 
 #include "harness/cluster/compile/node_source.h"
+#include "harness/os/home.h"
 
 /* Students must not see the solutions of the labs. */
 static const char *const own_folders[] = {
@@ -68,18 +70,31 @@ is_library(const struct image *image, const char *path)
 }
 
 static bool
-owns_file(const struct image *image, const char *path)
+is_eddys(const char *checkout, const char *path)
 {
-	const char *checkout = ((const struct c *)image->of_language)->checkout;
-
-	if (*checkout == '\0' || !image_begins(path, checkout))
-		return strstr(path, "/include/eddy/") == NULL;
+	if (checkout == NULL || *checkout == '\0' || !image_begins(path, checkout))
+		return false;
 	path += strlen(checkout);
+	path += strspn(path, "/");
 	path += image_begins(path, "./") ? strlen("./") : 0;
 	for (size_t i = 0; i < sizeof(own_folders) / sizeof(own_folders[0]); i++)
 		if (image_begins(path, own_folders[i]))
-			return false;
-	return true;
+			return true;
+	return false;
+}
+
+/* The objects of a checkout that was copied name their old place until they are built again. So any checkout counts. */
+static bool
+owns_file(const struct image *image, const char *path)
+{
+	char *checkout = home_checkout(path);
+	const bool is_in_checkout =
+	    is_eddys(checkout, path) &&
+	    access(arena_printf(&image->execution->arena, "%s/harness/source/source.h", checkout), F_OK) == 0;
+
+	free(checkout);
+	return !is_in_checkout && !is_eddys(((const struct c *)image->of_language)->checkout, path) &&
+	       strstr(path, "/include/eddy/") == NULL;
 }
 
 static bool

@@ -24,6 +24,7 @@ REPEATS = 32  # EXECUTION_REPEATS
 FRAMES = 12  # EXECUTION_FRAMES
 VALUE_CHARACTERS = 60
 STATE_ITEMS = 3000  # after so many in one epoch, a line gets no reading of the variables
+RESTING_ITEMS = 20000  # nor does the place where a step may end
 CO_COROUTINE = 0x80
 LIBRARY = os.path.dirname(os.__file__) + os.sep
 NAME = re.compile(r"(?<![\w.'\"])[^\W\d]\w*(?:\.\w+)*")
@@ -135,12 +136,12 @@ def shorten(new: str, old: str) -> str:
 
 
 class State:
-    """Tells eddy the variables after each line. A large state is only read once in an epoch."""
+    """Tells eddy the variables after each line. A large state is only read where a step begins or may end."""
 
     def __init__(self) -> None:
         self.told: object = None
         self.is_stale = True
-        self.epoch = self.items = 0
+        self.epoch = self.items = self.thread = 0
 
     def read(self, frame: FrameType | None, line: int) -> None:
         tree, items = python_state.read()
@@ -155,13 +156,17 @@ class State:
             tell("stale")
         self.is_stale = True
 
-    def follow(self, frame: FrameType, line: int) -> None:
+    def follow(self, frame: FrameType, line: int, may_rest: bool) -> None:
         """This line of the frame has just run; 0: its caller's has."""
         is_first = self.epoch != epoch.value
+        was_alone, self.thread = self.thread == get_ident(), get_ident()  # or another thread may have made the change
         if is_first:
             self.epoch, self.items = epoch.value, 0
         if epoch.value and self.items < STATE_ITEMS:
-            self.read(frame, line)
+            self.read(frame if was_alone else None, line)
+            return
+        if epoch.value and may_rest and self.items < RESTING_ITEMS:
+            self.read(None, 0)
             return
         if is_first and self.is_stale:  # the result of the last step that was watched
             self.read(None, 0)
@@ -219,6 +224,13 @@ class Call:
         self.before: dict[str, str] = {}
         self.is_raising = False
         self.last_line = 0  # the same, also if it is not watched
+        self.is_lasting = not has_written
+
+    def may_rest(self, frame: FrameType, event: str) -> bool:
+        """Returns whether a main loop begins its next pass, or the user's code returns to a library."""
+        if event == "line":
+            return self.is_lasting and frame.f_lineno <= self.last_line
+        return event == "return" and not (frame.f_back and is_users(frame.f_back.f_code))
 
     def end_line(self, frame: FrameType, task: int) -> None:
         changes = [f"{name} = {shorten(value, self.before.get(name, ''))}"
@@ -264,7 +276,7 @@ class Call:
 
     def __call__(self, frame: FrameType, event: str, argument: Any) -> Call:
         if not debugger and event != "call":
-            state.follow(frame, self.last_line)
+            state.follow(frame, self.last_line, self.may_rest(frame, event))
         if event == "line":
             self.last_line = frame.f_lineno
         elif event == "return" and not self.is_awaiting(frame):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import ast
 import os
 import sys
-from collections import deque
+from collections import OrderedDict, deque
 from itertools import islice
 from types import FrameType, FunctionType, MemberDescriptorType, MethodType, ModuleType
 
@@ -98,10 +98,24 @@ def find_temporaries(text: str) -> dict[str, set[str]]:
     return {name: scope.in_loops - scope.kept - shared for name, scope in scopes.items()}
 
 
+def is_special(name: object) -> bool:
+    return isinstance(name, str) and name[:2] == name[-2:] == "__"
+
+
+def function_state(value: object) -> dict[str, Any]:
+    """Returns the attributes of one of the user's functions, and those of its default arguments that can change."""
+    if type(value) is not FunctionType or value.__code__.co_filename not in texts:
+        return {}
+    code, defaults = value.__code__, value.__defaults__ or ()
+    found = dict(zip(code.co_varnames[code.co_argcount - len(defaults):], defaults), **value.__kwdefaults__ or {})
+    found = {name: item for name, item in found.items() if isinstance(item, (dict, list, set, deque, bytearray))}
+    return {**found, **{name: item for name, item in vars(value).items() if not is_special(name)}}
+
+
 def is_definition(name: str, value: object) -> bool:
-    """Returns whether it is a module, a function under its own name, or somebody else's class."""
+    """Returns whether it is a module, a function under its own name and without state, or somebody else's class."""
     if type(value) is FunctionType:
-        return value.__name__ == name
+        return value.__name__ == name and not function_state(value)
     return type(value) is ModuleType or (issubclass(type(value), type) and is_machine(value))
 
 
@@ -110,7 +124,7 @@ def own_variables(path: str, scope: str, variables: dict[str, Any]) -> Iterator[
         temporaries[path] = find_temporaries(texts[path])
     passing = temporaries[path].get(scope, set())
     return ((name, value) for name, value in list(variables.items())
-            if name not in passing and name[:2] != "__" and not is_definition(name, value))
+            if name not in passing and not is_special(name) and not is_definition(name, value))
 
 
 def is_helper(path: str) -> bool:
@@ -152,7 +166,7 @@ def is_machine(value: object) -> bool:
         return not is_own_class(value)  # type: ignore[arg-type]
     if kind is object or kind is ModuleType or (kind.__module__ == "builtins" and callable(value)):
         return True
-    if kind.__name__ in ("Event", "SimpleNamespace"):
+    if kind.__name__ in ("BytesIO", "Event", "Future", "SimpleNamespace", "StringIO", "_local"):
         return False
     return package_of(kind) in MACHINE_MODULES or (package_of(kind) in ("asyncio", "_asyncio")
                                                    and kind.__name__ in MACHINE_CLASSES)
@@ -161,7 +175,13 @@ def is_machine(value: object) -> bool:
 def attributes(value: object) -> Iterator[tuple[str, Any]] | None:
     """Returns None for an object that hides its contents."""
     if issubclass(type(value), type):
-        return ((k, v) for k, v in list(vars(value).items()) if k[:1] != "_" and not hasattr(type(v), "__get__"))
+        hides_own = type(value) is not type  # as the classes of enum and abc do behind "_"
+        return ((k, v) for k, v in list(vars(value).items()) if not is_special(k) and not (hides_own and k[:1] == "_")
+                and (function_state(v) or not hasattr(type(v), "__get__")))
+    if type(value) is FunctionType:
+        return iter(function_state(value).items())
+    if type(value).__module__ in ("_io", "_thread"):
+        return None
     found, has_any = {}, False
     for kind in type(value).__mro__:
         for name, slot in vars(kind).items() if "__slots__" in vars(kind) else ():
@@ -206,7 +226,8 @@ class Reader:
         if type(value) is not FunctionType or value.__code__.co_filename not in texts:
             return False
         read = {name for frame in lasting for name in frame.f_code.co_cellvars}
-        return not read.issuperset(value.__code__.co_freevars)
+        return not read.issuperset(value.__code__.co_freevars) or bool(
+            function_state(value) and value.__globals__.get(value.__name__) is not value)
 
     def key(self, value: object, depth: int) -> str:
         tree = self.read(value, "...", depth)
@@ -232,30 +253,41 @@ class Reader:
 
     def read(self, value: Any, name: str, depth: int) -> Any:
         self.items += 1
-        text, kind = self.leaf(value), type(value)
+        kind = type(value)
+        is_defined_here = kind is FunctionType and name.rpartition(".")[2] == value.__name__
+        text = None if is_defined_here and function_state(value) else self.leaf(value)
         if text is not None:
             return ["opaque", text] if self.hides_variables(value) else text
         if id(value) in self.names:
-            return f"<{self.names[id(value)]}>"
+            return ["reference", id(value), f"<{self.names[id(value)]}>"]
         if depth >= DEPTH_MAX:
             return None
         self.names[id(value)] = name
+        members = attributes(value) if kind not in COLLECTIONS else None
         for base, word in COLLECTIONS.items():
             if issubclass(kind, base):
-                items = dict.items(value) if base is dict else enumerate(base.__iter__(value))
-                tree = self.collect(word, list(islice(items, ITEMS_MAX + 1)), name, depth + 1)
+                tree = self.collect(word, list(islice(items_of(value, base), ITEMS_MAX + 1)), name, depth + 1)
+                own = self.collect("record", members or (), name, depth + 1) if is_own_class(kind) else []
                 del self.names[id(value)]
-                return tree
-        members = attributes(value)
+                return ["record", "", tree, *own[1:]] if own[1:] else tree
         if members is None or issubclass(kind, (*PLAIN, str, bytes)):
             return ["opaque", f"<{kind.__name__}>"]
-        return self.collect("record", members, name, depth + 1)
+        return ["object", id(value), self.collect("record", members, name, depth + 1)]
+
+
+def items_of(value: Any, base: Any) -> Iterable[tuple[Any, Any]]:
+    """Returns the items of a collection in its own order, but without calling a method of the user's."""
+    if base is not dict:
+        return enumerate(base.__iter__(value))
+    return OrderedDict.items(value) if isinstance(value, OrderedDict) else dict.items(value)
 
 
 def words(tree: Any) -> str:
     """Writes a key that is no plain value."""
     if not isinstance(tree, list):
         return tree if isinstance(tree, str) else "..."
+    if tree[0] in ("object", "reference"):
+        return words(tree[2])
     return f"({', '.join(map(words, tree[1:]))})"
 
 

@@ -1,62 +1,34 @@
-/* The layouts are those of jansson_private.h and hashtable.h, which have been the same since version 2.8. */
+/* The layouts are those of jansson_private.h and hashtable.h, from version 2.8 on. */
 #include "c_json.h"
 
 #include <sys/param.h>
 
 #include <inttypes.h>
 #include <jansson.h>
-#include <stdlib.h>
 
-#include "memory.h"
+#include "c_scalar.h"
+#include "harness/value/digest.h"
 
 #define WORD           8
 #define HEAD           (2 * WORD) /* the type and the count of references, with which each value begins */
 #define REFERENCES_MAX ((uint64_t)1 << 32)
-#define BYTES_PER_ITEM 64 /* of text, in the count of work */
 
-const struct datum *
-c_json_unreadable(struct state_reading *r, const struct c_memory *m)
-{
-	return m->is_exhausted ? &datum_unread : datum_opaque(&r->arena, "<unreadable>");
-}
-
-uint64_t
-c_json_length(struct c_memory *m, uint64_t address)
-{
-	uint64_t length = 0;
-	char c;
-
-	while (length <= C_TEXT_MAX && c_memory_read(m, address + length, &c, 1) && c != '\0')
-		length++;
-	return length;
-}
-
-struct datum *
-c_json_text(struct state_reading *r, struct c_memory *m, uint64_t address, uint64_t length)
-{
-	const size_t taken = MIN(length, C_TEXT_MAX);
-	char *bytes = memory_alloc(taken + 1);
-	struct datum *d;
-
-	if (c_memory_read(m, address, bytes, taken)) {
-		d = datum_text(&r->arena, bytes, taken);
-	} else {
-		d = datum_new(&r->arena, DATUM_UNREAD);
-		*d = *c_json_unreadable(r, m);
-	}
-	d->is_partial |= taken < length;
-	r->work += taken / BYTES_PER_ITEM;
-	free(bytes);
-	return d;
-}
-
-/* From version 2.14 on, its length comes before a key. */
+/*
+ * From version 2.14 on, its length comes before a key. The program may have any version, so the memory has to tell. The
+ * first bytes of a key are a length that no string behind them has, and that their block has no room for.
+ */
 static const struct datum *
-read_key(struct state_reading *r, struct c_memory *m, uint64_t address)
+read_key(struct state_reading *r, struct c_memory *m, uint64_t pair, uint64_t address)
 {
-	if (JANSSON_VERSION_HEX >= 0x020e00)
-		return c_json_text(r, m, address + WORD, c_memory_word(m, address));
-	return c_json_text(r, m, address, c_json_length(m, address));
+	const uint64_t length = c_memory_word(m, address), used = address + WORD - pair;
+	const struct c_block block = c_memory_block(m, pair);
+	const bool has_length =
+	    block.size > 0 ? block.size > used && length < block.size - used
+			   : length < UINT32_MAX && c_scalar_length(m, address + WORD) == MIN(length, C_TEXT_MAX + 1);
+
+	if (has_length)
+		return c_scalar_text(r, m, address + WORD, length);
+	return c_scalar_text(r, m, address, c_scalar_length(m, address));
 }
 
 /* The members are in a ring. Each link has two pointers, and then the hash, the value and the key. */
@@ -67,7 +39,7 @@ read_object(struct state_reading *r, struct c_memory *m, uint64_t table, int dep
 	struct datum *d = datum_new(&r->arena, DATUM_MAP);
 
 	for (uint64_t link = c_memory_word(m, ring + WORD); link != ring; link = c_memory_word(m, link + WORD)) {
-		const struct datum *key = read_key(r, m, link + 4 * WORD);
+		const struct datum *key = read_key(r, m, link - 2 * WORD, link + 4 * WORD);
 
 		if (d->count == count || r->work >= r->limit || key->is_partial) {
 			datum_cut(d);
@@ -75,6 +47,8 @@ read_object(struct state_reading *r, struct c_memory *m, uint64_t table, int dep
 		}
 		datum_add(&r->arena, d, key->text, c_json_read(r, m, c_memory_word(m, link + 3 * WORD), depth + 1));
 	}
+	if (d->count < count)
+		datum_cut(d);
 	return d;
 }
 
@@ -86,7 +60,7 @@ read_array(struct state_reading *r, struct c_memory *m, uint64_t array, int dept
 	struct datum *d = datum_new(&r->arena, DATUM_LIST);
 
 	if (count > c_memory_word(m, array))
-		return c_json_unreadable(r, m);
+		return c_scalar_unreadable(r, m);
 	while (d->count < count && r->work < r->limit)
 		datum_add(&r->arena, d, NULL, c_json_read(r, m, c_memory_word(m, items + d->count * WORD), depth + 1));
 	if (d->count < count)
@@ -116,17 +90,18 @@ c_json_read(struct state_reading *r, struct c_memory *m, uint64_t address, int d
 
 	if (++r->work > r->limit || depth > DATUM_DEPTH_MAX)
 		return &datum_unread;
-	if (c_memory_block(m, address) == C_MEMORY_FREED)
+	if (c_memory_block(m, address).kind == BLOCK_FREED)
 		return datum_opaque(&r->arena, "<freed>");
 	if (type > JSON_NULL || (type >= JSON_TRUE ? references != UINT64_MAX : references - 1 >= REFERENCES_MAX))
-		return c_json_unreadable(r, m);
+		return c_scalar_unreadable(r, m);
+	r->digest = digest_number(r->digest, address);
 	switch (type) {
 	case JSON_OBJECT:
 		return read_object(r, m, rest, depth);
 	case JSON_ARRAY:
 		return read_array(r, m, rest, depth);
 	case JSON_STRING:
-		return c_json_text(r, m, c_memory_word(m, rest), c_memory_word(m, rest + WORD));
+		return c_scalar_text(r, m, c_memory_word(m, rest), c_memory_word(m, rest + WORD));
 	case JSON_INTEGER:
 		return datum_leaf(&r->arena, "%" PRId64, (int64_t)c_memory_word(m, rest));
 	case JSON_REAL:

@@ -1,9 +1,10 @@
 /*
- * Reads the variables of a program in C, and all that they point to.
+ * Reads the variables of a program in C, and all that they point to. It goes by types and by the heap, and never by the
+ * name of a variable.
  *
- * A pointer to a block of malloc(3) stands for the items in that block (c_length.h). Structs that point to their own
- * kind, as in a linked list or a tree, become one list. A second pointer to a struct only names it, as "&peers[1]". The
- * reading is partial wherever a pointer cannot be followed to its end.
+ * A pointer to a block of malloc(3) stands for all items that the block has room for. Linked structs become one list
+ * (c_links.h). A second pointer to a struct only names it, as "&peers[1]". Memory of an unknown type is compared as
+ * bytes (c_reach.h). The reading is partial wherever a pointer cannot be followed to its end.
  */
 #ifndef C_READER_H
 #define C_READER_H

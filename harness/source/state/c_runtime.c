@@ -3,6 +3,8 @@
 
 #include "common/runtime/core.h"
 
+const uint64_t c_runtime_size = sizeof(struct node);
+
 struct c_runtime
 c_runtime_find(struct c_memory *m, uint64_t node)
 {

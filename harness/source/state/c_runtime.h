@@ -9,6 +9,8 @@ struct c_runtime {
 	uint64_t program, state, size;
 };
 
+extern const uint64_t c_runtime_size; /* that of a struct node */
+
 /* `node` is the address of its struct node. All is 0 if that cannot be read. */
 struct c_runtime c_runtime_find(struct c_memory *, uint64_t node);
 

@@ -30,6 +30,8 @@ static const char *const kinds[] = {[C_SIGNED] = "signed",
 /* The types of the system that hold nothing of an algorithm, as patterns for their names. */
 static const char *const machine_types[] = {
     "pthread_*", "mtx_t", "cnd_t", "sem_t", "_IO_FILE", "__dirstream", "__jmp_buf_tag", "ucontext_t", NULL};
+/* The structs that the headers of eddy's runtime only declare. */
+static const char *const runtime_types[] = {"node", "request", "task", NULL};
 
 static uint64_t
 number(const char *field)
@@ -39,15 +41,27 @@ number(const char *field)
 
 /* ---- types ------------------------------------------------------------------------ */
 
-static enum c_kind
-kind_of(const char *word, const char *name, const char *path)
+static bool
+matches_any(const char *const *patterns, const char *name)
 {
-	if (strcmp(name, "json_t") == 0)
+	while (*patterns != NULL && fnmatch(*patterns, name, 0) != 0)
+		patterns++;
+	return *patterns != NULL;
+}
+
+/* A type of the user's may have any name. So it also counts where a type is declared. */
+static enum c_kind
+kind_of(const struct image *image, const char *word, const char *name, const char *path)
+{
+	const bool is_declared = strcmp(word, "unknown") == 0;
+
+	if (strcmp(name, "json_t") == 0 && fnmatch("*/jansson.h", path, 0) == 0)
 		return C_JSON;
-	for (const char *const *pattern = machine_types; *pattern != NULL; pattern++)
-		if (fnmatch(*pattern, name, 0) == 0)
-			return C_MACHINE;
-	if (strstr(path, "common/runtime/") != NULL && strcmp(name, "buffer") != 0)
+	if (matches_any(machine_types, name) &&
+	    (is_declared || strstr(path, "/bits/") != NULL || image_begins(path, "/usr/")))
+		return C_MACHINE;
+	if (image->uses_runtime && (is_declared || strstr(path, "common/runtime/") != NULL) &&
+	    matches_any(runtime_types, name))
 		return C_MACHINE;
 	for (enum c_kind kind = C_SIGNED; kind <= C_FUNCTION; kind++)
 		if (strcmp(word, kinds[kind]) == 0)
@@ -92,6 +106,18 @@ add_dimensions(struct image *image, struct c_type *type, char *answer)
 	}
 }
 
+static void
+add_holders(struct image *image, struct c_type *type, uint64_t id)
+{
+	const char *fields[IMAGE_FIELDS];
+	size_t capacity = 0;
+
+	for (char *answer = image_ask(image, "holders %" PRIu64, id); image_next(&answer, fields);) {
+		ARRAY_GROW(type->holders, type->holder_count, capacity);
+		type->holders[type->holder_count++] = number(fields[0]);
+	}
+}
+
 static const struct c_type *
 type_of(struct image *image, uint64_t id)
 {
@@ -106,17 +132,17 @@ type_of(struct image *image, uint64_t id)
 	answer = id != 0 ? image_ask(image, "type %" PRIu64, id) : NULL;
 	if (answer == NULL || !image_next(&answer, fields))
 		return type;
-	*type = (struct c_type){.kind = kind_of(fields[0], fields[4], fields[5]),
-	    .name = fields[4],
-	    .size = number(fields[1]),
-	    .has_const_target = number(fields[3]) != 0};
-	if (type->kind == C_POINTER || type->kind == C_ARRAY)
+	*type = (struct c_type){
+	    .kind = kind_of(image, fields[0], fields[3], fields[4]), .name = fields[3], .size = number(fields[1])};
+	if (type->kind == C_STRUCT)
+		add_holders(image, type, id);
+	if (type->kind == C_POINTER || type->kind == C_ARRAY || type->kind == C_ENUM)
 		type->target = type_of(image, number(fields[2]));
 	if (type->kind == C_ARRAY)
 		add_dimensions(image, type, answer);
 	if (type->kind == C_STRUCT || type->kind == C_UNION || type->kind == C_ENUM)
 		add_members(image, type, answer);
-	if (strcmp(type->name, "json_set") == 0 && strstr(fields[5], "common/json_set.h") != NULL)
+	if (strcmp(type->name, "json_set") == 0 && strstr(fields[4], "common/json_set.h") != NULL)
 		type->count = 1; /* its index only repeats its items */
 	return type;
 }
@@ -132,6 +158,15 @@ c_symbols_is_c(const struct image *image)
 		for (size_t k = 0; k < sizeof(c_languages) / sizeof(c_languages[0]); k++)
 			in_c += image->units[i].language == c_languages[k];
 	return in_c > 0 && in_c == image->unit_count;
+}
+
+bool
+c_symbols_is_optimised(struct image *image)
+{
+	for (size_t i = 0; i < image->unit_count && !image->is_optimised; i++)
+		if (*image_ask(image, "optimised %" PRIu64, image->units[i].number) != '\0')
+			return true;
+	return image->is_optimised;
 }
 
 /* Returns a variable's name. If another one has it already, it gets its function or its file, as in gdb. */
@@ -296,10 +331,12 @@ find_program(struct image *image, uint64_t program)
 struct c_variable
 c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 {
-	const struct c_variable unknown = {.name = "node_state()", .type = type_of(image, 0)};
+	struct c_type *bytes = arena_alloc(&image->execution->arena, sizeof(*bytes));
+	const struct c_variable unknown = {.name = "node_state()", .type = bytes};
 	const size_t own = find_program(image, program);
 	struct c_variable state;
 
+	*bytes = (struct c_type){.kind = C_UNKNOWN, .name = "", .size = size};
 	if (own == image->unit_count)
 		return unknown;
 	state = find_pointer(image, &image->units[own], size, false);

@@ -34,10 +34,11 @@ struct c_type {
 	enum c_kind kind;
 	const char *name;
 	uint64_t size;               /* in bytes; 0 for an array of an unknown length */
-	const struct c_type *target; /* of a pointer, or the items of an array */
-	bool has_const_target;
+	const struct c_type *target; /* of a pointer, the items of an array, or the integer of an enum */
 	struct c_member *members;
 	size_t count;
+	uint64_t *holders; /* the sizes of the structs that begin with this one */
+	size_t holder_count;
 };
 
 /* A variable, or what node_state() returns. */

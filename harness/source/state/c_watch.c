@@ -7,13 +7,15 @@
 
 #include <stdlib.h>
 
+#include "c_frames.h"
 #include "c_reader.h"
 #include "c_runtime.h"
 #include "c_symbols.h"
+#include "common/toolkit/array.h"
 #include "fnv.h"
-#include "harness/source/calls.h"
 #include "harness/value/bisect.h"
 #include "harness/vtime/tracer/processes/processes.h"
+#include "state_limits.h"
 #include "state_steps.h"
 
 /* In the items of struct state_reading. */
@@ -27,16 +29,22 @@ struct layout {
 	struct c_type *globals;  /* NULL: it has not asked yet */
 	struct c_variable state; /* without a type as long as it has not asked */
 	uint64_t state_pointer;  /* as c_symbols_own_runtime() returns it */
+	bool is_optimised;
 	size_t work;
 };
 
 struct watched {
 	struct image *image; /* NULL: none of the node's code has run */
-	pid_t pid;
-	uint64_t node;   /* the address of its struct node; 0: unknown */
-	size_t work;     /* in this step */
-	uint64_t digest; /* of its last reading */
-	bool is_behind;  /* more than one line has run since then */
+	pid_t pid, thread;   /* the thread that has last run */
+	uint64_t node;       /* the address of its struct node; 0: unknown */
+	struct constant {
+		uint64_t start, end;
+	} * constants; /* the parts of files that its process has mapped, and cannot write */
+	size_t constant_count, constant_capacity;
+	struct c_frames frames;
+	size_t gaps;    /* as in its last turn that was watched */
+	size_t work;    /* in this step */
+	bool is_behind; /* more than one line has run since its last reading */
 };
 
 static struct watched *
@@ -53,11 +61,54 @@ layout_of(struct image *image)
 
 /* The thread that has last run may have ended since, so this asks for its process. */
 static bool
-read_page(const void *pid, uint64_t address, void *page)
+read_page(const void *watched, uint64_t address, void *page)
 {
+	const struct watched *w = watched;
 	const struct iovec local = {page, C_MEMORY_PAGE}, remote = {(void *)(uintptr_t)address, C_MEMORY_PAGE};
 
-	return syscall(SYS_process_vm_readv, *(const pid_t *)pid, &local, 1, &remote, 1, 0) == C_MEMORY_PAGE;
+	return syscall(SYS_process_vm_readv, w->pid, &local, 1, &remote, 1, 0) == C_MEMORY_PAGE;
+}
+
+static bool
+is_constant(const void *watched, uint64_t address)
+{
+	const struct watched *w = watched;
+	size_t i;
+
+	BISECT(i, 0, w->constant_count, w->constants[i].end > address);
+	return i < w->constant_count && w->constants[i].start <= address;
+}
+
+static void
+forget(struct watched *w)
+{
+	free(w->constants);
+	c_frames_forget(&w->frames);
+	*w = (struct watched){0};
+}
+
+/* Begins to watch the process of a thread. */
+static void
+adopt(struct watched *w, struct image *image, const struct thread *t)
+{
+	char *maps = thread_proc(t, "maps"), *rest = maps;
+	struct layout *layout = layout_of(image);
+
+	forget(w);
+	w->image = image;
+	w->pid = t->tracee->pid;
+	if (layout->globals == NULL)
+		layout->is_optimised = c_symbols_is_optimised(image);
+	for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
+		struct constant range = {.start = strtoull(line, &line, 16)};
+
+		range.end = *line == '-' ? strtoull(line + 1, &line, 16) : 0;
+		if (!image_begins(line, " r-") || strchr(line, '/') == NULL)
+			continue;
+		ARRAY_GROW(w->constants, w->constant_count, w->constant_capacity);
+		w->constants[w->constant_count++] = range;
+	}
+	free(maps);
 }
 
 /* Asks what it does not know yet, and returns the state with its address. Its type is NULL if the node has none. */
@@ -79,12 +130,25 @@ find_state(struct layout *layout, const struct watched *w, struct c_memory *memo
 	return state;
 }
 
+static void
+note_limits(const struct watched *w, const struct layout *layout)
+{
+	struct execution *x = w->image->execution;
+
+	if (layout->state.type != NULL && layout->state.type->kind == C_UNKNOWN)
+		state_limits_note(x, LIMIT_STATE_TYPE, NULL);
+	if (layout->work >= REPLAY_WORK)
+		state_limits_note(x, LIMIT_WORK, NULL);
+	if (layout->is_optimised)
+		state_limits_note(x, LIMIT_OPTIMISED, NULL);
+}
+
 /* Returns NULL if the process is gone, or eddy has read too much. */
 static struct state_reading *
 read_variables(struct watched *w)
 {
 	struct layout *layout = layout_of(w->image);
-	struct c_memory memory = {.read_page = read_page, .arg = &w->pid};
+	struct c_memory memory = {.read_page = read_page, .is_constant = is_constant, .arg = w};
 	struct state_reading *reading = NULL;
 
 	if (layout->work < REPLAY_WORK && c_memory_read(&memory, w->image->addresses[0], &(char){0}, 1) &&
@@ -96,52 +160,38 @@ read_variables(struct watched *w)
 		reading->work += PAGE_WORK * memory.pages.count;
 		w->work += reading->work;
 		layout->work += reading->work;
+		note_limits(w, layout);
 	}
 	c_memory_free(&memory);
 	return reading;
 }
 
-/* Returns the stack of the node's line that has just run, or an empty one if that is not certain. */
-static struct code_stack
-last_stack(struct execution *x, const struct watched *w, int node)
-{
-	const struct code_step *last = x->step_count > 0 ? &x->steps[x->step_count] : NULL;
-
-	if (w->is_behind || w->image->is_optimised || last == NULL || last->strand->node != node ||
-	    last->turn.number != x->nodes[node].turn.number || last->end == last->first || !last->turn.is_watched)
-		return (struct code_stack){0};
-	return calls_at_last_visit(x);
-}
-
+/* The lines of the stack have made all changes since the last line. */
 static void
-take_reading(struct execution *x, struct watched *w, int node)
+take_reading(struct execution *x, struct watched *w, int node, struct code_stack stack)
 {
 	struct state_reading *reading = read_variables(w);
-	struct code_stack stack = {0};
 
 	if (reading == NULL) {
 		state_steps_abandon(x, node);
+		state_steps_lose(x, node);
 		return;
 	}
-	if (reading->variables->digest != w->digest)
-		stack = last_stack(x, w, node);
-	w->digest = reading->variables->digest;
+	state_steps_see(x, node, reading, w->is_behind || !x->nodes[node].turn.is_watched ? NULL : &stack);
 	w->is_behind = false;
-	state_steps_see(x, node, reading, &stack);
 }
 
 /* A step needs a first reading of its own, unless the last one `is_fresh`. */
 static void
-begin_step(struct execution *x, struct watched *w, int node, const struct trace_message *after, bool is_fresh)
+begin_step(struct execution *x, struct watched *w, int node, bool is_fresh)
 {
-	state_steps_abandon(x, node);
 	if (!is_fresh)
 		state_steps_lose(x, node);
-	state_steps_begin(x, node, after);
+	state_steps_reopen(x, node);
 	w->work = 0;
 	w->is_behind = false;
 	if (!is_fresh)
-		take_reading(x, w, node);
+		take_reading(x, w, node, (struct code_stack){0});
 }
 
 void
@@ -149,10 +199,13 @@ c_watch_begin(struct execution *x, int node)
 {
 	struct watched *w = watched_of(x, node);
 
+	if (x->nodes[node].turn.gaps != w->gaps)
+		c_frames_forget(&w->frames);
+	w->gaps = x->nodes[node].turn.gaps;
 	if (w->image != NULL && w->image->uses_runtime)
 		state_steps_abandon(x, node); /* the runtime will begin its own */
 	else if (w->image != NULL)
-		begin_step(x, w, node, x->nodes[node].turn.after, false);
+		begin_step(x, w, node, false);
 }
 
 /* A node that is slow may read several messages in one turn. So the line tells which one it is. */
@@ -177,6 +230,7 @@ c_watch_runtime(struct image *image, const struct thread *t, int node, bool rece
 {
 	struct execution *x = image->execution;
 	struct watched *w = watched_of(x, node);
+	struct state_inputs inputs = {.has_timer = !receives};
 	bool is_fresh;
 
 	if (!c_symbols_is_c(image))
@@ -184,28 +238,54 @@ c_watch_runtime(struct image *image, const struct thread *t, int node, bool rece
 	c_watch_settle(x, node);
 	is_fresh = state_steps_is_open(x, node) && w->node == t->args[0] && !x->nodes[node].turn.is_start;
 	state_steps_end(x, node);
-	*w = (struct watched){.image = image, .pid = t->tracee->pid, .node = t->args[0], .digest = w->digest};
-	begin_step(x, w, node, receives ? message_at(x, t, node) : NULL, is_fresh);
+	if (w->image != image || w->pid != t->tracee->pid)
+		adopt(w, image, t);
+	w->node = t->args[0];
+	if (receives && (inputs.messages[0] = message_at(x, t, node)) != NULL)
+		inputs.count = 1;
+	state_steps_begin(x, node, &inputs);
+	c_frames_break(&w->frames);
+	begin_step(x, w, node, is_fresh);
 }
 
 void
-c_watch_line(struct image *image, const struct thread *t, int node, bool has_seen_all)
+c_watch_resume(struct execution *x, const struct thread *t, int node)
+{
+	struct watched *w = watched_of(x, node);
+
+	if (w->thread != t->tid && w->thread != 0)
+		c_frames_break(&w->frames);
+	w->thread = t->tid;
+}
+
+void
+c_watch_line(struct image *image, const struct thread *t, int node, struct code_line *line, bool has_seen_all)
 {
 	struct execution *x = image->execution;
 	struct watched *w = watched_of(x, node);
+	const struct layout *layout = layout_of(image);
+	struct code_stack stack = {0};
 
+	if (w->image == NULL && !c_symbols_is_c(image))
+		state_limits_note(x, LIMIT_LANGUAGE, NULL);
 	if (!image->uses_runtime && (w->image != image || w->pid != t->tracee->pid) && c_symbols_is_c(image)) {
-		*w = (struct watched){.image = image, .pid = t->tracee->pid};
-		begin_step(x, w, node, x->nodes[node].turn.after, false);
+		adopt(w, image, t);
+		w->thread = t->tid;
+		begin_step(x, w, node, false);
 	}
-	w->is_behind |= !has_seen_all;
-	if (w->image != image || !state_steps_is_open(x, node))
+	if (w->image != image)
 		return;
-	if (image->is_optimised || x->nodes[node].turn.is_start || w->work > STEP_WORK ||
-	    layout_of(image)->work > LINES_WORK)
+	if (!has_seen_all)
+		c_frames_forget(&w->frames);
+	else if (!layout->is_optimised)
+		stack = c_frames_advance(&w->frames, image, t, line);
+	if (!state_steps_is_open(x, node))
+		return;
+	if (layout->is_optimised || !has_seen_all || x->nodes[node].turn.is_start || w->work > STEP_WORK ||
+	    layout->work > LINES_WORK)
 		w->is_behind = true;
 	else
-		take_reading(x, w, node);
+		take_reading(x, w, node, stack);
 }
 
 void
@@ -214,7 +294,7 @@ c_watch_settle(struct execution *x, int node)
 	struct watched *w = watched_of(x, node);
 
 	if (w->image != NULL && state_steps_is_open(x, node))
-		take_reading(x, w, node);
+		take_reading(x, w, node, c_frames_leave(&w->frames));
 }
 
 void
@@ -229,6 +309,6 @@ c_watch_end(struct execution *x, int node)
 void
 c_watch_forget(struct execution *x, int node)
 {
-	*watched_of(x, node) = (struct watched){0};
+	forget(watched_of(x, node));
 }
 #endif

@@ -12,8 +12,10 @@
 void c_watch_begin(struct execution *, int node);
 /* For a thread at the beginning of one of these two functions, with its registers loaded. */
 void c_watch_runtime(struct image *, const struct thread *, int node, bool receives);
+/* To be called each time before a thread runs. */
+void c_watch_resume(struct execution *, const struct thread *, int node);
 /* For a thread that is about to run a line. `has_seen_all`: no line has run unseen since the last visit. */
-void c_watch_line(struct image *, const struct thread *, int node, bool has_seen_all);
+void c_watch_line(struct image *, const struct thread *, int node, struct code_line *, bool has_seen_all);
 /* To be called before a step ends, while the process is still there. */
 void c_watch_settle(struct execution *, int node);
 /* The same for a node that gets a fatal signal, exits, or describes or frees its state. That ends its step. */

@@ -1,4 +1,4 @@
-/* Builds the trees, and writes them for people. */
+/* Builds the trees. */
 #include "datum.h"
 
 #include <sys/param.h>
@@ -7,13 +7,9 @@
 
 #include "fnv.h"
 #include "harness/value/digest.h"
-#include "harness/value/excerpt.h"
 #include "memory.h"
 
-#define ROOM_MIN 12 /* for an item */
-
 const struct datum datum_unread = {.kind = DATUM_UNREAD, .is_partial = true};
-const struct datum datum_unset = {.kind = DATUM_LEAF, .text = "<unset>", .digest = DATUM_LEAF};
 
 struct datum *
 datum_new(struct arena *arena, enum datum_kind kind)
@@ -63,6 +59,25 @@ character_length(const unsigned char *bytes, size_t left)
 	return length;
 }
 
+bool
+datum_is_text(const char *bytes, size_t length)
+{
+	for (size_t i = 0; i < length;) {
+		const size_t character = character_length((const unsigned char *)bytes + i, length - i);
+
+		if (character == 0 && bytes[i] != '\t' && bytes[i] != '\n' && bytes[i] != '\r')
+			return false;
+		i += MAX(character, 1);
+	}
+	return true;
+}
+
+struct datum *
+datum_char(struct arena *arena, char c)
+{
+	return c > ' ' && c <= '~' ? datum_leaf(arena, "%d '%c'", c, c) : datum_leaf(arena, "%d", c);
+}
+
 struct datum *
 datum_text(struct arena *arena, const char *bytes, size_t length)
 {
@@ -110,6 +125,29 @@ datum_cut(struct datum *d)
 	d->is_cut = d->is_partial = true;
 }
 
+const struct datum *
+datum_slot(const struct datum *d, size_t index)
+{
+	return index < d->count ? d->items[index].value : d->rest;
+}
+
+/* Among unset items, a zero was written on purpose. */
+bool
+datum_is_blank(const struct datum *slots, const struct datum *item)
+{
+	return item->is_unset || item == slots->rest;
+}
+
+struct datum_path *
+datum_path_to(
+    struct arena *arena, const struct datum_path *before, const struct datum *in, const char *key, size_t index)
+{
+	struct datum_path *path = arena_alloc(arena, sizeof(*path));
+
+	*path = (struct datum_path){before, in, key, index, before->depth + !in->is_single};
+	return path;
+}
+
 /* ---- from a probe ----------------------------------------------------------------- */
 
 static enum datum_kind
@@ -124,19 +162,37 @@ kind_named(const struct value *name)
 	return DATUM_UNREAD;
 }
 
-static const struct datum *
-of_value(struct arena *arena, const struct value *v, int depth)
-{
-	struct datum *d;
+static const struct datum *of_value(struct state_reading *, const struct value *, int depth);
 
-	if (v->type == VALUE_STRING)
-		return datum_leaf(arena, "%s", v->text);
-	if (value_is_pair(v) && value_is_string(v->items[0], "opaque") && v->items[1]->type == VALUE_STRING)
-		return datum_opaque(arena, v->items[1]->text);
-	if (depth > DATUM_DEPTH_MAX || !value_is_sequence(v) || v->count == 0 ||
-	    kind_named(v->items[0]) == DATUM_UNREAD)
-		return &datum_unread;
-	d = datum_new(arena, kind_named(v->items[0]));
+/* An object comes before the references to it, but may have some in itself. */
+static const struct datum *
+of_object(struct state_reading *r, const struct value *v, int depth)
+{
+	const uint64_t id = (uint64_t)v->items[1]->integer;
+	int64_t *place = number_map_add(&r->objects, id, 0);
+	const struct datum **record;
+	struct datum *d = datum_new(&r->arena, DATUM_UNREAD);
+
+	if (*place == 0)
+		*place = (int64_t)(intptr_t)arena_zero(&r->arena, sizeof(struct datum *));
+	record = (const struct datum **)(intptr_t)*place;
+	*d = *of_value(r, v->items[2], depth + 1);
+	d->address = id;
+	d->is_reference = d->kind == DATUM_LEAF;
+	if (d->is_reference) {
+		d->digest = digest_number(DATUM_LEAF, id);
+		d->target = record;
+	} else {
+		*record = d;
+	}
+	return d;
+}
+
+static const struct datum *
+of_collection(struct state_reading *r, const struct value *v, int depth)
+{
+	struct datum *d = datum_new(&r->arena, kind_named(v->items[0]));
+
 	for (size_t i = 1; i < v->count && !d->is_cut; i++) {
 		const struct value *key = d->kind != DATUM_LIST ? v->items[i] : NULL;
 
@@ -144,90 +200,28 @@ of_value(struct arena *arena, const struct value *v, int depth)
 		if (i == v->count || v->items[i]->type == VALUE_BOOL || (key != NULL && key->type != VALUE_STRING))
 			datum_cut(d);
 		else
-			datum_add(arena, d, key != NULL ? arena_printf(arena, "%s", key->text) : NULL,
-			    of_value(arena, v->items[i], depth + 1));
+			datum_add(&r->arena, d, key != NULL ? arena_printf(&r->arena, "%s", key->text) : NULL,
+			    of_value(r, v->items[i], depth + 1));
 	}
+	for (size_t i = 0; d->kind == DATUM_MAP && i < d->count; i++)
+		r->digest = fnv_text(r->digest, d->items[i].key);
+	r->is_too_large |= d->is_cut;
 	return d;
 }
 
-const struct datum *
-datum_of_value(struct arena *arena, const struct value *v)
+static const struct datum *
+of_value(struct state_reading *r, const struct value *v, int depth)
 {
-	return of_value(arena, v, 0);
-}
-
-/* ---- words ------------------------------------------------------------------------ */
-
-static void
-write_items(struct buffer *to, const struct datum *d, size_t room, size_t first)
-{
-	const size_t end = to->length + room;
-	size_t i = first;
-
-	buffer_append_string(to, first > 0 ? "..., " : "");
-	for (; i < d->count; i++) {
-		const size_t before = to->length;
-
-		buffer_append_string(to, i > first ? ", " : "");
-		if (d->kind == DATUM_RECORD || d->kind == DATUM_MAP) {
-			excerpt_text(to, d->items[i].key, strlen(d->items[i].key), MAX(room / 2, 2 * ROOM_MIN));
-			buffer_append_string(to, ": ");
-		}
-		datum_write(to, d->items[i].value, MAX(end - MIN(to->length, end), ROOM_MIN), 0);
-		if (i > first && to->length > end) {
-			to->length = before;
-			break;
-		}
-	}
-	if (i < d->count || d->is_cut)
-		buffer_append_string(to, i > first ? ", ..." : "...");
-}
-
-void
-datum_write(struct buffer *to, const struct datum *d, size_t room, size_t focus)
-{
-	const char *brackets = d->kind == DATUM_LIST || d->kind == DATUM_SLOTS ? "[]" : "{}";
-	const size_t before = to->length + 1;
-
-	if (d->kind == DATUM_UNREAD) {
-		buffer_append_string(to, "...");
-	} else if (d->kind == DATUM_LEAF) {
-		excerpt_text(to, d->text, strlen(d->text), MAX(room, 2 * ROOM_MIN));
-	} else {
-		buffer_append_char(to, brackets[0]);
-		write_items(to, d, room, 0);
-		if (focus > 0 && d->count > 0 && to->bytes[to->length - 1] == '.') {
-			to->length = before;
-			write_items(to, d, room, MIN(focus, d->count - 1));
-		}
-		buffer_append_char(to, brackets[1]);
-	}
-}
-
-void
-datum_write_step(struct buffer *name, const struct datum *d, const char *key, size_t index)
-{
-	if (d->kind == DATUM_RECORD) {
-		buffer_printf(name, "%s%s", name->length == 0 ? "" : d->is_behind_pointer ? "->" : ".", key);
-	} else if (key != NULL) {
-		buffer_append_char(name, '[');
-		excerpt_text(name, key, strlen(key), 3 * ROOM_MIN);
-		buffer_append_char(name, ']');
-	} else {
-		buffer_printf(name, "[%zu]", index);
-	}
-}
-
-void
-datum_write_unread(struct buffer *name, const struct datum *d)
-{
-	for (size_t i = 0; i < d->count && !d->is_cut; i++) {
-		if (d->items[i].value->is_partial) {
-			datum_write_step(name, d, d->items[i].key, i);
-			datum_write_unread(name, d->items[i].value);
-			return;
-		}
-	}
+	if (v->type == VALUE_STRING)
+		return datum_leaf(&r->arena, "%s", v->text);
+	if (depth > 2 * DATUM_DEPTH_MAX || !value_is_sequence(v) || v->count == 0)
+		return &datum_unread;
+	if (v->count == 2 && value_is_string(v->items[0], "opaque") && v->items[1]->type == VALUE_STRING)
+		return datum_opaque(&r->arena, v->items[1]->text);
+	if (v->count == 3 && v->items[1]->type == VALUE_INT &&
+	    (value_is_string(v->items[0], "object") || value_is_string(v->items[0], "reference")))
+		return of_object(r, v, depth);
+	return kind_named(v->items[0]) != DATUM_UNREAD ? of_collection(r, v, depth) : &datum_unread;
 }
 
 /* ---- readings --------------------------------------------------------------------- */
@@ -244,6 +238,23 @@ state_reading_new(void)
 }
 
 struct state_reading *
+state_reading_of_value(const struct value *v)
+{
+	struct state_reading *r = state_reading_new();
+
+	r->variables = of_value(r, v, 0);
+	r->digest = digest_number(r->digest, r->variables->digest);
+	number_map_free(&r->objects);
+	return r;
+}
+
+bool
+state_reading_is_partial(const struct state_reading *r)
+{
+	return r->variables->is_partial || r->unbounded != NULL || r->is_too_large;
+}
+
+struct state_reading *
 state_reading_keep(struct state_reading *r)
 {
 	if (r != NULL)
@@ -257,5 +268,6 @@ state_reading_drop(struct state_reading *r)
 	if (r == NULL || --r->users > 0)
 		return;
 	arena_free(&r->arena);
+	free(r->unnamed);
 	free(r);
 }

@@ -7,9 +7,11 @@
 
 #include "common/toolkit/array.h"
 #include "harness/value/bisect.h"
+#include "state_noise.h"
 
 #define COLUMNS      92 /* of a line with its place */
 #define STEP_LINES   3
+#define OTHER_ROWS   2 /* a step with more other inputs only counts them */
 #define REPEAT_STEPS 3 /* of a node for a row that is repeated: the first ones, and the last */
 
 enum role {
@@ -17,10 +19,11 @@ enum role {
 	ROLE_REQUEST, /* it has got the row's message, */
 	ROLE_REPLY,   /* or the reply to that */
 	ROLE_TIMER,   /* it has run on a timer after the row, and has sent none that is shown */
+	ROLE_RESTART, /* it has started again, and the changes are what it has forgotten */
 };
 
 struct placed {
-	const struct value *step;
+	const struct value *step, *changes; /* those that are shown */
 	const char *node;
 	enum role role;
 	const struct trace_message *message; /* NULL for ROLE_TIMER */
@@ -49,12 +52,6 @@ struct writer {
 	size_t step, last_step; /* the first line of the step that is being written, and of the one before it */
 	bool is_last_plain;     /* that one is the first arrival of the row's message */
 };
-
-static const struct value *
-changes_of(const struct placed *p)
-{
-	return evidence_field(p->step, "changed");
-}
 
 /* ---- the row of a step --------------------------------------------------------------- */
 
@@ -88,6 +85,21 @@ index_before(const struct explanation *e, int64_t time_ns)
 	return i < e->row_count || e->is_whole ? i - 1 : SIZE_MAX;
 }
 
+/* The row of a kill may also stand for the restart. */
+static size_t
+place_restart(const struct explanation *e, const size_t *indices, const struct trace_message *init)
+{
+	const struct op *kill = evidence_kill(&(struct evidence){.history = e->transcript.history},
+	    trace_name(e->transcript.trace, init->dest), INT64_MIN, init->sent_ns);
+
+	if (index_of(e, indices, init) != SIZE_MAX)
+		return index_of(e, indices, init);
+	for (size_t i = 0; i < e->row_count && kill != NULL; i++)
+		if (e->rows[i].shown != NULL && e->transcript.rows[e->rows[i].shown->number].op == kill)
+			return i;
+	return SIZE_MAX;
+}
+
 static size_t
 place_step(const struct explanation *e, const size_t *indices, struct placed *p)
 {
@@ -98,7 +110,10 @@ place_step(const struct explanation *e, const size_t *indices, struct placed *p)
 		if ((p->message = message_with(trace, evidence_field(p->step, "after"))) == NULL)
 			return SIZE_MAX;
 		p->role = transcript_entry(&e->transcript, p->message)->request != NULL ? ROLE_REPLY : ROLE_REQUEST;
-		return index_of(e, indices, p->message);
+		if (value_get(p->step, "restart") == NULL)
+			return index_of(e, indices, p->message);
+		p->role = ROLE_RESTART;
+		return place_restart(e, indices, p->message);
 	}
 	p->role = ROLE_SENDS;
 	for (size_t i = 0; i < evidence_length(sent); i++)
@@ -116,15 +131,25 @@ is_alike(const struct placed *a, const struct placed *b)
 	return a->role == b->role && strcmp(a->node, b->node) == 0;
 }
 
-static void
+/* Returns whether a row gets lines. The set-up only does if it has failed. */
+static bool
+has_lines(const struct explanation *e, size_t index)
+{
+	return index != SIZE_MAX &&
+	       (e->rows[index].time_ns >= 0 || e->is_whole || explanation_is_witness(&e->rows[index]));
+}
+
+/* Returns whether the step has a row. */
+static bool
 add_step(struct explanation *e, struct row_steps *rows, const size_t *indices, const struct value *step)
 {
-	struct placed p = {.step = step, .node = evidence_text(step, "node")};
+	struct placed p = {
+	    .step = step, .changes = evidence_field(step, "changed"), .node = evidence_text(step, "node")};
 	const size_t index = place_step(e, indices, &p);
 	struct row_steps *row;
 
-	if (index == SIZE_MAX)
-		return;
+	if (!has_lines(e, index))
+		return false;
 	row = &rows[index];
 	if (p.message != NULL)
 		p.is_repeat = transcript_entry(&e->transcript, p.message)->row != e->rows[index].shown->number;
@@ -132,6 +157,24 @@ add_step(struct explanation *e, struct row_steps *rows, const size_t *indices, c
 		p.is_repeat = is_alike(&row->items[i], &p) && row->items[i].message == p.message;
 	ARRAY_GROW(row->items, row->count, row->capacity);
 	row->items[row->count++] = p;
+	return true;
+}
+
+/* A variable that holds the latest input or output only repeats the rows. */
+static void
+leave_out_noise(struct explanation *e, struct placed *p, const struct value *noise)
+{
+	struct arena *arena = &e->arena;
+	struct value *kept = value_collection(arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < evidence_length(p->changes); i++) {
+		const struct value *change = evidence_item(p->changes, i);
+
+		if (value_get(change, "holds-message") == NULL &&
+		    (p->role == ROLE_RESTART || !state_noise_has(noise, &e->finding, change)))
+			value_push(arena, kept, change);
+	}
+	p->changes = kept;
 }
 
 /* ---- lines -------------------------------------------------------------------------- */
@@ -197,31 +240,59 @@ finish_lines(const struct writer *w)
 	return next;
 }
 
+/* Returns the other inputs that a step may have worked on, as "row 9 or a timer", or NULL. */
+static const char *
+others_of(const struct writer *w, const struct placed *p)
+{
+	const struct value *ids = evidence_field(p->step, "or-after");
+	const struct transcript *t = &w->e->transcript;
+	const size_t count = evidence_length(ids) + (size_t)evidence_number(p->step, "or-earlier");
+	const char *others = NULL;
+
+	for (size_t i = 0; i < evidence_length(ids) && count <= OTHER_ROWS; i++) {
+		const struct trace_message *m = message_with(t->trace, evidence_item(ids, i));
+		const size_t row = m != NULL ? transcript_entry(t, m)->row : 0;
+
+		others =
+		    words_join(w->arena, others, " or ", row != 0 ? arena_printf(w->arena, "row %zu", row) : "init");
+	}
+	if (count > OTHER_ROWS)
+		others = arena_printf(w->arena, "%zu earlier messages", count);
+	if (value_get(p->step, "or-timer") != NULL)
+		others = words_join(w->arena, others, " or ", "a timer");
+	return others;
+}
+
 static const char *
 who_of(const struct writer *w, const struct placed *p, bool has_time)
 {
-	const char *who = p->node;
+	const char *who = p->node, *others = others_of(w, p);
 
 	if (p->role == ROLE_TIMER)
 		who = arena_printf(w->arena, "%s on a timer", p->node);
+	else if (p->role == ROLE_RESTART && w->e->transcript.rows[w->number].kind != TRANSCRIPT_RESTART)
+		who = arena_printf(w->arena, "%s after its restart", p->node);
 	else if (p->role == ROLE_REPLY && w->e->transcript.rows[w->number].message_count > 1)
 		who = arena_printf(
 		    w->arena, "%s at %s's reply", p->node, trace_name(w->e->transcript.trace, p->message->src));
 	else if (p->role == ROLE_REPLY)
 		who = arena_printf(w->arena, "%s at the reply", p->node);
-	if (!has_time || evidence_number(p->step, "time") < 0)
-		return who;
-	return arena_printf(w->arena, "%s at %s", who, words_time(w->arena, evidence_number(p->step, "time")));
+	if (has_time && evidence_number(p->step, "time") >= 0)
+		who = arena_printf(w->arena, "%s at %s", who, words_time(w->arena, evidence_number(p->step, "time")));
+	return others != NULL ? arena_printf(w->arena, "%s (for this or %s)", who, others) : who;
 }
 
-/* Returns "node.c:12, 14" for "node.c:12" and "node.c:14". Returns NULL if two changes cannot share a line. */
+/*
+ * Returns "node.c:12, 14" for "node.c:12" and "node.c:14". Returns NULL if two changes cannot share a line. One that
+ * several lines have made shares only with its like.
+ */
 static const char *
 join_places(struct arena *arena, const char *places, const char *place)
 {
 	const size_t file = strcspn(place, ":") + 1;
 	const char *last = strrchr(places, ' ') != NULL ? strrchr(places, ' ') + 1 : places + MIN(file, strlen(places));
 
-	if (*places == '\0' || *place == '\0' || file > strlen(place))
+	if (*places == '\0' || *place == '\0' || file > strlen(place) || strchr(place + file, ',') != NULL)
 		return strcmp(places, place) == 0 ? places : NULL;
 	if (strncmp(places, place, file) != 0)
 		return NULL;
@@ -266,9 +337,10 @@ static void
 add_changes(struct writer *w, const struct placed *p, const struct value *changes)
 {
 	const char *who = who_of(w, p, p->is_repeat || p->role == ROLE_TIMER);
+	const bool shows_all = w->e->is_whole || p->role == ROLE_RESTART;
 	size_t next = 0, more;
 
-	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || w->e->is_whole); line++)
+	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || shows_all); line++)
 		add_packed(w, strlen(line == 0 ? who : "  "), changes, &next);
 	more = evidence_length(changes) - next + (size_t)evidence_number(p->step, "more");
 	if (more > 0 && next > 0)
@@ -287,7 +359,7 @@ count_alike(const struct row_steps *row, const struct placed *p, bool behind)
 
 	for (const struct placed *other = behind ? p + 1 : row->items; other < (behind ? row->items + row->count : p);
 	     other++)
-		count += is_alike(other, p) && evidence_length(changes_of(other)) > 0;
+		count += is_alike(other, p) && evidence_length(other->changes) > 0;
 	return count;
 }
 
@@ -297,14 +369,14 @@ lasting_changes(struct arena *arena, const struct row_steps *row, const struct p
 {
 	struct value *lasting = value_collection(arena, VALUE_VECTOR);
 
-	for (size_t i = 0; i < evidence_length(changes_of(p)); i++) {
-		const struct value *change = evidence_item(changes_of(p), i);
+	for (size_t i = 0; i < evidence_length(p->changes); i++) {
+		const struct value *change = evidence_item(p->changes, i);
 		bool is_last = true;
 
 		for (const struct placed *later = p + 1; is_last && later < row->items + row->count; later++)
-			for (size_t k = 0; is_alike(later, p) && k < evidence_length(changes_of(later)); k++)
+			for (size_t k = 0; is_alike(later, p) && k < evidence_length(later->changes); k++)
 				is_last &= strcmp(evidence_text(change, "name"),
-					       evidence_text(evidence_item(changes_of(later), k), "name")) != 0;
+					       evidence_text(evidence_item(later->changes, k), "name")) != 0;
 		if (is_last)
 			value_push(arena, lasting, change);
 	}
@@ -330,14 +402,48 @@ count_arrivals(const struct explanation *e, size_t number, const struct placed *
 	return count;
 }
 
-/* A bare question, a bare acknowledgement, and a reply that is only passed on, are not meant to change anything. */
+/* A reply is one, and so is any message that goes back to the sender of its cause. */
 static bool
-brings_news(const struct transcript *t, const struct placed *p)
+is_answer(const struct transcript *t, const struct placed *p)
 {
+	const struct trace_message *cause = trace_cause(t->trace, p->message);
+
+	return p->role == ROLE_REPLY || (cause != NULL && cause->src == p->message->dest);
+}
+
+static bool
+has_value_of_finding(const struct writer *w, const struct trace_message *m)
+{
+	struct buffer fields = {0};
+	bool has_value;
+
+	for (size_t i = 0; i < trace_field_count(m); i++) {
+		if (!trace_is_envelope(trace_field_name(m, i)->text))
+			json_write(&fields, evidence_field(m->body, trace_field_name(m, i)->text));
+		buffer_append_char(&fields, ' ');
+	}
+	has_value = state_noise_has_value(&w->e->finding, buffer_string(&fields));
+	buffer_free(&fields);
+	return has_value;
+}
+
+/*
+ * A bare question, an acknowledgement, and a reply that is only passed on, are not meant to change anything. An answer
+ * is more than an acknowledgement if it brings a value of the finding that its cause did not have.
+ */
+static bool
+brings_news(const struct writer *w, const struct placed *p)
+{
+	const struct transcript *t = &w->e->transcript;
+	const struct trace_message *cause;
 	bool has_fields = false;
 
 	if ((p->role != ROLE_REQUEST && p->role != ROLE_REPLY) ||
 	    t->trace->endpoints[p->message->src].kind != ENDPOINT_NODE)
+		return false;
+	cause = p->role == ROLE_REPLY ? transcript_entry(t, p->message)->request : trace_cause(t->trace, p->message);
+	if (!w->e->is_whole && is_answer(t, p) &&
+	    (!has_value_of_finding(w, p->message) || has_value_of_finding(w, cause)))
 		return false;
 	for (size_t i = 0; i < trace_field_count(p->message); i++)
 		has_fields |= !trace_is_envelope(trace_field_name(p->message, i)->text);
@@ -354,7 +460,7 @@ add_quiet(struct writer *w, const struct row_steps *row, const struct placed *p)
 	const char *words = evidence_text(p->step, "quiet");
 	size_t same = 0;
 
-	if (*words == '\0' || !brings_news(&w->e->transcript, p))
+	if (*words == '\0' || !brings_news(w, p))
 		return;
 	for (const struct placed *other = row->items; other < row->items + row->count; other++) {
 		if (!is_alike(other, p) || strcmp(evidence_text(other->step, "quiet"), words) != 0)
@@ -381,7 +487,7 @@ write_row(struct writer *w, const struct row_steps *row)
 	for (const struct placed *p = row->items; p < row->items + row->count; p++) {
 		size_t before, behind;
 
-		if (evidence_length(changes_of(p)) == 0) {
+		if (evidence_length(p->changes) == 0) {
 			add_quiet(w, row, p);
 			continue;
 		}
@@ -389,8 +495,8 @@ write_row(struct writer *w, const struct row_steps *row)
 		behind = count_alike(row, p, true);
 		if (p->role == ROLE_TIMER && !w->e->is_whole)
 			add_changes(w, p, lasting_changes(w->arena, row, p));
-		else if (w->e->is_whole || before + 1 < REPEAT_STEPS || behind == 0)
-			add_changes(w, p, changes_of(p));
+		else if (w->e->is_whole || p->role == ROLE_RESTART || before + 1 < REPEAT_STEPS || behind == 0)
+			add_changes(w, p, p->changes);
 		else if (before + 1 == REPEAT_STEPS)
 			add_omission(w, p, behind);
 	}
@@ -408,14 +514,31 @@ has_one_file(const struct value *files)
 	return count == 1;
 }
 
+/* Returns the sentence that names the variables which are left out, or NULL. */
+static const char *
+noise_words(struct arena *arena, const struct value *noise)
+{
+	const char **names = arena_alloc(arena, noise->count * sizeof(*names));
+
+	for (size_t i = 0; i < noise->count; i++)
+		names[i] = noise->items[i]->text;
+	if (noise->count == 0)
+		return NULL;
+	return arena_printf(arena, "Only --transcript follows %s, which %s in most steps.",
+	    words_list(arena, names, noise->count), noise->count == 1 ? "changes" : "change");
+}
+
 void
 state_rows_attach(struct explanation *e, const struct value *source)
 {
-	const struct value *steps = value_get(source, "changes");
+	const struct value *steps = value_get(source, "changes"), *noise = &value_nil;
 	const bool is_one_file = has_one_file(value_get(source, "files"));
+	struct value *shown = value_collection(&e->arena, VALUE_VECTOR);
 	struct row_steps *rows;
 	size_t *indices;
 
+	e->state_note = words_join(
+	    &e->arena, evidence_text(source, "limit"), " ", e->is_whole ? evidence_text(source, "minor-limit") : NULL);
 	if (evidence_length(steps) == 0 || e->row_count == 0)
 		return;
 	rows = memory_zero(e->row_count * sizeof(*rows));
@@ -424,14 +547,20 @@ state_rows_attach(struct explanation *e, const struct value *source)
 		if (e->rows[i].shown != NULL)
 			indices[e->rows[i].shown->number] = i + 1;
 	for (size_t i = 0; i < evidence_length(steps); i++)
-		add_step(e, rows, indices, evidence_item(steps, i));
+		if (add_step(e, rows, indices, evidence_item(steps, i)) &&
+		    value_get(evidence_item(steps, i), "restart") == NULL)
+			value_push(&e->arena, shown, evidence_item(steps, i));
+	if (!e->is_whole) {
+		noise = state_noise_find(e, shown);
+		e->state_note = words_join(&e->arena, noise_words(&e->arena, noise), " ", e->state_note);
+	}
 	for (size_t i = 0; i < e->row_count; i++) {
-		if (rows[i].count > 0 &&
-		    (e->rows[i].time_ns >= 0 || e->is_whole || explanation_is_witness(&e->rows[i])))
-			write_row(
-			    &(struct writer){
-				.e = e, .arena = &e->arena, .row = &e->rows[i], .has_one_file = is_one_file},
-			    &rows[i]);
+		struct writer writer = {.e = e, .arena = &e->arena, .row = &e->rows[i], .has_one_file = is_one_file};
+
+		for (size_t k = 0; k < rows[i].count && !e->is_whole; k++)
+			leave_out_noise(e, &rows[i].items[k], noise);
+		if (rows[i].count > 0)
+			write_row(&writer, &rows[i]);
 		free(rows[i].items);
 	}
 	free(indices);

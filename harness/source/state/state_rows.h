@@ -9,7 +9,7 @@
 
 #include "harness/explain/explanation.h"
 
-/* Sets the `changes` of the rows from the map of source.json, which may be NULL or damaged. */
+/* Sets the `changes` of the rows and the `state_note` from the map of source.json, which may be NULL or damaged. */
 void state_rows_attach(struct explanation *, const struct value *source);
 
 #endif

@@ -4,29 +4,26 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
-#include "datum_changes.h"
+#include "datum_words.h"
 #include "fnv.h"
-#include "harness/explain/words.h"
+#include "state_limits.h"
+#include "state_lines.h"
 
-/* A line that has changed a variable. */
-struct writer {
-	const char *name;
-	const struct code_line *line; /* NULL: unknown */
-	const struct writer *earlier;
-};
+#define READINGS_MAX 1000 /* of one step. Then the last one is replaced, and its line is unknown */
 
 struct state_step {
 	size_t number;
 	int node;
 	struct code_turn turn;
-	const struct trace_message *after;
-	struct state_reading *before; /* NULL: unknown so far */
-	struct arena arena;
-	const struct writer *writers;
+	struct state_inputs inputs;
+	struct line_reading *readings; /* the one before the step, and each that differs from the last */
+	size_t count, capacity;
 };
 
 struct node_states {
 	struct state_reading *now; /* NULL: unknown */
+	size_t gaps;               /* those of its node (execution.h) at that reading */
+	struct state_inputs inputs;
 	struct state_step *open;
 	struct state_step *unsettled; /* it has ended while the variables were unknown */
 	bool has_started;
@@ -39,10 +36,11 @@ struct state_log {
 		size_t number;
 		const struct trace_message *after;
 		struct value *map, *sent;
-		const char *quiet; /* says that it has changed nothing; NULL: it has */
+		const char *quiet; /* says that it has changed no variable; NULL: it has, or that is unknown */
 		bool is_exact;     /* its node has a runtime, and no threads */
 	} * steps;
 	size_t count, capacity;
+	struct number_map shared; /* the ids of the messages that were not done when the next step began */
 };
 
 static struct node_states *
@@ -57,16 +55,30 @@ log_of(struct execution *x)
 	return execution_object(x, fnv_text(0, "state log"), sizeof(struct state_log));
 }
 
+static void
+drop_readings(struct state_step *step)
+{
+	while (step->count > 0)
+		state_reading_drop(step->readings[--step->count].reading);
+}
+
 /* It ignores NULL. */
 static void
 discard(struct state_step **step)
 {
 	if (*step == NULL)
 		return;
-	state_reading_drop((*step)->before);
-	arena_free(&(*step)->arena);
+	drop_readings(*step);
+	free((*step)->readings);
 	free(*step);
 	*step = NULL;
+}
+
+/* Returns the latest message of a step, or NULL. */
+static const struct trace_message *
+message_of(const struct state_step *step)
+{
+	return step->inputs.count > 0 ? step->inputs.messages[step->inputs.count - 1] : NULL;
 }
 
 /* ---- the lines that have changed something ------------------------------------------- */
@@ -86,122 +98,175 @@ line_to_name(const struct code_stack *stack)
 	return stack->frames[i];
 }
 
+/* The reading may be NULL. */
 static void
-note_writer(struct state_step *step, const char *name, const struct code_line *line)
+add_reading(struct state_step *step, struct state_reading *reading, const struct code_line *line)
 {
-	struct writer *writer = arena_alloc(&step->arena, sizeof(*writer));
-
-	*writer = (struct writer){name, line, step->writers};
-	step->writers = writer;
+	if (reading == NULL || (step->count > 0 && step->readings[step->count - 1].reading->digest == reading->digest))
+		return;
+	if (step->count == READINGS_MAX) {
+		state_reading_drop(step->readings[--step->count].reading);
+		line = NULL;
+	}
+	ARRAY_GROW(step->readings, step->count, step->capacity);
+	step->readings[step->count++] = (struct line_reading){state_reading_keep(reading), line};
 }
 
+/* Several lines are named as "node.c:12, 14", if they are in one file. */
 static void
-note_writers(struct state_step *step, const struct state_reading *old, const struct state_reading *new,
-    const struct code_line *line)
+put_place(struct execution *x, struct value *map, struct state_lines lines)
 {
-	const struct datum_changes changes = datum_changes_find(&step->arena, old->variables, new->variables);
+	const struct code_function *function = lines.count > 0 ? lines.items[0]->function : NULL;
+	const char *place = lines.count > 0 ? execution_place(x, lines.items[0]) : NULL;
+	bool is_one_function = true;
 
-	if (changes.more > 0)
-		step->writers = NULL;
-	for (size_t i = 0; i < changes.count; i++)
-		note_writer(step, changes.items[i].name, line);
-}
-
-static const struct code_line *
-last_writer(const struct state_step *step, const char *name)
-{
-	const struct writer *writer = step->writers;
-
-	while (writer != NULL && !datum_changes_overlap(writer->name, name))
-		writer = writer->earlier;
-	return writer != NULL ? writer->line : NULL;
+	for (size_t i = 1; i < lines.count; i++) {
+		if (lines.items[i]->function->file != function->file)
+			return;
+		is_one_function &= lines.items[i]->function == function;
+		place = arena_printf(&x->arena, "%s, %d", place, lines.items[i]->number);
+	}
+	if (place != NULL)
+		value_put_string(&x->arena, map, "place", value_string(&x->arena, place));
+	if (place != NULL && is_one_function)
+		value_put_string(&x->arena, map, "function", value_string(&x->arena, function->name));
 }
 
 /* ---- the end of a step --------------------------------------------------------------- */
 
 static const struct value *
-changes_value(struct execution *x, const struct state_step *step, const struct datum_changes *changes)
+changes_value(
+    struct execution *x, struct arena *scratch, const struct state_step *step, const struct datum_changes *changes)
 {
 	struct value *list = value_collection(&x->arena, VALUE_VECTOR);
 
 	for (const struct datum_change *change = changes->items; change < changes->items + changes->count; change++) {
-		const struct code_line *line = !step->turn.is_start ? last_writer(step, change->name) : NULL;
 		struct value *map = value_collection(&x->arena, VALUE_MAP);
 
 		value_put_string(&x->arena, map, "name", value_string(&x->arena, change->name));
+		value_put_string(
+		    &x->arena, map, "variable", value_string(&x->arena, datum_variable(scratch, change->path)));
 		value_put_string(&x->arena, map, "text", value_string(&x->arena, change->text));
-		if (line != NULL) {
-			value_put_string(&x->arena, map, "place", value_string(&x->arena, execution_place(x, line)));
-			value_put_string(&x->arena, map, "function", value_string(&x->arena, line->function->name));
-		}
+		if (change->is_message)
+			value_put_string(&x->arena, map, "holds-message", &value_true);
+		if (!step->turn.is_start)
+			put_place(x, map, state_lines_find(scratch, change, step->readings, step->count));
 		value_push(&x->arena, list, map);
 	}
 	return list;
 }
 
-/* A reply's callback may keep what it learns in its own argument, or in a closure, which eddy does not read. */
-static const char *
-nothing_words(const struct trace_message *m, const struct state_reading *reading)
+static bool
+has_same_unnamed(const struct state_reading *before, const struct state_reading *after)
 {
-	if (value_get(m->body, "in_reply_to") == NULL && reading->extent != READING_GLOBALS)
-		return "changed nothing";
-	return reading->extent == READING_RUNTIME ? "changed nothing in node_state()" : "changed no global variable";
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < before->unnamed_count; i++)
+		sum += before->unnamed[i].digest;
+	for (size_t i = 0; i < after->unnamed_count; i++)
+		sum -= after->unnamed[i].digest;
+	return sum == 0;
 }
 
+/*
+ * Returns the words for a step without a change, or NULL. A reply's callback may keep what it learns in its own
+ * argument, or in a closure, which eddy does not read.
+ */
 static const char *
 quiet_words(struct arena *arena, const struct trace_message *m, const struct state_reading *before,
     const struct state_reading *after)
 {
-	struct buffer name = {0};
+	const bool is_partial = state_reading_is_partial(before) || state_reading_is_partial(after);
 
-	if (!before->variables->is_partial && !after->variables->is_partial)
-		return nothing_words(m, after);
-	datum_write_unread(&name, (after->variables->is_partial ? after : before)->variables);
-	return arena_printf(arena, "no change seen, but eddy cannot read all of %s",
-	    name.length > 0 ? words_take(arena, &name) : "the state");
+	if (before->digest != after->digest && after->extent == READING_PROBED)
+		return before->variables->digest == after->variables->digest && !is_partial
+			   ? "changed no value, only the order of keys"
+			   : NULL;
+	if (before->digest != after->digest)
+		return has_same_unnamed(before, after) && !is_partial ? "changed no value, only addresses or padding"
+								      : "changed bytes that eddy cannot name";
+	if (is_partial)
+		return arena_printf(
+		    arena, "no change seen, but eddy cannot read all of %s", datum_unread_name(arena, after));
+	if (value_get(m->body, "in_reply_to") == NULL && after->extent != READING_GLOBALS)
+		return "changed nothing";
+	return after->extent == READING_RUNTIME ? "changed nothing in node_state()" : "changed no global variable";
 }
 
 static void
-record(
-    struct execution *x, struct state_step *step, const struct state_reading *before, const struct state_reading *after)
+put_inputs(struct execution *x, struct value *map, const struct state_step *step)
 {
-	const struct datum_changes changes = datum_changes_find(&step->arena, before->variables, after->variables);
+	const struct state_inputs *inputs = &step->inputs;
+	struct value *others = value_collection(&x->arena, VALUE_VECTOR);
+
+	if (inputs->count == 0)
+		return;
+	value_put_int(&x->arena, map, "after", message_of(step)->id);
+	if (step->turn.is_start) {
+		value_put_string(&x->arena, map, "restart", &value_true);
+		return;
+	}
+	for (size_t i = 0; i + 1 < inputs->count; i++)
+		value_push(&x->arena, others, value_int(&x->arena, inputs->messages[i]->id));
+	if (others->count > 0)
+		value_put_string(&x->arena, map, "or-after", others);
+	if (inputs->more > 0)
+		value_put_int(&x->arena, map, "or-earlier", (int64_t)inputs->more);
+	if (inputs->has_timer)
+		value_put_string(&x->arena, map, "or-timer", &value_true);
+}
+
+static void
+note_limits(struct execution *x, struct arena *scratch, const struct state_reading *reading)
+{
+	if (reading->is_too_large)
+		state_limits_note(x, LIMIT_TOO_LARGE, datum_unread_name(scratch, reading));
+	else if (reading->unbounded != NULL)
+		state_limits_note(x, LIMIT_UNBOUNDED, datum_name(scratch, reading->unbounded));
+}
+
+static void
+record(struct execution *x, struct arena *scratch, const struct state_step *step, const struct state_reading *before)
+{
+	const struct state_reading *after = step->readings[step->count - 1].reading;
+	const struct datum_changes changes = datum_changes_find(scratch, before, after, step->turn.is_start);
+	const struct trace_message *m = message_of(step);
 	struct state_log *log = log_of(x);
 	struct value *map;
 
-	if (log->count == STATE_STEPS_MAX || (changes.count == 0 && step->after == NULL) ||
+	note_limits(x, scratch, after);
+	if (log->count == STATE_STEPS_MAX || (changes.count == 0 && (m == NULL || step->turn.is_start)) ||
 	    (changes.count == 0 && after->variables->count == 0 && after->extent != READING_RUNTIME))
 		return;
 	map = value_collection(&x->arena, VALUE_MAP);
 	value_put_string(&x->arena, map, "node", value_string(&x->arena, trace_name(x->trace, step->node)));
 	value_put_int(&x->arena, map, "time", step->turn.time_ns);
-	if (step->after != NULL)
-		value_put_int(&x->arena, map, "after", step->after->id);
-	value_put_string(&x->arena, map, "changed", changes_value(x, step, &changes));
+	put_inputs(x, map, step);
+	value_put_string(&x->arena, map, "changed", changes_value(x, scratch, step, &changes));
 	if (changes.more > 0)
 		value_put_int(&x->arena, map, "more", (int64_t)changes.more);
 	ARRAY_GROW(log->steps, log->count, log->capacity);
 	log->steps[log->count++] = (struct finished){.number = step->number,
-	    .after = step->after,
+	    .after = m,
 	    .map = map,
 	    .sent = value_collection(&x->arena, VALUE_VECTOR),
+	    .quiet = changes.count == 0 ? quiet_words(&x->arena, m, before, after) : NULL,
 	    .is_exact = after->extent == READING_RUNTIME};
-	if (changes.count == 0 && before->hidden == after->hidden &&
-	    before->variables->count == after->variables->count)
-		log->steps[log->count - 1].quiet = quiet_words(&x->arena, step->after, before, after);
 }
 
 /* A node's first variables are no change. After a restart they are compared with those that it has lost. */
 static void
-settle(struct execution *x, struct state_step **step, const struct state_reading *after)
+settle(struct execution *x, struct state_step **step)
 {
 	const struct node_states *states = states_of(x, (*step)->node);
-	const struct trace_message *m = (*step)->after;
+	const struct trace_message *m = message_of(*step);
+	struct arena scratch = {0};
 
-	if (!(*step)->turn.is_start && (*step)->before != NULL)
-		record(x, *step, (*step)->before, after);
-	else if ((*step)->turn.is_start && states->former != NULL && m != NULL && strcmp(m->type, "init") == 0)
-		record(x, *step, states->former, after);
+	if (!(*step)->turn.is_start)
+		record(x, &scratch, *step, (*step)->readings[0].reading);
+	else if (states->former != NULL && m != NULL && strcmp(m->type, "init") == 0)
+		record(x, &scratch, *step, states->former);
+	arena_free(&scratch);
 	discard(step);
 }
 
@@ -210,9 +275,9 @@ state_steps_end(struct execution *x, int node)
 {
 	struct node_states *states = states_of(x, node);
 
-	if (states->open != NULL && states->now != NULL) {
-		settle(x, &states->open, states->now);
-	} else if (states->open != NULL && states->open->before != NULL &&
+	if (states->open != NULL && states->open->count > 0 && states->now != NULL) {
+		settle(x, &states->open);
+	} else if (states->open != NULL && states->open->count > 0 &&
 		   x->nodes[node].turn.visits < EXECUTION_TURN_VISITS) {
 		discard(&states->unsettled);
 		states->unsettled = states->open;
@@ -224,7 +289,7 @@ state_steps_end(struct execution *x, int node)
 /* ---- readings ------------------------------------------------------------------------ */
 
 void
-state_steps_begin(struct execution *x, int node, const struct trace_message *after)
+state_steps_begin(struct execution *x, int node, const struct state_inputs *inputs)
 {
 	struct node_states *states = states_of(x, node);
 	const struct code_turn *turn = &x->nodes[node].turn;
@@ -232,17 +297,30 @@ state_steps_begin(struct execution *x, int node, const struct trace_message *aft
 	state_steps_end(x, node);
 	if (turn->is_start && states->has_started) {
 		state_reading_drop(states->former);
-		states->former = x->watches_all ? state_reading_keep(states->now) : NULL;
+		states->former = x->nodes[node].gaps == states->gaps ? state_reading_keep(states->now) : NULL;
 		discard(&states->unsettled);
 		state_steps_lose(x, node);
 	}
 	states->has_started = !turn->is_start;
+	states->inputs = *inputs;
+	for (size_t i = 0; i < inputs->count && !inputs->goes_on; i++)
+		if (i + 1 < inputs->count || !turn->is_arrival)
+			number_map_add(&log_of(x)->shared, (uint64_t)inputs->messages[i]->id, 0);
+	state_steps_reopen(x, node);
+}
+
+void
+state_steps_reopen(struct execution *x, int node)
+{
+	struct node_states *states = states_of(x, node);
+
+	discard(&states->open);
 	states->open = memory_alloc(sizeof(*states->open));
 	*states->open = (struct state_step){.number = x->nodes[node].state_step = ++log_of(x)->numbers,
 	    .node = node,
-	    .turn = *turn,
-	    .after = after,
-	    .before = state_reading_keep(states->now)};
+	    .turn = x->nodes[node].turn,
+	    .inputs = states->inputs};
+	add_reading(states->open, states->now, NULL);
 }
 
 void
@@ -261,18 +339,14 @@ void
 state_steps_see(struct execution *x, int node, struct state_reading *reading, const struct code_stack *stack)
 {
 	struct node_states *states = states_of(x, node);
-	struct state_step *open = states->open;
 
 	if (states->unsettled != NULL) {
-		states->unsettled->writers = NULL;
-		settle(x, &states->unsettled, reading);
+		add_reading(states->unsettled, reading, NULL);
+		settle(x, &states->unsettled);
 	}
-	if (open != NULL && open->before == NULL)
-		open->before = state_reading_keep(reading);
-	else if (open != NULL && states->now == NULL)
-		open->writers = NULL;
-	else if (open != NULL && states->now->variables->digest != reading->variables->digest)
-		note_writers(open, states->now, reading, line_to_name(stack));
+	if (states->open != NULL)
+		add_reading(states->open, reading, states->now != NULL ? line_to_name(stack) : NULL);
+	states->gaps = x->nodes[node].gaps;
 	state_reading_drop(states->now);
 	states->now = reading;
 }
@@ -337,8 +411,8 @@ by_number(const void *a, const void *b)
 	return ((const struct finished *)a)->number > ((const struct finished *)b)->number ? 1 : -1;
 }
 
-const struct value *
-state_steps_value(struct execution *x)
+void
+state_steps_put(struct execution *x, struct value *map)
 {
 	const struct state_log *log = log_of(x);
 	struct value *list = value_collection(&x->arena, VALUE_VECTOR);
@@ -354,11 +428,13 @@ state_steps_value(struct execution *x)
 			value_put_string(&x->arena, step->map, "sent", step->sent);
 		if (step->quiet != NULL &&
 		    (step->is_exact || (number_map_has(&handled, (uint64_t)step->after->id) &&
+					   !number_map_has(&log->shared, (uint64_t)step->after->id) &&
 					   !number_map_has(&unfinished, (uint64_t)step->after->id))))
 			value_put_string(&x->arena, step->map, "quiet", value_string(&x->arena, step->quiet));
 		value_push(&x->arena, list, step->map);
 	}
 	number_map_free(&unfinished);
 	number_map_free(&handled);
-	return list;
+	value_put_string(&x->arena, map, "changes", list);
+	state_limits_put(x, map, list->count > 0);
 }

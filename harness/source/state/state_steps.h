@@ -3,19 +3,21 @@
  * due.
  *
  *	c_watch.h, probe.h   take readings (datum.h): between steps, and after each line while the state is small
- *	state_steps.h        compares them (datum_changes.h)
- *	state_rows.h         puts the changes under the rows of an explanation
+ *	state_steps.h        compares them (datum_changes.h), and finds the lines (state_lines.h)
+ *	state_rows.h         puts the changes under the rows of an explanation, but for the noise (state_noise.h)
  */
 #ifndef STATE_STEPS_H
 #define STATE_STEPS_H
 
 #include "datum.h"
-#include "harness/source/execution.h"
+#include "state_inputs.h"
 
 #define STATE_STEPS_MAX 20000 /* later ones are left out */
 
-/* Begins a step in the node's turn, and ends the one before. `after` is its message, or NULL. */
-void state_steps_begin(struct execution *, int node, const struct trace_message *after);
+/* Begins a step in the node's turn, and ends the one before. */
+void state_steps_begin(struct execution *, int node, const struct state_inputs *);
+/* Lets the node's step begin at its latest reading, or at the next one if its variables are not known. */
+void state_steps_reopen(struct execution *, int node);
 /* Ends the node's step, if it has one. If its variables are not known, the next reading counts as its result. */
 void state_steps_end(struct execution *, int node);
 /* Drops that step, since its result cannot be read. */
@@ -27,7 +29,7 @@ void state_steps_see(struct execution *, int node, struct state_reading *, const
 /* Notes that the variables may change unseen, up to the next reading. */
 void state_steps_lose(struct execution *, int node);
 
-/* Returns the "changes" of source.json (docs/reference/history.md), in the execution's arena. */
-const struct value *state_steps_value(struct execution *);
+/* Puts the "changes" into the map of source.json (docs/reference/history.md), in the execution's arena. */
+void state_steps_put(struct execution *, struct value *map);
 
 #endif

@@ -8,6 +8,8 @@
  *	units                        for each compilation unit: its number, its DW_LANG_, its folder, its name
  *	lines UNIT                   "0 PATH", then "ADDRESS LINE" wherever a line of that file begins, and so on
  *	where ADDRESS                line, first line of the function, function, path; then those it is inlined in
+ *	entry ADDRESS                "1" if a function begins there
+ *	optimised UNIT               "1" if its compiler says so
  *	symbol NAME                  its address
  *	member TYPE NAME             its offset in that struct
  *	frames PID PC SP FP LR SIZE  an address in each frame. SIZE bytes of the stack follow the question
@@ -26,6 +28,7 @@
 
 #include "attributes.h"
 #include "stack_copy.h"
+#include "statements.h"
 #include "types.h"
 
 #define SCOPES_MAX 64
@@ -70,14 +73,16 @@ owns_address(Dwarf_Die *unit, Dwarf_Addr address, const char *path, int number)
 }
 
 /*
- * With columns, each expression has an entry, and only the first of a line counts. Without, each is a statement. A line
- * that does not own its address gets a negative number, and its next entry counts, too.
+ * With columns, each expression has an entry, and only the first of a line counts. In C the first of each statement
+ * does, since a jump may lead there, and that of each function
+ * that a macro has written. Without columns, each is a statement. A line that does not own its address gets a
+ * negative number, and its next entry counts, too.
  */
 static void
 print_lines(Dwarf_Off offset)
 {
 	const char *last_path = NULL;
-	int last_number = 0;
+	int last_number = 0, last_statement = 0;
 	Dwarf_Lines *lines;
 	Dwarf_Die unit;
 	size_t count;
@@ -89,14 +94,17 @@ print_lines(Dwarf_Off offset)
 		const char *path = dwarf_linesrc(line, NULL, NULL);
 		bool is_statement, is_end;
 		Dwarf_Addr address;
-		int number, column;
+		int number, column, statement;
 
 		dwarf_linebeginstatement(line, &is_statement);
 		dwarf_lineendsequence(line, &is_end);
 		dwarf_lineaddr(line, &address);
 		dwarf_lineno(line, &number);
 		dwarf_linecol(line, &column);
-		if (is_end || column == 0)
+		statement = statements_before(&unit, path, number, column);
+		is_statement |= number == last_number && statement > last_statement; /* clang marks only the first */
+		if (is_end || column == 0 || (is_statement && statement != last_statement) ||
+		    statements_begin_function(&unit, address))
 			last_number = 0;
 		if (!is_statement || is_end || (path == last_path && number == last_number) || !covers(&unit, address))
 			continue;
@@ -105,6 +113,7 @@ print_lines(Dwarf_Off offset)
 			print_path(&unit, path);
 		}
 		last_path = path;
+		last_statement = statement;
 		last_number = owns_address(&unit, address, path, number) ? number : -number;
 		printf("%" PRIu64 "\t%d\n", address + bias, last_number);
 	}
@@ -187,6 +196,35 @@ print_symbol(const char *name)
 	}
 }
 
+static void
+print_entry(Dwarf_Addr address)
+{
+	GElf_Off offset;
+
+	if (dwfl_module_addrinfo(program, address, &offset, &(GElf_Sym){0}, NULL, NULL, NULL) != NULL && offset == 0)
+		puts("1");
+}
+
+/* gcc records its flags. clang describes the calls of a function only if it optimises. */
+static void
+print_optimised(Dwarf_Off offset)
+{
+	const char *producer, *level = "0";
+	bool has_calls = false;
+	Dwarf_Die unit, child;
+
+	if (dwarf_offdie(dwarf, offset, &unit) == NULL)
+		return;
+	producer = text_of(&unit, DW_AT_producer);
+	for (const char *flag = producer; (flag = strstr(flag, " -O")) != NULL;)
+		level = flag += strlen(" -O");
+	EACH_CHILD (&child, &unit)
+		has_calls |=
+		    dwarf_hasattr(&child, DW_AT_call_all_calls) || dwarf_hasattr(&child, DW_AT_GNU_all_call_sites);
+	if (*level != '0' || (has_calls && strstr(producer, "clang") != NULL))
+		puts("1");
+}
+
 static bool
 find_child(Dwarf_Die *parent, int tag, const char *name, Dwarf_Die *child)
 {
@@ -250,6 +288,10 @@ answer(Dwfl *dwfl, const char *question)
 		print_lines(number);
 	else if (sscanf(question, "where %" SCNu64, &number) == 1)
 		print_where(number);
+	else if (sscanf(question, "entry %" SCNu64, &number) == 1)
+		print_entry(number);
+	else if (sscanf(question, "optimised %" SCNu64, &number) == 1)
+		print_optimised(number);
 	else if (sscanf(question, "symbol %63s", name) == 1)
 		print_symbol(name);
 	else if (sscanf(question, "member %63s %63s", type, name) == 2)

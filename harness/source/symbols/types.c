@@ -1,7 +1,9 @@
 /* Reads types from DWARF. It resolves typedefs and qualifiers, so that eddy gets only the layouts. */
 #include "types.h"
 
+#include <err.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "attributes.h"
 
@@ -30,7 +32,7 @@ size_of(Dwarf_Die *type)
 	return dwarf_aggregate_size(type, &size) == 0 ? size : 0;
 }
 
-/* Returns whether a variable, or what a pointer points to, is const. An array is if its items are. */
+/* Returns whether a variable is const. An array is if its items are. */
 static bool
 has_const_type(Dwarf_Die *die)
 {
@@ -275,11 +277,76 @@ print_type(Dwarf *dwarf, Dwarf_Die *named)
 		return;
 	if (dwarf_tag(&type) == DW_TAG_structure_type && dwarf_hasattr(&type, DW_AT_declaration))
 		complete(dwarf, &type);
-	printf("%s\t%" PRIu64 "\t%" PRIu64 "\t%d\t%s\t", kind_of(&type), size_of(&type), type_number(&type),
-	    has_const_type(&type), *text_of(&type, DW_AT_name) != '\0' ? text_of(&type, DW_AT_name) : name);
+	printf("%s\t%" PRIu64 "\t%" PRIu64 "\t%s\t", kind_of(&type), size_of(&type), type_number(&type),
+	    *text_of(&type, DW_AT_name) != '\0' ? text_of(&type, DW_AT_name) : name);
 	print_declaration_path(&type);
 	EACH_CHILD (&part, &type)
 		print_part(&part);
+}
+
+/* ---- structs that begin with others ----------------------------------------------- */
+
+/* Each unit has entries of its own for the structs of a header. */
+struct holder {
+	const char *name; /* of the inner struct */
+	uint64_t line, size, own_size;
+	struct holder *next;
+};
+
+static struct holder
+describe_struct(Dwarf_Die *type)
+{
+	return (struct holder){
+	    .name = text_of(type, DW_AT_name), .line = number_of(type, DW_AT_decl_line), .size = size_of(type)};
+}
+
+static void
+add_holder(struct holder **all, Dwarf_Die *outer)
+{
+	Dwarf_Die inner = *outer, member;
+
+	for (int i = 0; i < NESTING_MAX && dwarf_child(&inner, &member) == 0 && type_of(&member, &inner) &&
+			dwarf_peel_type(&inner, &inner) == 0 && dwarf_tag(&inner) == DW_TAG_structure_type;
+	     i++) {
+		struct holder *holder = malloc(sizeof(*holder));
+
+		if (holder == NULL)
+			err(1, NULL);
+		*holder = describe_struct(&inner);
+		holder->own_size = size_of(outer);
+		holder->next = *all;
+		*all = holder;
+	}
+}
+
+static const struct holder *
+all_holders(Dwarf *dwarf)
+{
+	static struct holder *all;
+	static bool is_known;
+	Dwarf_Die unit, child;
+
+	for (Dwarf_CU *cursor = NULL; !is_known && next_unit(dwarf, &cursor, &unit);) {
+		EACH_CHILD (&child, &unit)
+			if (dwarf_tag(&child) == DW_TAG_structure_type)
+				add_holder(&all, &child);
+	}
+	is_known = true;
+	return all;
+}
+
+static void
+print_holders(Dwarf *dwarf, Dwarf_Die *named)
+{
+	struct holder wanted;
+	Dwarf_Die type;
+
+	if (dwarf_peel_type(named, &type) != 0)
+		return;
+	wanted = describe_struct(&type);
+	for (const struct holder *h = all_holders(dwarf); h != NULL; h = h->next)
+		if (h->line == wanted.line && h->size == wanted.size && strcmp(h->name, wanted.name) == 0)
+			printf("%" PRIu64 "\n", h->own_size);
 }
 
 void
@@ -299,4 +366,6 @@ types_answer(Dwarf *dwarf, Dwarf_Addr bias, const char *question)
 		print_types(&die);
 	else if (strcmp(verb, "type") == 0)
 		print_type(dwarf, &die);
+	else if (strcmp(verb, "holders") == 0)
+		print_holders(dwarf, &die);
 }

@@ -4,7 +4,8 @@
  *	variables UNIT   for each global or static one: TYPE, address or 0, 1 if it is const, name, function
  *	pointers UNIT    for each local pointer: the TYPE that it points to, line, name, path
  *	types UNIT       for each type with a name: TYPE, size, name
- *	type TYPE        kind, size, the TYPE of its items or target, 1 if that is const, name, path. Then its parts
+ *	type TYPE        kind, size, the TYPE of its items, its target or its enum's integer, name, path. Then its parts
+ *	holders TYPE     the size of each struct that begins with this one
  *
  * A kind is "signed", "unsigned", "char", "bool", "real", "enum", "pointer", "array", "struct", "union", "function", or
  * "unknown". The parts of an array are its lengths, and those of an enum have a value and a name. A member has a TYPE,

@@ -8,18 +8,6 @@ cd "$(dirname "$0")/../../.." || exit 1
 about='state: '
 . tests/source/lib.sh
 
-# list_changes: prints the changes under the rows of the last run, one on each line, as "MESSAGE|NODE: CHANGE|PLACE".
-list_changes() {
-	python3 - "$(find store -name explanation.json | sort | tail -n 1)" <<-'EOF'
-		import json, sys
-		for row in json.load(open(sys.argv[1]))["rows"]:
-		    for line in row.get("state", []):
-		        who, _, text = line["text"].partition(": ") if line["text"][0] != " " else (who, "", line["text"].strip())
-		        for change in text.split("; "):
-		            print(f"{row['what']}|{who}: {change}|{line.get('place', '')}")
-	EOF
-}
-
 # shapes FLAG...: simulates two nodes, and leaves all their changes in the file `changes`.
 shapes() {
 	about="state: $*: "
@@ -27,21 +15,6 @@ shapes() {
 	check 'fails' expect 1 "$eddy" sim -w echo --node-count 2 --rate 30 --time-limit 2 --store store --transcript \
 		--minimise-budget 600 "$@"
 	list_changes >changes
-}
-
-has_text() { grep -F -e "$1" changes || { cat changes && return 1; }; }
-
-# has_change NAME TEXT...: each of these must be a change, or begin one if it ends with "...".
-has_change() {
-	name=$1
-	shift
-	for text; do
-		case $text in
-		*...) text=${text%...} ;;
-		*) text="$text|" ;;
-		esac
-		check "$name" has_text "$text"
-	done
 }
 
 tells_peers() {
@@ -57,10 +30,11 @@ shapes_in_c() {
 	has_change 'numbers' 'role = LEADER, was FOLLOWER' 'tilt = -2, was 0' 'share = 0.1, was 0'
 	has_change 'text' 'name = "tab\x09\xff", was NULL'
 	has_change 'arrays' 'grid[1][2] = 7, was 0' 'fixed[2] = {term: 3, text: "abc"}'
-	has_change 'a block, as far as it is in use' 'log = [{term: 4, text: "a"}], was NULL' 'log[1] = {term: 5, text: "a"}'
+	check 'a new block' has_line 'log(\[0\] = | = \{\[0\]: )\{term: 4, text: "a"\}' changes
+	has_change 'an item of it' 'log[1] = {term: 5, text: "a"}'
 	has_change 'a second pointer' 'newest = &log[1], was NULL'
 	has_change 'JSON' 'table["k"] = [1, 2.5, "x", true, null]' 'table["other"] = {}' 'table["k"] is gone, was [9, 2.5...'
-	has_change 'a queue' 'jobs.tqh_first = [{number: 1}, {number: 2}], was NULL' 'jobs.tqh_first loses [{number: 1}]'
+	has_change 'a queue' 'jobs gains [{number: 1}, {number: 2}]' 'jobs loses [{number: 1}]'
 	has_change 'a cycle' 'ring = [{value: 0}, {value: 2}], was NULL' 'ring[1].value = 3, was 2'
 	has_change 'a wild pointer' 'n0: wild = <unreadable>, was NULL'
 	has_change 'a huge array' 'huge[1000] = 2, was 0' 'step = 22, was 21'

@@ -1,0 +1,180 @@
+/* Looks the changed part up in each reading. So a line is only named if that very part differs after it. */
+#include "state_lines.h"
+
+#include <string.h>
+
+#include "harness/value/digest.h"
+
+/* ---- the changed part in one reading ------------------------------------------------- */
+
+static const struct datum *
+item_with(const struct datum *d, const char *key, uint64_t address)
+{
+	for (size_t i = 0; i < d->count; i++)
+		if (key != NULL ? strcmp(d->items[i].key, key) == 0 : d->items[i].value->address == address)
+			return d->items[i].value;
+	return d->is_cut ? &datum_unread : NULL;
+}
+
+/* Returns NULL if the reading has nothing at the path, and something unread if that is not known. */
+static const struct datum *
+look_up(struct arena *arena, const struct datum *variables, const struct datum_path *path)
+{
+	const struct datum *d = path->before != NULL ? look_up(arena, variables, path->before) : variables;
+
+	if (path->before == NULL || d == NULL)
+		return d;
+	if (d->kind == DATUM_UNREAD || d->is_reference)
+		return &datum_unread;
+	if (d->kind != path->in->kind)
+		return NULL;
+	if (d->kind == DATUM_LEAF)
+		return d->chars != NULL && path->index < d->chars->size
+			   ? datum_changes_byte(arena, d->chars, path->index)
+			   : NULL;
+	if (d->kind == DATUM_LINKED)
+		return item_with(d, NULL, path->in->items[path->index].value->address);
+	if (path->key != NULL)
+		return item_with(d, path->key, 0);
+	if (path->index >= (d->kind == DATUM_SLOTS ? d->known : d->count))
+		return d->is_cut ? &datum_unread : NULL;
+	return datum_slot(d, path->index);
+}
+
+/* Returns whether only the last line counts, since each one replaces all of the value. */
+static bool
+is_plain(const struct datum_change *change)
+{
+	return change->aspect == ASPECT_TEXT ||
+	       (change->aspect == ASPECT_VALUE && (change->value == NULL || change->value->kind == DATUM_LEAF));
+}
+
+/* The same as look_up(). The line that only makes room for a struct has no part in it. */
+static const struct datum *
+part_in(struct arena *arena, const struct datum_change *change, const struct datum *variables)
+{
+	const struct datum *d = look_up(arena, variables, change->path), *around;
+
+	if (d == NULL || d->kind == DATUM_UNREAD)
+		return d;
+	if (d->is_reference && (change->value == NULL || !change->value->is_reference))
+		return &datum_unread;
+	if (change->aspect == ASPECT_TEXT && d->chars != NULL)
+		return datum_changes_string(arena, d->chars);
+	if (is_plain(change) || change->path->before == NULL)
+		return d;
+	around = look_up(arena, variables, change->path->before);
+	return d->is_unset || d == around->zero ? NULL : d;
+}
+
+/* ---- two readings -------------------------------------------------------------------- */
+
+/* Returns how many of the items that have come or gone a collection has. It may be NULL. */
+static size_t
+count_items(const struct datum *items, const struct datum *d)
+{
+	struct number_map wanted = {0};
+	size_t count = 0;
+
+	for (size_t i = 0; i < items->count; i++) {
+		const struct datum *item = items->items[i].value;
+
+		number_map_add(&wanted, items->kind == DATUM_LINKED ? item->address : item->digest, 0);
+	}
+	for (size_t i = 0; d != NULL && i < d->count; i++) {
+		const struct datum *item = d->items[i].value;
+
+		count += number_map_has(&wanted, items->kind == DATUM_LINKED ? item->address : item->digest);
+	}
+	number_map_free(&wanted);
+	return count;
+}
+
+static uint64_t
+order_of(const struct datum *d)
+{
+	uint64_t digest = 1;
+
+	for (size_t i = 0; d != NULL && i < d->count; i++)
+		digest = digest_number(digest, d->items[i].value->address);
+	return digest;
+}
+
+/* Either part may be NULL. */
+static bool
+is_made_between(
+    struct arena *arena, const struct datum_change *change, const struct datum *old, const struct datum *new)
+{
+	switch (change->aspect) {
+	case ASPECT_GAINS:
+		return count_items(change->value, new) > count_items(change->value, old);
+	case ASPECT_LOSES:
+		return count_items(change->value, new) < count_items(change->value, old);
+	case ASPECT_ORDER:
+		return order_of(old) != order_of(new);
+	default:
+		return old == NULL || new == NULL ? old != new : datum_changes_any(arena, old, new);
+	}
+}
+
+/* ---- all readings -------------------------------------------------------------------- */
+
+struct search {
+	struct state_lines lines;
+	bool is_uncertain;
+};
+
+static void
+add_line(struct search *s, const struct code_line *line)
+{
+	for (size_t i = 0; i < s->lines.count; i++)
+		if (s->lines.items[i] == line)
+			return;
+	if (line == NULL || s->lines.count == STATE_LINES_MAX)
+		s->is_uncertain = true;
+	else
+		s->lines.items[s->lines.count++] = line;
+}
+
+/* A part may be out of reach for some lines, as a struct is between two lists. Any of these may have changed it. */
+static void
+follow_part(struct arena *arena, struct search *s, const struct datum_change *change,
+    const struct line_reading *readings, size_t count)
+{
+	const struct datum *old = part_in(arena, change, readings[0].reading->variables);
+	bool was_hidden = false;
+
+	for (size_t i = 1; i < count; i++) {
+		const struct datum *new = part_in(arena, change, readings[i].reading->variables);
+
+		if ((new != NULL &&new->kind == DATUM_UNREAD) ||
+		    (new == NULL &&old != NULL && change->value != NULL &&i + 1 < count)) {
+			was_hidden = true;
+			continue;
+		}
+		if (old != NULL && old->kind == DATUM_UNREAD) {
+			s->is_uncertain = true;
+		} else if (is_made_between(arena, change, old, new)) {
+			if (is_plain(change))
+				*s = (struct search){0};
+			add_line(s, was_hidden ? NULL : readings[i].line);
+		}
+		old = new;
+		was_hidden = false;
+	}
+	s->is_uncertain |= was_hidden;
+}
+
+struct state_lines
+state_lines_find(
+    struct arena *arena, const struct datum_change *change, const struct line_reading *readings, size_t count)
+{
+	struct search s = {0};
+
+	if (change->aspect != ASPECT_UNNAMED)
+		follow_part(arena, &s, change, readings, count);
+	for (size_t i = 1; change->aspect == ASPECT_UNNAMED && i < count; i++)
+		if (datum_changes_unnamed(arena, readings[i - 1].reading, readings[i].reading, change->name))
+			add_line(&s, readings[i].line);
+	return s.is_uncertain ? (struct state_lines){0} : s.lines;
+}

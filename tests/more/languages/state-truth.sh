@@ -1,0 +1,129 @@
+#!/bin/sh
+#
+# The lines under the rows are true however the variables are called, say what they lack, and leave out the noise.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='true state: '
+./run.sh --deps oracle >&2
+. tests/source/lib.sh
+needs_tracing
+
+# fails SCENARIO FLAG...: leaves the changes in the file `changes`, and the note above the rows in `note`.
+fails() {
+	rm -rf store
+	expect 1 "$eddy" sim --store store --turn-limit 600 --replay "$@" || return
+	list_changes >changes
+	python3 -c 'import json, sys; print(json.load(sys.stdin).get("state-note", ""))' <store/latest/explanation.json >note
+}
+
+# ---- names and layouts that mislead -------------------------------------------------
+
+{
+	printf 'format 2\nrun -w echo --node-count 2 --latency 0\n'
+	seq 13 | awk '{ printf "op %s 0 echo \"%d\"\n", $1 / 10, $1 }'
+} >steps
+
+check 'the node fails' fails steps --bin misleading.c --transcript
+has_change 'a tally is no length' '1}|n1: votes[4] = 1, was 0'
+has_change 'a log may begin at 1' '2}|n1: log[1] = {term: 1, value: 5005}'
+has_change 'a pointer may be called last' '3}|n1: last_entries[0]->value = 7, was 0'
+has_change 'the block around a link' '4}|n1: changed bytes behind jobs.next that eddy cannot name'
+has_change 'a tree that turns' '7}|n1: tree gains [{key: 7}]'
+has_change 'a table of uthash' '5}|n1: table = [{key: 5}], was NULL' '7}|n1: table gains [{key: 7}]'
+check 'no link is shown' lacks 'rbe_|tqe_|tqh_|hh\.|tbl' changes
+has_change 'small types' "marks[3] = 120 'x', was 0" 'role = NONE, was FOLLOWER' 'other = -5, was FOLLOWER'
+has_change 'a struct may be called like a lock' 'tally.count = 1, was 0'
+has_change 'an item that a cursor leaves' '10}|n1: queue[0].key = 10, was 9'
+has_change 'an equal value at a new address' '11}|n1: changed no value, only addresses or padding'
+has_change 'no byte changes' '12}|n1: changed nothing'
+check 'a timer at the same instant has its own line' \
+	has_line "n1 on a timer.*ticks = 1, was 0\\|tick, misleading.c:$(line_of misleading.c TICKS)\$" changes
+check 'and so has the message' has_line "5005}\\|handle_pass, misleading.c:$(line_of misleading.c APPENDS)\$" changes
+check 'nothing is lacking' lacks . note
+check 'eddy why takes the row before the run' says 0 'in handle_echo' "$eddy" why --code 1 store/latest
+
+# Without the checks, the heap is glibc's.
+check 'the same fails when it is optimised' \
+	says 1 . env EDDY_CHECKED=off CFLAGS=-O2 "$eddy" sim steps --bin misleading.c --transcript
+check 'which eddy says' has_line '^eddy may miss changes of jobs.next|^The changes name no lines'
+check 'and it is not quiet about the link' has_line 'no change seen, but eddy cannot read all of jobs.next'
+
+sed 's/sizeof(int)/4/; s/int \*count = node_state(n);/int *count; count = (void *)(node_state)(n);/' third.c >untyped.c
+check 'a state of an unknown type' says 1 '^eddy shows nothing of node_state' \
+	"$eddy" sim echo untyped.c --node-count 1 --rate 10 --time-limit 1
+check 'still changes' has_line 'n0: changed bytes behind node_state\(\) that eddy cannot name'
+
+# ---- steps with several inputs ------------------------------------------------------
+
+printf 'format 2\nrun -w echo --node-count 1 --concurrency 3\n' >head
+{ cat head && printf 'op %s 0 echo "a"\n' 0.05 0.1 0.25; } >ticking
+check 'a node with a thread fails' fails ticking --bin together.c --transcript
+has_change 'a timer at the instant of a message has a step of its own' 'n0: echoes = 2, was 1' \
+	'n0 on a timer at 0.100 s: ticks = 1, was 0'
+
+# races SCENARIO REGEX: some seed must have such a change, and none may hide that a step had several inputs.
+races() {
+	for seed in $(seq 40); do
+		fails "$1" --bin together.c --transcript --races calls --seed "$seed" >/dev/null || return
+		! grep -v -e '(for this or' -e 'on a timer' changes | grep -E 'ticks = |echoes = (2, was 0|3, was [01])' || return
+		! grep -E "$2" changes || return 0
+	done
+	return 1
+}
+{ cat head && printf 'op 0.05 %s echo "a"\n' 0 1 2; } >crowded
+check 'messages that come together are named' races crowded '\(for this or row [0-9].*echoes = (2, was 0|3, was [01])'
+{ cat head && printf 'op %s 0 echo "a"\n' 0.0999 0.1999 0.2999; } >close
+check 'and so is a timer' races close '\(for this or a timer\)'
+
+# ---- noise ----------------------------------------------------------------------------
+
+{
+	printf 'format 2\nrun -w g-counter --node-count 1\n'
+	seq 10 | awk '{ printf "op %s 0 add %d\n", $1 / 10, 100 * $1 }'
+	echo 'final 2 0 read nil'
+} >adds
+check 'a counter fails' fails adds --bin ./noisy.py
+for name in last_id deadline waiting; do
+	check "$name is named" has_line "follows .*$name" note
+	check 'and left out' lacks "$name" changes
+done
+check 'the variable with the wrong value stays' test "$(grep -c 'total = ' changes)" -eq 10
+check 'so does one with few values' test "$(grep -c 'phase = ' changes)" -eq 10
+check 'with --transcript' fails adds --bin ./noisy.py --transcript
+check 'all stay' test "$(grep -c -E '(last_id|deadline) = ' changes)" -eq 20
+
+printf 'format 2\nrun -w g-counter --node-count 2\nop 0.1 0 add 5\nfinal 1 1 read nil\n' >told
+check 'a counter that gossips fails' fails told --bin ./noisy.py -- tells
+has_change 'gossip may change nothing' 'n1: changed nothing'
+check 'a receipt gets no line' lacks 'n0.*changed no' changes
+
+# The restart has no row of its own in a slice, and most of this run is not watched.
+{
+	printf 'format 2\nrun -w g-set --node broken:g-set-overwrites --node-count 1 --nemesis kill\n'
+	seq 60 | awk '{ printf "op %s 0 read nil\n", $1 / 100 }'
+	printf 'op 0.7 0 add 7\nfault 0.8 kill n0\nfault 0.9 restart n0\nfinal 2 0 read nil\n'
+} >killed
+check 'a long run with a restart fails' fails killed
+check 'and shows what it has forgotten' has_line 'n0[^:]*: elements = \[\], was \[7\]' changes
+
+# ---- labs, and checkouts ----------------------------------------------------------------
+
+"$eddy" lab start echo --lang c --out lab >/dev/null && sed s/third_program/node_program/ third.c >lab/node.c
+for compiler in gcc clang; do
+	has $compiler || continue
+	check "a lab names the line with $compiler" says 1 \
+		"n[0-9]: count = 3, was 2 +handle_echo, node.c:$(grep -n '++\*count' third.c | cut -d : -f 1)\$" \
+		sh -c "cd lab && CC=$compiler '$eddy' lab --stage 1"
+done
+
+# The objects still name this checkout, but the headers come from the copy.
+built=${eddy%/bin/eddy}
+mkdir -p copy/build/bin copy/harness/source && cp "$root/harness/source/source.h" copy/harness/source &&
+	cp -R "$root/Makefile" "$root/common" "$root/nodes" copy && cp "$eddy" copy/build/bin &&
+	cp "$built/eddy-symbols" "$built/libcommon.a" copy/build && ln -s "$built/libharness.a" copy/build
+check 'a copied checkout simulates' says 1 'in handle_echo' \
+	copy/build/bin/eddy sim -w echo --bin third.c --node-count 1 --rate 10 --time-limit 1
+check "and takes none of eddy's code for the node's" lacks 'checked_main|main\.c'
+finish
