@@ -21,6 +21,7 @@
 #   mutation      that a swarm catches each mutant of the nodes in tests/mutation/survivors/, or their list says why not
 #   sample        the same for samples of the mutants of larger algorithms, in tests/mutation/samples/
 #   checked       that all our C is clean in the checked build
+#   oracle        that the changes which eddy shows of 2,100 made-up nodes are those that they log
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   emscripten    that the playground has the native hashes with the emscripten of Debian 13, as root
@@ -198,6 +199,7 @@ part_upkeep() {
 part_debian_13() { tests/more/release/packages.sh 13; }
 part_emscripten() { tests/debian/playground.sh; }
 part_checked() { SEEDS=3 tests/checked/clean.sh; }
+part_oracle() { PROGRAMS=300 tests/more/languages/oracle.sh; }
 
 part_image() { tests/debian/image.sh; }
 
@@ -208,7 +210,7 @@ list_parts() {
 	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/soak/databases.sh --list | sed 's,^,databases/,'
-	printf '%s\n' exercises checked
+	printf '%s\n' exercises checked oracle
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	printf '%s\n' tests/mutation/survivors/* | sed 's,.*/,mutation/,'
 	printf '%s\n' tests/mutation/samples/* | sed 's,.*/,sample/,'
