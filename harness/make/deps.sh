@@ -112,9 +112,11 @@ look_lint() {
 	have pyflakes3 || need pyflakes pyflakes3 python3-pyflakes ''
 }
 
+need_uthash() { echo '#include <uthash.h>' | ${CC:-cc} -E - >/dev/null 2>&1 || need uthash uthash-dev uthash-devel uthash; }
+
 look_oracle() {
 	look_gallery
-	echo '#include <uthash.h>' | ${CC:-cc} -E - >/dev/null 2>&1 || need uthash uthash-dev uthash-devel uthash
+	need_uthash
 }
 
 look_languages() {
@@ -237,6 +239,7 @@ look_tidy() {
 	have clang-tidy || need clang-tidy clang-tidy clang-tools-extra llvm
 	have cppcheck || need cppcheck cppcheck cppcheck cppcheck
 	have shellcheck || need shellcheck shellcheck ShellCheck shellcheck
+	need_uthash
 }
 
 # All that `make test-more` would install bit by bit.

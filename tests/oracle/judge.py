@@ -77,7 +77,8 @@ class Step:
                 orders[write.name].remove(key)
                 for name in [name for name in values if is_part(name, f"{write.name}[#{key}]")]:
                     del values[name]
-        self.changed = {name for name in {*self.before, *values} if self.before.get(name, "0") != values.get(name, "0")}
+        self.changed = {name for name in {*self.before, *values} if self.before.get(name) != values.get(name)
+                        and not all(BLANK.fullmatch(side.get(name, "0")) for side in (self.before, values))}
 
     def resolve(self, name):
         """The log knows the items of a container by their keys."""

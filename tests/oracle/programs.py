@@ -98,6 +98,7 @@ main(void)
 		if (echo == NULL && step > 0) {
 			fprintf(stderr, "message\t%d\n", step);
 			take(&all, step);
+			json_decref(m);
 			continue;
 		}
 		if (echo != NULL && step < 2 * STEPS)
@@ -109,6 +110,7 @@ main(void)
 			printf("\"type\":\"echo_ok\",\"echo\":\"%d\"}}\n", step < 2 * STEPS ? step : 0);
 		else
 			puts("\"type\":\"init_ok\"}}");
+		json_decref(m);
 	}
 	return 0;
 }

@@ -2,9 +2,10 @@
  * An echo node whose names and layouts suggest what is not so. n0 passes each echo on to n1, which makes the next
  * change, and has a timer at the same instant. The reply after the last change is wrong.
  */
-#include <bsd/sys/tree.h>
-#include <stdlib.h>
 #include <sys/queue.h>
+#include <sys/tree.h>
+
+#include <stdlib.h>
 #include <uthash.h>
 
 #include "node.h"
@@ -119,7 +120,9 @@ handle_pass(struct node *n, const struct message *m)
 	case 5:
 	case 6:
 	case 7:
-		RB_INSERT(tree, &s->tree, item_with(step));
+		item = item_with(step);
+		if (RB_INSERT(tree, &s->tree, item) != NULL)
+			free(item);
 		add_to_table(s, step);
 		break;
 	case 8:

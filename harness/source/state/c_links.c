@@ -151,13 +151,12 @@ walk(struct c_walk *w, struct c_memory *m, uint64_t first, uint64_t end, const s
 	for (push(&stack, first, false); stack.count > 0 && !w->is_cut;) {
 		const struct pending at = stack.items[--stack.count];
 
-		if (at.is_due) {
-			add_item(w, at.address);
-		} else if (at.address == 0 || at.address == end || (*number_map_add(&met, at.address, 0))++ > 0) {
+		if (!at.is_due &&
+		    (at.address == 0 || at.address == end || (*number_map_add(&met, at.address, 0))++ > 0))
 			continue;
-		} else if (met.count > w->limit) {
+		if (met.count > w->limit) {
 			w->is_cut = true;
-		} else if (c_memory_block(m, at.address).kind >= BLOCK_FREED ||
+		} else if (at.is_due || c_memory_block(m, at.address).kind >= BLOCK_FREED ||
 			   !c_memory_read(m, at.address, &(char){0}, 1)) {
 			add_item(w, at.address);
 		} else {
@@ -185,7 +184,7 @@ fits_head(struct c_memory *m, const struct container *c, uint64_t head, uint64_t
 static bool
 fits_tail(struct c_memory *m, const struct c_walk *w, const struct container *c, uint64_t head, uint64_t offset)
 {
-	return c->head[1] == NULL || c->back != -1 || w->is_cut ||
+	return c->head[1] == NULL || c->back != -1 || w->is_cut || w->count == 0 ||
 	       c_memory_word(m, head + WORD) == w->items[w->count - 1] + offset;
 }
 

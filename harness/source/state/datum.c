@@ -196,6 +196,8 @@ of_collection(struct state_reading *r, const struct value *v, int depth)
 	for (size_t i = 1; i < v->count && !d->is_cut; i++) {
 		const struct value *key = d->kind != DATUM_LIST ? v->items[i] : NULL;
 
+		if (d->kind == DATUM_MAP && key != NULL)
+			r->digest = digest_number(r->digest, value_hash(key));
 		i += d->kind == DATUM_RECORD || d->kind == DATUM_MAP;
 		if (i == v->count || v->items[i]->type == VALUE_BOOL || (key != NULL && key->type != VALUE_STRING))
 			datum_cut(d);
@@ -203,8 +205,6 @@ of_collection(struct state_reading *r, const struct value *v, int depth)
 			datum_add(&r->arena, d, key != NULL ? arena_printf(&r->arena, "%s", key->text) : NULL,
 			    of_value(r, v->items[i], depth + 1));
 	}
-	for (size_t i = 0; d->kind == DATUM_MAP && i < d->count; i++)
-		r->digest = fnv_text(r->digest, d->items[i].key);
 	r->is_too_large |= d->is_cut;
 	return d;
 }

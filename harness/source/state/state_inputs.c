@@ -4,37 +4,35 @@
 #include "harness/vtime/tracer/machine.h"
 
 #if TRACER
-#include <sys/syscall.h>
-
 #include "fnv.h"
 
 struct node_inputs {
 	struct state_inputs inputs;
 	size_t turn;        /* its number. A turn that a sync has interrupted goes on under the same one */
 	size_t incarnation; /* of the node */
+	bool has_awaited_input;
 };
 
-/* The message that has just arrived does not count. If no thread waits for more, a lock may hold up the reader. */
+/*
+ * The message that has just arrived does not count. A program that usually waits for input, but does not now, is in the
+ * middle of its work: it sleeps, or waits for a lock.
+ */
 static bool
-is_busy(struct machine *m, bool is_arrival)
+is_busy(struct node_inputs *n, struct machine *m, bool is_arrival)
 {
-	const char *end =
-	    m->streams.input.length > 0 ? memchr(m->streams.input.bytes, '\n', m->streams.input.length) : NULL;
-	const size_t first = end != NULL ? (size_t)(end + 1 - m->streams.input.bytes) : 0;
-	bool awaits_input = false, is_locked = false;
+	const struct buffer *input = &m->streams.input;
+	const char *end = input->length > 0 ? memchr(input->bytes, '\n', input->length) : NULL;
+	const size_t arriving = is_arrival && end != NULL ? (size_t)(end + 1 - input->bytes) : 0;
+	bool awaits_input = false, has_work = input->length > arriving || streams_unread(m) > 0;
 	const struct thread *t;
 
-	if (m->streams.input.length > (is_arrival ? first : 0) || streams_unread(m) > 0)
-		return true;
 	TAILQ_FOREACH (t, &m->threads, link) {
-		if (t->state == THREAD_READY || t->state == THREAD_PREEMPTED)
-			return true;
-		if (t->state == THREAD_HELD && t->hold.yields)
-			return true;
+		has_work |= t->state == THREAD_READY || t->state == THREAD_PREEMPTED ||
+			    (t->state == THREAD_HELD && t->hold.yields);
 		awaits_input |= t->state == THREAD_HELD && t->hold.awaits_input;
-		is_locked |= t->state == THREAD_HELD && t->call == SYS_futex && !t->hold.timed;
 	}
-	return is_locked && !awaits_input;
+	n->has_awaited_input |= awaits_input;
+	return has_work || (n->has_awaited_input && !awaits_input);
 }
 
 /* A cooperative program keeps its timers itself, and has told when the next one is due. */
@@ -73,7 +71,7 @@ state_inputs_of_turn(struct execution *x, int node, struct machine *m)
 		n->inputs.goes_on = true;
 		return n->inputs;
 	}
-	n->inputs.goes_on = n->incarnation == incarnation && is_busy(m, turn->is_arrival);
+	n->inputs.goes_on = n->incarnation == incarnation && is_busy(n, m, turn->is_arrival);
 	if (!n->inputs.goes_on)
 		n->inputs = (struct state_inputs){0};
 	n->turn = turn->number;

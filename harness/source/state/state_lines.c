@@ -1,6 +1,7 @@
 /* Looks the changed part up in each reading. So a line is only named if that very part differs after it. */
 #include "state_lines.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "harness/value/digest.h"
@@ -64,7 +65,7 @@ part_in(struct arena *arena, const struct datum_change *change, const struct dat
 	if (is_plain(change) || change->path->before == NULL)
 		return d;
 	around = look_up(arena, variables, change->path->before);
-	return d->is_unset || d == around->zero ? NULL : d;
+	return d->is_unset || d->may_be_unset || d == around->zero ? NULL : d;
 }
 
 /* ---- two readings -------------------------------------------------------------------- */
@@ -76,6 +77,7 @@ count_items(const struct datum *items, const struct datum *d)
 	struct number_map wanted = {0};
 	size_t count = 0;
 
+	assert(items != NULL);
 	for (size_t i = 0; i < items->count; i++) {
 		const struct datum *item = items->items[i].value;
 
@@ -103,17 +105,17 @@ order_of(const struct datum *d)
 /* Either part may be NULL. */
 static bool
 is_made_between(
-    struct arena *arena, const struct datum_change *change, const struct datum *old, const struct datum *new)
+    struct arena *arena, const struct datum_change *change, const struct datum *old, const struct datum *now)
 {
 	switch (change->aspect) {
 	case ASPECT_GAINS:
-		return count_items(change->value, new) > count_items(change->value, old);
+		return count_items(change->value, now) > count_items(change->value, old);
 	case ASPECT_LOSES:
-		return count_items(change->value, new) < count_items(change->value, old);
+		return count_items(change->value, now) < count_items(change->value, old);
 	case ASPECT_ORDER:
-		return order_of(old) != order_of(new);
+		return order_of(old) != order_of(now);
 	default:
-		return old == NULL || new == NULL ? old != new : datum_changes_any(arena, old, new);
+		return old == NULL || now == NULL ? old != now : datum_changes_any(arena, old, now);
 	}
 }
 
@@ -145,21 +147,21 @@ follow_part(struct arena *arena, struct search *s, const struct datum_change *ch
 	bool was_hidden = false;
 
 	for (size_t i = 1; i < count; i++) {
-		const struct datum *new = part_in(arena, change, readings[i].reading->variables);
+		const struct datum *now = part_in(arena, change, readings[i].reading->variables);
 
-		if ((new != NULL &&new->kind == DATUM_UNREAD) ||
-		    (new == NULL &&old != NULL && change->value != NULL &&i + 1 < count)) {
+		if ((now != NULL && now->kind == DATUM_UNREAD) ||
+		    (now == NULL && old != NULL && change->value != NULL && i + 1 < count)) {
 			was_hidden = true;
 			continue;
 		}
 		if (old != NULL && old->kind == DATUM_UNREAD) {
 			s->is_uncertain = true;
-		} else if (is_made_between(arena, change, old, new)) {
+		} else if (is_made_between(arena, change, old, now)) {
 			if (is_plain(change))
 				*s = (struct search){0};
 			add_line(s, was_hidden ? NULL : readings[i].line);
 		}
-		old = new;
+		old = now;
 		was_hidden = false;
 	}
 	s->is_uncertain |= was_hidden;
@@ -176,5 +178,7 @@ state_lines_find(
 	for (size_t i = 1; change->aspect == ASPECT_UNNAMED && i < count; i++)
 		if (datum_changes_unnamed(arena, readings[i - 1].reading, readings[i].reading, change->name))
 			add_line(&s, readings[i].line);
-	return s.is_uncertain ? (struct state_lines){0} : s.lines;
+	if (s.is_uncertain)
+		s.lines.count = 0;
+	return s.lines;
 }

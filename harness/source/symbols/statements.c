@@ -22,6 +22,16 @@ is_c(Dwarf_Die *unit)
 	return language == DW_LANG_C89 || language == DW_LANG_C || language == DW_LANG_C99 || language == DW_LANG_C11;
 }
 
+static void *
+grown(void *items, size_t count, size_t size)
+{
+	void *larger = reallocarray(items, count + 1, size);
+
+	if (larger == NULL)
+		err(1, NULL);
+	return larger;
+}
+
 static FILE *
 open_source(Dwarf_Die *unit, const char *path)
 {
@@ -46,8 +56,7 @@ load(Dwarf_Die *unit, const char *path)
 	while (line_count > 0)
 		free(lines[--line_count]);
 	for (; file != NULL && getline(&line, &(size_t){0}, file) != -1; line = NULL) {
-		if ((lines = reallocarray(lines, (size_t)line_count + 1, sizeof(*lines))) == NULL)
-			err(1, NULL);
+		lines = grown(lines, (size_t)line_count, sizeof(*lines));
 		lines[line_count++] = line;
 	}
 	free(line);
@@ -101,8 +110,7 @@ statements_begin_function(Dwarf_Die *unit, Dwarf_Addr address)
 		known = dwarf_dieoffset(unit);
 		count = 0;
 		EACH_CHILD (&child, unit) {
-			if ((starts = reallocarray(starts, count + 1, sizeof(*starts))) == NULL)
-				err(1, NULL);
+			starts = grown(starts, count, sizeof(*starts));
 			count += dwarf_tag(&child) == DW_TAG_subprogram && dwarf_lowpc(&child, &starts[count]) == 0;
 		}
 	}

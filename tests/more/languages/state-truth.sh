@@ -57,8 +57,8 @@ check 'still changes' has_line 'n0: changed bytes behind node_state\(\) that edd
 
 # ---- steps with several inputs ------------------------------------------------------
 
-printf 'format 2\nrun -w echo --node-count 1 --concurrency 3\n' >head
-{ cat head && printf 'op %s 0 echo "a"\n' 0.05 0.1 0.25; } >ticking
+printf 'format 2\nrun -w echo --node-count 1 --concurrency 3\n' >flags
+{ cat flags && printf 'op %s 0 echo "a"\n' 0.05 0.1 0.25; } >ticking
 check 'a node with a thread fails' fails ticking --bin together.c --transcript
 has_change 'a timer at the instant of a message has a step of its own' 'n0: echoes = 2, was 1' \
 	'n0 on a timer at 0.100 s: ticks = 1, was 0'
@@ -72,9 +72,9 @@ races() {
 	done
 	return 1
 }
-{ cat head && printf 'op 0.05 %s echo "a"\n' 0 1 2; } >crowded
+{ cat flags && printf 'op 0.05 %s echo "a"\n' 0 1 2; } >crowded
 check 'messages that come together are named' races crowded '\(for this or row [0-9].*echoes = (2, was 0|3, was [01])'
-{ cat head && printf 'op %s 0 echo "a"\n' 0.0999 0.1999 0.2999; } >close
+{ cat flags && printf 'op %s 0 echo "a"\n' 0.0999 0.1999 0.2999; } >close
 check 'and so is a timer' races close '\(for this or a timer\)'
 
 # ---- noise ----------------------------------------------------------------------------
