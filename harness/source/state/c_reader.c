@@ -443,6 +443,17 @@ is_left_out(struct reader *r, struct scope scope, const struct c_member *m, cons
 	return true;
 }
 
+/* Returns whether all members of a union are pointers to one type, so that it does not matter which is in use. */
+static bool
+has_one_type(const struct c_type *type)
+{
+	for (size_t i = 0; i < type->count; i++)
+		if (type->members[i].type->kind != C_POINTER ||
+		    type->members[i].type->target != type->members[0].type->target)
+			return false;
+	return true;
+}
+
 /* The members of an anonymous part count as its own. */
 static void
 add_members(struct reader *r, struct datum *d, struct scope scope, const struct datum_path *path)
@@ -450,7 +461,7 @@ add_members(struct reader *r, struct datum *d, struct scope scope, const struct 
 	const bool follows = r->follows;
 	const size_t limit = r->reading->limit;
 
-	r->follows &= scope.type->kind != C_UNION;
+	r->follows &= scope.type->kind != C_UNION || has_one_type(scope.type);
 	for (size_t i = 0; i < scope.type->count; i++) {
 		const struct c_member *m = &scope.type->members[i];
 		const struct datum_path *own = *m->name != '\0' ? datum_path_to(r->arena, path, d, m->name, 0) : path;
