@@ -3,6 +3,7 @@
 
 #include "finding_run.h"
 #include "harness/check/silence.h"
+#include "harness/value/op_error.h"
 #include "transcript.h"
 
 /* The failed operations of one kind that follow its last success. */
@@ -26,24 +27,13 @@ is_malformed(const struct op *op)
 	return value_is_keyword(exception_data(op, "type"), "malformed-rpc-response");
 }
 
-/* The name of the error that the node answered, or NULL. */
-static const char *
-error_of(const struct op *op)
-{
-	const struct value *name = value_is_sequence(op->error) && op->error->count > 0 ? op->error->items[0] : NULL;
-
-	if (value_is_keyword(exception_data(op, "type"), "rpc-error"))
-		name = exception_data(op, "name");
-	return name != NULL && name->type == VALUE_KEYWORD ? name->text : NULL;
-}
-
 bool
 evidence_is_unhandled(const struct op *op)
 {
-	const char *error = error_of(op) != NULL ? error_of(op) : "";
+	const char *error = op_error_name(op) != NULL ? op_error_name(op) : "";
 
 	return is_malformed(op) || strcmp(error, "not-supported") == 0 || strcmp(error, "malformed-request") == 0 ||
-	       strcmp(error, "crash") == 0;
+	       op_error_is_like_crash(op);
 }
 
 /* Says in a clause how an operation failed. That may be at a further request, such as the commit behind a poll. */
@@ -58,9 +48,9 @@ failure_of(const struct finding *finding, const struct op *op)
 		return arena_printf(finding->arena, "%s never reached %s", what, evidence_node(op));
 	if (evidence_timed_out(op))
 		return arena_printf(finding->arena, "%s at %s timed out", what, evidence_node(op));
-	if (error_of(op) != NULL)
-		return arena_printf(
-		    finding->arena, "%s at %s got an error (%s)", what, evidence_node(op), error_of(op));
+	if (op_error_name(op) != NULL)
+		return arena_printf(finding->arena, "%s at %s got an error (%s)", what, evidence_node(op),
+		    op_error_words(finding->arena, op));
 	return arena_printf(finding->arena, "%s at %s ended with %s", what, evidence_node(op),
 	    op->error != NULL ? words_value(finding->arena, op->error) : op_type_name(op->type));
 }

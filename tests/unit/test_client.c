@@ -334,9 +334,9 @@ test_outcomes_where_errors_are_caught(void **state)
 	assert_outcome(&catching, "poke", "\"type\":\"error\",\"code\":13", OP_INFO, "[:crash nil]");
 	assert_outcome(&catching, "peek", "\"type\":\"error\",\"code\":13", OP_FAIL, "[:crash nil]");
 	assert_outcome(&catching, "poke", "\"type\":\"error\",\"code\":77,\"text\":{\"a\":[1]}", OP_INFO,
-	    "[:unknown {\"a\" [1]}]");
-	assert_outcome(&catching, "poke", "\"type\":\"error\",\"text\":\"x\"", OP_INFO, "[:unknown \"x\"]");
-	assert_outcome(&catching, "poke", "\"type\":\"error\",\"code\":14.0", OP_INFO, "[:unknown nil]");
+	    "[:unknown {\"a\" [1]} 77]");
+	assert_outcome(&catching, "poke", "\"type\":\"error\",\"text\":\"x\"", OP_INFO, "[:unknown \"x\" nil]");
+	assert_outcome(&catching, "poke", "\"type\":\"error\",\"code\":14.0", OP_INFO, "[:unknown nil 14.0]");
 	assert_outcome(
 	    &catching, "poke", "\"type\":\"error\",\"code\":11,\"extra\":1", OP_FAIL, "[:temporarily-unavailable nil]");
 }

@@ -234,7 +234,7 @@ test_errors(void **state)
 	assert_failed(&s, OP_INFO, "[:crash \"no\"]");
 	assert_prints(s.completed.value, "[[:send \"9\" 3]]");
 	send(&s, ERROR(1000));
-	assert_failed(&s, OP_INFO, "[:unknown \"no\"]");
+	assert_failed(&s, OP_INFO, "[:unknown \"no\" 1000]");
 	poll(&s, EXCHANGES({POLL(""), ERROR(20)}));
 	assert_failed(&s, OP_FAIL, "[:key-does-not-exist \"no\"]");
 	poll(&s, EXCHANGES({POLL(""), ERROR(0)}));

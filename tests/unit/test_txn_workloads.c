@@ -364,7 +364,7 @@ test_errors(void **state)
 	    {14, OP_FAIL, "[:abort \"x\"]"},
 	    {22, OP_FAIL, "[:precondition-failed \"x\"]"},
 	    {30, OP_FAIL, "[:txn-conflict \"x\"]"},
-	    {31, OP_INFO, "[:unknown \"x\"]"},
+	    {31, OP_INFO, "[:unknown \"x\" 31]"},
 	};
 
 	(void)state;

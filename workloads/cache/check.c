@@ -26,6 +26,7 @@
 #include "harness/check/refusals.h"
 #include "harness/network/loop.h"
 #include "harness/value/bisect.h"
+#include "harness/value/op_error.h"
 #include "harness/value/value_table.h"
 
 #define AGE_NS (2 * S_NS)
@@ -142,14 +143,12 @@ extend(struct cache *c, const struct value *value, const struct op *op, int64_t 
 	}
 }
 
-/* Errors 0 and 13, like no answer at all, say nothing about the key. */
+/* Errors 0 and 13 and the program's own, like no answer at all, say nothing about the key. */
 static bool
-is_wrong(const struct value *error)
+is_wrong(const struct op *op)
 {
-	const struct value *name = value_is_sequence(error) && error->count > 0 ? error->items[0] : NULL;
-
-	return name != NULL && !value_is_keyword(name, "temporarily-unavailable") &&
-	       !value_is_keyword(name, "timeout") && !value_is_keyword(name, "crash");
+	return op_error_name(op) != NULL && !op_error_is(op, "temporarily-unavailable") &&
+	       !op_error_is(op, "timeout") && !op_error_is_like_crash(op);
 }
 
 /* Returns why the history cannot be judged, or NULL. */
@@ -159,7 +158,7 @@ note_op(struct cache *c, const struct op *op)
 	const struct op *other = op->pair >= 0 ? &c->history->ops[op->pair] : op;
 	bool is_put = strcmp(op->f, "put") == 0, known;
 
-	if (!is_put && is_wrong(op->error))
+	if (!is_put && is_wrong(op))
 		complain(c, WRONG_ERROR, NULL, op);
 	if (is_put ? op->type != OP_INVOKE || other->type == OP_FAIL : op->type != OP_OK)
 		return NULL;

@@ -9,6 +9,7 @@
 #include "harness/check/named_errors.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/excerpt.h"
+#include "harness/value/op_error.h"
 
 #define OCCASIONS_MIN 5   /* refusals are systematic if they come so often, */
 #define ONE_IN        100 /* and hit one in so many operations */
@@ -64,13 +65,9 @@ struct refusals {
 static const char *
 error_of(const struct op *op)
 {
-	const struct value *data = value_get(op->exception, "data"), *name = NULL;
+	const char *name = op_error_name(op);
 
-	if (value_is_keyword(value_get(data, "type"), "rpc-error"))
-		name = value_get(data, "name");
-	else if (value_is_sequence(op->error) && op->error->count > 0)
-		name = op->error->items[0];
-	return name != NULL && name->type == VALUE_KEYWORD && error_is_named(name->text) ? name->text : NULL;
+	return name != NULL && error_is_named(name) ? name : NULL;
 }
 
 static bool
@@ -78,8 +75,9 @@ has_code(const struct op *op, enum error code)
 {
 	bool definite;
 
-	return strcmp(error_of(op), error_name(code, &definite)) == 0 ||
-	       (code == ERROR_CRASH && strcmp(error_of(op), error_name(ERROR_TIMEOUT, &definite)) == 0);
+	if (code == ERROR_CRASH)
+		return op_error_is_like_crash(op) || has_code(op, ERROR_TIMEOUT);
+	return strcmp(error_of(op), error_name(code, &definite)) == 0;
 }
 
 /* Returns whether the error says "not now" rather than "not this". */
@@ -178,7 +176,7 @@ tell(struct arena *arena, const struct refusals *refusals)
 	    "%s refused %s with the error %s, although there was no fault. %zu of %zu operations got an error that "
 	    "this "
 	    "workload does not allow",
-	    op->node != NULL ? op->node : "A node", buffer_string(&request), error_of(op), refusals->count,
+	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op), refusals->count,
 	    refusals->operations);
 	buffer_free(&request);
 	return text;

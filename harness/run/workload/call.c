@@ -11,6 +11,7 @@
 #include "harness/cluster/client.h"
 #include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
+#include "harness/value/op_error.h"
 #include "node.h"
 #include "workload.h"
 
@@ -320,7 +321,8 @@ warn_of_error(struct call *call, const struct value *body)
 	const struct value *code = value_get(body, "code"), *text = value_get(body, "text");
 	int64_t number = code != NULL && code->type == VALUE_INT ? code->integer : -1;
 
-	if (number != ERROR_NOT_SUPPORTED && number != ERROR_MALFORMED_REQUEST && number != ERROR_CRASH)
+	if (number != ERROR_NOT_SUPPORTED && number != ERROR_MALFORMED_REQUEST && number != ERROR_CRASH &&
+	    number < OP_ERROR_OWN)
 		return;
 	warn_of(call, "error", body, "answered error %" PRId64 ": %s", number,
 	    text != NULL && text->type == VALUE_STRING ? text->text : "it does not say why");
@@ -330,7 +332,7 @@ static void
 error_answered(struct call *call, const struct value *body)
 {
 	struct arena *arena = call->arena;
-	const struct value *text = value_get(body, "text");
+	const struct value *text = value_get(body, "text"), *code = value_get(body, "code");
 	struct value *error;
 	bool definite;
 	const char *name = error_body_name(body, &definite);
@@ -343,6 +345,8 @@ error_answered(struct call *call, const struct value *body)
 	error = value_collection(arena, VALUE_VECTOR);
 	value_push(arena, error, value_keyword(arena, name));
 	value_push(arena, error, text != NULL ? text : &value_nil);
+	if (strcmp(name, OP_ERROR_UNKNOWN) == 0)
+		value_push(arena, error, code != NULL ? code : &value_nil);
 	finish_error(call, definite, error);
 }
 
