@@ -16,9 +16,10 @@ struct spot {
 	struct comparison *comparison;
 	struct arena *arena;
 	const char *path, *key;
-	enum difference_kind kind; /* of a difference here */
-	bool has_searched_less;    /* this is in a result in which Elle may have missed cycles */
-	bool rules_out_all;        /* there eddy rules out each consistency model that Elle does */
+	enum difference_kind kind;     /* of a difference here */
+	bool has_searched_less;        /* this is in a result in which Elle may have missed cycles */
+	bool rules_out_all;            /* there eddy rules out each consistency model that Elle does */
+	const struct value *anomalies; /* Elle's map of them, there; NULL: it has none */
 };
 
 static void compare(struct spot, const struct value *theirs, const struct value *ours);
@@ -121,6 +122,22 @@ is_sign_of_time_out(const char *anomaly)
 	return strcmp(anomaly, TIME_OUT) == 0 || strstr(anomaly, "-cycle-exists") != NULL;
 }
 
+/*
+ * After a time-out Elle names some cycle of that component, so as not to leave it out. It may give that cycle a kind
+ * which its own search has ruled out there. Returns whether all cycles of this kind can be such ones.
+ */
+static bool
+is_fallback(struct spot at, const char *kind)
+{
+	const struct value *time_outs = value_get(at.anomalies, TIME_OUT), *cycles = value_get(at.anomalies, kind);
+	const struct value *name = value_keyword(at.arena, kind);
+	size_t count = 0;
+
+	for (size_t i = 0; i < evidence_length(time_outs); i++)
+		count += evidence_occurrences(value_get(evidence_item(time_outs, i), "does-not-contain"), name) > 0;
+	return are_cycles(cycles) && evidence_length(cycles) <= count;
+}
+
 /* Jepsen turns an exception into :error, and Knossos names the :cause for which it gave up. */
 static bool
 has_given_up(const struct value *result)
@@ -152,10 +169,11 @@ how_it_gave_up(const struct value *results)
 
 /* Returns whether eddy has all that Maelstrom has found. */
 static bool
-includes(const struct value *ours, const struct value *theirs)
+includes(struct spot at, const struct value *ours, const struct value *theirs)
 {
 	for (size_t i = 0; i < evidence_length(theirs); i++)
 		if (!is_sign_of_time_out(evidence_name(theirs->items[i])) &&
+		    !is_fallback(at, evidence_name(theirs->items[i])) &&
 		    evidence_occurrences(ours, theirs->items[i]) == 0)
 			return false;
 	return true;
@@ -172,15 +190,17 @@ is_excused(struct spot at, const struct value *map, const struct value *theirs, 
 	if (strcmp(at.key, "valid?") == 0)
 		return value_is_keyword(theirs, "unknown") && is_undecided(map);
 	if (strcmp(at.key, "failures") == 0)
-		return is_undecided(map) && includes(ours, theirs);
+		return is_undecided(map) && includes(at, ours, theirs);
 	if (!at.has_searched_less)
 		return false;
 	if (recognition_lists(FUNCTIONS("anomaly-types", "error-types", "bad-error-types"), at.key))
-		return includes(ours, theirs);
+		return includes(at, ours, theirs);
 	if (strcmp(at.key, "anomalies") == 0)
 		return ours == NULL || ours->type != VALUE_MAP;
 	if (recognition_lists(FUNCTIONS("not", "also-not"), at.key))
 		return at.rules_out_all;
+	if (ours == NULL && is_fallback(at, at.key))
+		return true;
 	return is_sign_of_time_out(at.key) || (theirs == NULL && are_cycles(ours)) ||
 	       (are_cycles(value_get(ours, "errs")) &&
 		   evidence_number(ours, "count") > evidence_number(theirs, "count"));
@@ -225,6 +245,8 @@ compare_maps(struct spot at, const struct value *theirs, const struct value *our
 
 	if (further != NULL)
 		at.comparison->further_cycles = further;
+	if (value_get(theirs, "anomalies") != NULL)
+		at.anomalies = value_get(theirs, "anomalies");
 	at.has_searched_less |= has_timed_out(theirs) || further != NULL;
 	at.rules_out_all = rules_out(ours, value_get(theirs, "not")) && rules_out(ours, value_get(theirs, "also-not"));
 	for (size_t side = 0; side < 2; side++)

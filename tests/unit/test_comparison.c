@@ -112,6 +112,11 @@ changes_are_noticed(void **state)
 #define ONLY_0 "{:valid? false :anomaly-types (:G0) :anomalies {" G0 "}}"
 #define BOTH   "{:valid? false :anomaly-types (:G0 :G1c) :anomalies {" G0 G1C "}}"
 
+/* Elle has timed out, and says that the component has no cycle of that kind. */
+#define TIMED_OUT(kind, cycles)                                                                              \
+	"{:valid? false :anomaly-types (:G0 :G1c :cycle-search-timeout) :anomalies {" G0 ":G1c [" cycles "]" \
+	":cycle-search-timeout [{:does-not-contain (" kind ")}]}}"
+
 static void
 kinds_are_told_apart(void **state)
 {
@@ -129,6 +134,9 @@ kinds_are_told_apart(void **state)
 	    {"{:valid? true :anomaly-types () :anomalies nil}", ONLY_0, DIFFERENCE_REAL},
 	    {ONLY_0, BOTH, DIFFERENCE_UNDECIDED},
 	    {BOTH, ONLY_0, DIFFERENCE_REAL},
+	    {TIMED_OUT(":G1c", "{:cycle [2]}"), ONLY_0, DIFFERENCE_UNDECIDED},
+	    {TIMED_OUT(":G1c", "{:cycle [2]} {:cycle [3]}"), ONLY_0, DIFFERENCE_REAL},
+	    {TIMED_OUT(":G2", "{:cycle [2]}"), ONLY_0, DIFFERENCE_REAL},
 	    {"{:valid? false :anomaly-types (:G0) :anomalies {" G0 G1C "}}", BOTH, DIFFERENCE_REAL},
 	    {"{:G0 [{:cycle [3]}]}", "{" G0 "}", DIFFERENCE_EXAMPLE},
 	};
