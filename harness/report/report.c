@@ -324,6 +324,10 @@ report_print_results(const struct run *run, const struct test_options *options)
 {
 	const struct value *results = run->results;
 
+	if (options->called_maelstrom && !options->quiet) { /* the results follow as EDN, and scripts look for keys */
+		report_print_incidents(run);
+		return;
+	}
 	for (size_t i = 0; results != NULL && !options->quiet && i + 1 < results->count; i += 2) {
 		const char *name = results->items[i]->text;
 

@@ -338,10 +338,32 @@ has_verdict(const struct run *run)
 	return run->results != NULL && !run->crashed && run->signal == 0;
 }
 
+/* Scripts take the path from the last of these lines. */
+static void
+write_analysis(struct jepsen_log *log, int64_t time_ns, const struct run *run)
+{
+	static const char *const steps[] = {"Run complete, writing", "Analyzing...", "Analysis complete"};
+	char *given = memory_copy(run->store_path.bytes, run->store_path.length), *folder = realpath(given, NULL);
+
+	for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+		begin_entry(log, RUNNER);
+		buffer_append_string(&log->text, steps[i]);
+		write_entry(log, time_ns, "INFO", "jepsen.core");
+	}
+	if (folder != NULL) {
+		begin_entry(log, "jepsen results");
+		buffer_printf(&log->text, "Wrote %s/results.edn", folder);
+		write_entry(log, time_ns, "INFO", "jepsen.store");
+	}
+	free(folder);
+	free(given);
+}
+
 static void
 write_outcome(struct jepsen_log *log, int64_t time_ns, const struct run *run)
 {
 	if (has_verdict(run)) {
+		write_analysis(log, time_ns, run);
 		begin_entry(log, RUNNER);
 		edn_write_pretty(&log->text, run->results);
 		buffer_printf(&log->text, "\n\n\n%s", jepsen_log_verdict(run->verdict));
