@@ -13,6 +13,7 @@ static const struct {
     [CAUSE_STALE_READS] = {"stale-reads", "a stale answer of a service", "with --fresh-reads"},
     [CAUSE_RACES] = {"races", "messages that reach a node together, or threads that stall", "with --races none"},
     [CAUSE_POWER] = {"power-failures", "a power failure that loses what was not synced", "with --keep-unsynced"},
+    [CAUSE_ORDER] = {"order", "messages that overtake each other", "with --ordered-links"},
 };
 
 static const char *
@@ -94,6 +95,8 @@ cause_words(struct arena *arena, const struct cause *cause)
 	for (int i = CAUSE_FAULTS + 1; i < CAUSE_CONDITIONS; i++)
 		if (cause->without[i] >= CAUSE_GONE)
 			write_condition(&text, cause, i);
+	if (cause->overtaking.first_row != 0)
+		buffer_printf(&text, "%s\n", cause->overtaking.words);
 	if (cause->without[CAUSE_CHOICES] >= CAUSE_GONE)
 		buffer_printf(&text, "The choices are: %s.\n", cause->choices);
 	else if (cause->without[CAUSE_CHOICES] != CAUSE_UNTRIED)
@@ -152,6 +155,11 @@ cause_value(struct arena *arena, const struct cause *cause)
 		value_put_keyword(
 		    arena, part, "without", value_string(arena, conditions[cause->parting.condition].name));
 		value_put_keyword(arena, part, "there", value_string(arena, cause->parting.there));
+	}
+	if (cause->overtaking.first_row != 0) {
+		part = put_new(arena, map, "overtaking", VALUE_MAP);
+		value_put_int(arena, part, "overtaken", (int64_t)cause->overtaking.first_row);
+		value_put_int(arena, part, "by", (int64_t)cause->overtaking.second_row);
 	}
 	if (cause->no_return.row != 0) {
 		part = put_new(arena, map, "no-return", VALUE_MAP);

@@ -18,7 +18,15 @@ enum cause_outcome {
 };
 
 /* What a run can be repeated without. */
-enum cause_condition { CAUSE_FAULTS, CAUSE_CHOICES, CAUSE_STALE_READS, CAUSE_RACES, CAUSE_POWER, CAUSE_CONDITIONS };
+enum cause_condition {
+	CAUSE_FAULTS,
+	CAUSE_CHOICES,
+	CAUSE_STALE_READS,
+	CAUSE_RACES,
+	CAUSE_POWER,
+	CAUSE_ORDER,
+	CAUSE_CONDITIONS,
+};
 
 /* The faults or operations of a run, after each was left out alone. */
 struct cause_needs {
@@ -43,6 +51,12 @@ struct cause {
 		enum cause_condition condition; /* what that run lacks; of the faults, the last needed one */
 		const char *there;              /* a clause: "it arrives" */
 	} parting;
+
+	/* Of a run that needs CAUSE_ORDER: the last overtaking from which on ordered links still end the failure. */
+	struct cause_overtaking {
+		size_t first_row, second_row; /* of the two messages, in the order of sending; 0: unknown */
+		const char *words;            /* a sentence on them */
+	} overtaking;
 
 	/* The point of no return: the step after which nearly all of CAUSE_FUTURES other futures fail, too. */
 	struct cause_no_return {

@@ -340,6 +340,8 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 		show(&c, transcript_entry(t, trail->message)->row);
 	if (cause != NULL) {
 		show(&c, cause->parting.row);
+		show(&c, cause->overtaking.first_row);
+		show(&c, cause->overtaking.second_row);
 		show(&c, cause->faults.count > 0 ? cause->faults.rows[cause->faults.count - 1] : 0);
 		show(&c, cause->no_return.row);
 		for (size_t i = 0; i < MIN(cause->faults.count, CAUSE_ROWS_NAMED); i++)

@@ -170,12 +170,18 @@ enum net_fault { NET_OK, NET_EARLY, NET_UNKNOWN_SRC, NET_UNKNOWN_DEST, NET_CLOSE
  */
 enum net_fault net_send(struct net *, const char *src, const char *dest, const char *body, size_t length);
 
+/* How an experiment limits net_order_links(). All zero: it does not. */
+struct link_trial {
+	int64_t first;     /* only the messages from this id on are ordered */
+	bool first_yields; /* those that have waited for this first one then go ahead of it after all */
+};
+
 /*
  * From now on what one node sends to another travels as on a connection that is made anew whenever it breaks. Messages
  * arrive in order, and never twice. If one is lost, or the receiver is killed, so are all later ones that are under
  * way.
  */
-void net_order_links(struct net *);
+void net_order_links(struct net *, struct link_trial);
 #define NET_RESET "reset" /* why those are dropped, in the log of messages */
 
 /*

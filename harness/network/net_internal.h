@@ -110,6 +110,7 @@ struct net {
 	struct random transit;
 	bool keeps;  /* net_keep_for_down_nodes() was called */
 	bool orders; /* net_order_links() was called */
+	struct link_trial trial;
 	bool shaped; /* loss, duplicates or delays are, or were, switched on */
 	struct endpoint_tree endpoints;
 	struct endpoint *cache[CACHE_SIZE];

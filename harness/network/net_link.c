@@ -15,15 +15,17 @@ struct link {
 };
 
 void
-net_order_links(struct net *net)
+net_order_links(struct net *net, struct link_trial trial)
 {
 	net->orders = true;
+	net->trial = trial;
 }
 
 bool
 link_carries(const struct endpoint *dest, const struct packet *packet)
 {
-	return dest->net->orders && dest->is_node && packet->src->is_node && packet->cargo == 0;
+	return dest->net->orders && dest->is_node && packet->src->is_node && packet->cargo == 0 &&
+	       packet->id >= dest->net->trial.first;
 }
 
 static struct link *
@@ -84,6 +86,22 @@ link_reset_all(struct endpoint *dest)
 		reset(dest, &dest->links[i], dest->links[i].first);
 }
 
+/* Puts the link's next message behind those that wait for it, and releases these. Returns false if there are none. */
+static bool
+yield(struct endpoint *dest, struct link *link, struct packet *packet)
+{
+	struct expected *first = &link->messages[link->first], *last = first;
+
+	for (; last + 1 < link->messages + link->count && last[1].early != NULL; last++)
+		last[0] = last[1];
+	if (last == first)
+		return false;
+	*last = (struct expected){.id = packet->id, .early = packet};
+	packet_push(&dest->queue, first->early);
+	first->early = NULL;
+	return true;
+}
+
 bool
 link_admits(struct endpoint *dest, struct packet *packet)
 {
@@ -98,6 +116,11 @@ link_admits(struct endpoint *dest, struct packet *packet)
 	if (place > link->first) {
 		link->messages[place].early = packet;
 		return false;
+	}
+	if (dest->net->trial.first_yields && packet->id == dest->net->trial.first) {
+		dest->net->trial.first_yields = false;
+		if (yield(dest, link, packet))
+			return false;
 	}
 	next = &link->messages[++link->first];
 	if (link->first < link->count && next->early != NULL) {

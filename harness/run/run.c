@@ -987,7 +987,7 @@ run_test(struct run *run, const struct test_options *options)
 	if (loop_is_virtual(test.loop) && options->scheduler == NULL)
 		net_transit(test.net, options->transit_us);
 	if (options->ordered_links)
-		net_order_links(test.net);
+		net_order_links(test.net, options->link_trial);
 	if (options->keeps_messages)
 		net_keep_for_down_nodes(test.net);
 	test.judging = run->judging = judging_of(options);

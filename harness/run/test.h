@@ -58,8 +58,9 @@ struct test_options {
 	int64_t live_keys; /* of each group of workers in lin-kv; 0: one */
 	int64_t max_txn_length, max_writes_per_key;
 
-	bool ordered_links;  /* see net_order_links() */
-	bool keeps_messages; /* for nodes that are down, as Maelstrom does: see net_keep_for_down_nodes() */
+	bool ordered_links;           /* see net_order_links() */
+	struct link_trial link_trial; /* its argument; only an experiment sets it, and no flag does */
+	bool keeps_messages;          /* for nodes that are down, as Maelstrom does: see net_keep_for_down_nodes() */
 	struct nemesis_plan nemesis;
 	struct check_options check;
 	bool as_maelstrom; /* --as-maelstrom; judging.h says what follows from it */

@@ -729,7 +729,7 @@ static void
 test_a_receiver_may_never_start(void **state)
 {
 	(void)state;
-	net_order_links(net);
+	net_order_links(net, (struct link_trial){0});
 	net_announce(net, "n5");
 	assert_int_equal(net_send(net, "n0", "n5", "1", 1), NET_EARLY);
 }

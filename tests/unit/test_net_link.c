@@ -33,7 +33,7 @@ begin(uint64_t seed)
 {
 	loop = loop_new(CLOCK_VIRTUAL);
 	net = net_new(loop, &(struct latency){20, LATENCY_EXPONENTIAL}, seed);
-	net_order_links(net);
+	net_order_links(net, (struct link_trial){0});
 	net_add(net, "n0", receive, NULL);
 	receiver = net_add(net, "n1", receive, NULL);
 	memset(arrived, 0, sizeof(arrived));

@@ -8,6 +8,7 @@
 #include "harness/shrink/runner.h"
 #include "harness/value/bisect.h"
 #include "observation.h"
+#include "overtaking.h"
 
 #define CHOICES_TOLD   12
 #define BISECTION_RUNS (8 * CAUSE_FUTURES) /* about so many find the point of no return */
@@ -72,21 +73,25 @@ has_condition(const struct experiment *e, enum cause_condition condition)
 		       trace_endpoint(&e->failing.trace, "lww-kv") >= 0;
 	case CAUSE_RACES:
 		return e->parts.options.test.cluster.node.races != RACES_NONE;
-	default:
+	case CAUSE_POWER:
 		return test_has_power_failures(&e->parts.options.test);
+	default: /* see try_order() */
+		return false;
 	}
 }
 
 /* For the conditions that a flag turns off. */
 static void
-turn_off(struct cluster_options *cluster, enum cause_condition condition)
+turn_off(struct test_options *test, enum cause_condition condition)
 {
 	if (condition == CAUSE_STALE_READS)
-		cluster->fresh_reads = true;
+		test->cluster.fresh_reads = true;
 	else if (condition == CAUSE_RACES)
-		cluster->node.races = RACES_NONE;
+		test->cluster.node.races = RACES_NONE;
+	else if (condition == CAUSE_POWER)
+		test->cluster.node.keep_unsynced = true;
 	else
-		cluster->node.keep_unsynced = true;
+		test->ordered_links = true;
 }
 
 static struct parts
@@ -99,7 +104,7 @@ without_condition(const struct experiment *e, enum cause_condition condition)
 	else if (condition == CAUSE_CHOICES)
 		parts.choices.count = 0;
 	else
-		turn_off(&parts.options.test.cluster, condition);
+		turn_off(&parts.options.test, condition);
 	return parts;
 }
 
@@ -116,7 +121,7 @@ try_original(struct experiment *e, const struct test_options *original)
 
 		if (e->cause->without[condition] < CAUSE_GONE)
 			continue;
-		turn_off(&test.cluster, condition);
+		turn_off(&test, condition);
 		if (has_time)
 			rerun_test(e->runner.rerun, &test);
 		e->cause->originally[condition] = outcome_of(e, has_time);
@@ -142,6 +147,57 @@ try_conditions(struct experiment *e)
 	if (choices->count > CHOICES_TOLD)
 		buffer_printf(&list, ", and %zu more", choices->count - CHOICES_TOLD);
 	e->cause->choices = words_take(e->arena, &list);
+}
+
+/* ---- the order of messages ------------------------------------------------------------------ */
+
+/* Returns whether the failure stays if the links are ordered only in part. */
+static bool
+fails_with_order(struct experiment *e, struct link_trial trial)
+{
+	struct parts parts = without_condition(e, CAUSE_ORDER);
+
+	parts.options.test.link_trial = trial;
+	rerun_parts(e->runner.rerun, &parts);
+	parts_free(&parts);
+	return outcome_of(e, true) == CAUSE_SAME;
+}
+
+static enum cause_outcome
+try_ordered_links(struct experiment *e)
+{
+	struct parts parts = without_condition(e, CAUSE_ORDER);
+	struct observation ordered;
+	enum cause_outcome outcome;
+
+	observation_make(&ordered, e->runner.rerun, &parts);
+	outcome = overtaking_has_resets(&ordered.trace) ? CAUSE_UNTRIED : outcome_of(e, true);
+	observation_free(&ordered);
+	parts_free(&parts);
+	return outcome;
+}
+
+/*
+ * Halving finds the overtaking that matters: the failure is gone if order begins with it, but not with the next one.
+ * But order also delays a message, and any delay may end a failure by chance. So the failure must come back if the
+ * message has that delay, and still arrives first.
+ */
+static void
+try_order(struct experiment *e)
+{
+	const struct overtakings all = overtakings_find(e->arena, &e->failing.trace);
+	const enum cause_outcome outcome = all.count > 0 ? try_ordered_links(e) : CAUSE_UNTRIED;
+	struct overtaking pair;
+	size_t next;
+
+	if (outcome < CAUSE_GONE)
+		return;
+	BISECT(next, 1, all.count, fails_with_order(e, (struct link_trial){.first = all.items[next].first->id}));
+	pair = all.items[next - 1];
+	if (!fails_with_order(e, (struct link_trial){.first = pair.first->id, .first_yields = true}))
+		return;
+	e->cause->without[CAUSE_ORDER] = outcome;
+	e->cause->overtaking = overtaking_tell(e->arena, &e->failing.explanation.transcript, pair);
 }
 
 /* ---- single faults and operations ----------------------------------------------------------- */
@@ -212,7 +268,7 @@ try_each_operation(struct experiment *e)
 static void
 find_parting(struct experiment *e)
 {
-	enum cause_condition condition = CAUSE_CONDITIONS - 1;
+	enum cause_condition condition = CAUSE_POWER; /* the order has its own two rows */
 	struct observation passing;
 	struct parts parts;
 
@@ -330,6 +386,7 @@ try_all(struct experiment *e, double budget_s)
 	if (e->parts.choices.count > 0)
 		return;
 	try_each_operation(e);
+	try_order(e);
 	if (is_long && work * BISECTION_RUNS < budget_s * WORK_PER_S)
 		find_no_return(e);
 }
