@@ -12,6 +12,7 @@
 #include "bad_line.h"
 #include "claims.h"
 #include "encode.h"
+#include "harness/explain/traceback.h"
 #include "memory.h"
 #include "node.h"
 
@@ -115,6 +116,18 @@ server_tail(const struct server *server, struct buffer *text)
 		server->kind->advise(server, text);
 }
 
+/* Appends the lines of stderr that may explain its end. */
+static void
+errors_write(const struct server *server, struct buffer *text)
+{
+	if (crash_report_is_recent(&server->report)) {
+		buffer_append(text, server->report.text.bytes, server->report.text.length);
+		return;
+	}
+	crash_report_write_panic(&server->report, SERVER_TAIL, text);
+	tail_lines(&server->err, "", text);
+}
+
 struct remains
 server_remains(const struct server *server, struct arena *arena)
 {
@@ -123,10 +136,7 @@ server_remains(const struct server *server, struct arena *arena)
 	struct buffer text = {0};
 	const char *ignored;
 
-	if (crash_report_is_recent(&server->report))
-		buffer_append(&text, server->report.text.bytes, server->report.text.length);
-	else
-		tail_lines(&server->err, "", &text);
+	errors_write(server, &text);
 	text.length -= text.length > 0; /* the last newline */
 	remains.errors = arena_printf(arena, "%s", buffer_string(&text));
 	remains.last_error = strrchr(remains.errors, '\n') != NULL ? strrchr(remains.errors, '\n') + 1 : remains.errors;
@@ -142,6 +152,21 @@ server_remains(const struct server *server, struct arena *arena)
 	if (server->kind->unread != NULL)
 		remains.unread = server->kind->unread(server);
 	return remains;
+}
+
+/* A stack trace shows another reason for its silence. */
+bool
+server_may_buffer(const struct server *server)
+{
+	struct arena arena = {0};
+	struct buffer errors = {0};
+	bool may = server->out.lines <= 1 && server->out.lines < server->delivered;
+
+	errors_write(server, &errors);
+	may = may && !traceback_find(&arena, buffer_string(&errors)).recognised;
+	buffer_free(&errors);
+	arena_free(&arena);
+	return may;
 }
 
 struct ending
@@ -415,6 +440,7 @@ server_end(struct server *server)
 	buffer_free(&server->cause);
 	buffer_free(&server->claims);
 	buffer_free(&server->report.text);
+	buffer_free(&server->report.panic);
 	tail_free(&server->out);
 	tail_free(&server->err);
 	free(server->id);

@@ -75,6 +75,7 @@ struct server {
 	struct parsed_envelope parsed;
 	struct buffer cause;
 	struct tail out, err;
+	size_t delivered; /* messages that its processes have been given */
 	struct crash_report report;
 	uint64_t convicting;  /* the event that ends it after the report of a data race; 0: none */
 	struct buffer claims; /* lines that wait for server_commit_claims() */
@@ -91,6 +92,9 @@ struct server {
 	bool died;        /* events.died() has been called */
 	int entered;      /* calls of server_enter() without their server_leave() */
 };
+
+/* Returns whether it has printed at most init_ok, and fewer lines than it has got: its answers may be in a buffer. */
+bool server_may_buffer(const struct server *);
 
 /* Fills in a zeroed struct and joins the network, which calls the deliver_fn with the node's messages. */
 void server_begin(struct server *, const struct server_kind *, struct loop *, struct net *, const char *id,

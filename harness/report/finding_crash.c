@@ -138,7 +138,8 @@ tell_silence(struct finding *finding, const struct run *run)
 		finding->seen = "It wrote nothing to stdout.";
 	if (mishap->remains.unfinished > 0)
 		finding->fact = "no-newline";
-	else if (mishap->remains.lines == 0 && mishap->remains.unread == 0)
+	else if (mishap->remains.lines == 0 && mishap->remains.unread == 0 &&
+		 !traceback_find(finding->arena, mishap->remains.errors).recognised)
 		finding->fact = "no-output";
 }
 

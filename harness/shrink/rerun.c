@@ -61,7 +61,7 @@ limit_processor_time(void)
 void
 rerun_forget(struct rerun *rerun)
 {
-	rerun->failure[0] = '\0';
+	rerun->failure[0] = rerun->last_words[0] = '\0';
 	rerun->valid = rerun->is_cut = false;
 	rerun->work = 0;
 	rerun->hash = 0;
@@ -96,6 +96,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	if (test.schedule.recorder != NULL)
 		rerun->witnesses = witnesses_of(&run, &test);
 	obstacle = run.workload_failed ? workload_failure(test.workload) : run.crashed ? run.leak : NULL;
+	failure_of_last_words(rerun->last_words, &run);
 	if (obstacle == NULL)
 		failure_of_run(rerun->failure, &run);
 	else if (rerun->obstacle[0] == '\0')

@@ -13,7 +13,8 @@ typedef bool rerun_next_fn(void *arg, struct parts *);
 
 /* The outcome of the last run, in memory that is shared with the child. */
 struct rerun {
-	char failure[FAILURE_MAX]; /* its signature; empty: it has none, or there is an obstacle */
+	char failure[FAILURE_MAX];    /* its signature; empty: it has none, or there is an obstacle */
+	char last_words[FAILURE_MAX]; /* see failure_of_last_words() */
 	bool valid;
 	bool is_cut;                    /* by a budget (budget.h) or by `work_limit`, so it tells nothing */
 	double work;                    /* see budget_work(); 0: it has ended its process */

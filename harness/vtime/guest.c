@@ -172,6 +172,7 @@ deliver(void *arg, const struct envelope *envelope)
 			storm_timer_is_due(guest->node.net);
 		guest->line.length = 0;
 		envelope_write(&guest->line, envelope);
+		guest->server.delivered++;
 		turn(guest, &guest->line);
 	}
 	return true;

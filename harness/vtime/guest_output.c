@@ -103,7 +103,7 @@ guest_advise(const struct server *server, struct buffer *text)
 		buffer_printf(text, "usual causes of this signal: %s\n", cause);
 	else if (guest->status != 0 && (path = program_find(guest->node.options->bin, &ignored)) != NULL)
 		program_doubt(path, text);
-	else if (!guest->killed && server->out.lines <= 1 && guest->driver->intercept == NULL)
+	else if (!guest->killed && guest->driver->intercept == NULL && server_may_buffer(server))
 		buffer_printf(text, "does the program end each message with a newline, and flush after it?\n%s",
 		    server->out.lines == 0 ? SERVER_STARTING_ADVICE : "");
 	free(path);

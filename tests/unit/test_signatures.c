@@ -35,7 +35,7 @@ static const struct {
     {"-w echo", "echo) echo first >&2; echo \"KeyError: 'n2' at 17, twice\" >&2; exit 1",
 	"crash:exited-with-status-1:keyerror-at"},
     {"-w echo", "echo) printf 'panic: oh\\n\\nmain.main()\\n\\t/src/main.go:3\\n' >&2; exit 2",
-	"crash:exited-with-status-2:src-main-go"},
+	"crash:exited-with-status-2:panic-oh crash:at:main.go:3"},
     {"-w echo", "echo) echo so long >&2; kill -TERM $$", "crash:killed-by-signal-15:so-long"},
     {"-w echo", "echo) echo so long >&2; kill -KILL $$", "crash:killed-by-signal-9"},
     {"-w echo", "echo) printf 'WARNING: DATA RACE\\nWrite\\n==================\\n' >&2",

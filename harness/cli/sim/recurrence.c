@@ -36,7 +36,8 @@ likeness_of(const struct rerun *rerun, const struct real_run *real)
 	first_word(wanted, real->failure);
 	first_word(found, rerun->failure);
 	if (!real->has_failed || strcmp(wanted, found) == 0 || failure_is_same(wanted, found) ||
-	    failure_has(wanted, found) || failure_has(found, wanted))
+	    failure_has(wanted, found) || failure_has(found, wanted) ||
+	    (wanted[0] != '\0' && strcmp(wanted, rerun->last_words) == 0))
 		return LIKENESS_SAME;
 	return failure_has(rerun->failure, wanted) ? LIKENESS_PARTLY : LIKENESS_OTHER;
 }

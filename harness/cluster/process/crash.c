@@ -9,6 +9,7 @@
 #define REPORT_LINES    40   /* lines of a report that are shown ... */
 #define REPORT_LINE_MAX 1000 /* ... and bytes of each */
 #define RACE_LINES      300  /* of a data race, whose second access comes behind the whole stack of the first */
+#define PANIC_LINES     2    /* of a panic in Rust: its place, and its reason */
 #define REPORT_STALE    1000 /* lines of stderr after which a report is out of date */
 
 const char *
@@ -67,6 +68,23 @@ lines_kept(const struct crash_report *report)
 	return report->of_race ? RACE_LINES : REPORT_LINES;
 }
 
+static void
+keep_line(struct buffer *text, const char *line, size_t length)
+{
+	buffer_printf(text, "%.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
+}
+
+static void
+take_panic(struct crash_report *report, const char *line, size_t length)
+{
+	if (begins(line, length, "thread '") && has(line, length, " panicked at "))
+		report->panic.length = report->panic_lines = 0;
+	else if (report->panic_lines == 0)
+		return;
+	if (report->panic_lines++ < PANIC_LINES)
+		keep_line(&report->panic, line, length);
+}
+
 /* Go's detector is ThreadSanitizer, too. Both end a report with a line of equals signs. */
 void
 crash_report_take(struct crash_report *report, const char *line, size_t length)
@@ -76,6 +94,7 @@ crash_report_take(struct crash_report *report, const char *line, size_t length)
 
 	if (report->whole)
 		return;
+	take_panic(report, line, length);
 	if (race || begins_report(line, length)) {
 		report->text.length = report->lines = 0;
 		report->of_race = race;
@@ -84,8 +103,7 @@ crash_report_take(struct crash_report *report, const char *line, size_t length)
 	}
 	report->whole = report->of_race && begins(line, length, "==================");
 	if (report->lines++ < lines_kept(report) && !report->whole)
-		buffer_printf(
-		    &report->text, "%.*s\n", (int)(length < REPORT_LINE_MAX ? length : REPORT_LINE_MAX), line);
+		keep_line(&report->text, line, length);
 }
 
 bool
@@ -109,4 +127,11 @@ crash_report_write(const struct crash_report *report, struct buffer *text)
 		buffer_append_string(
 		    text, "two threads use this memory, one of them writes, and no lock orders them\n");
 	return true;
+}
+
+void
+crash_report_write_panic(const struct crash_report *report, size_t kept, struct buffer *text)
+{
+	if (report->panic_lines > kept && report->panic_lines <= REPORT_STALE)
+		buffer_append(text, report->panic.bytes, report->panic.length);
 }

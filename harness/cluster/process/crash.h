@@ -19,6 +19,10 @@ struct crash_report {
 	size_t lines;       /* of stderr since it began; 0: there is none */
 	bool of_race;       /* it is a race detector's ... */
 	bool whole;         /* ... and has ended. It then stays, whatever follows */
+
+	/* The last panic in Rust is no such report, since the program often goes on. */
+	struct buffer panic; /* its place and its reason */
+	size_t panic_lines;  /* of stderr since it began; 0: there is none */
 };
 
 /* Takes the next line of stderr. */
@@ -27,5 +31,7 @@ void crash_report_take(struct crash_report *, const char *line, size_t length);
 bool crash_report_is_recent(const struct crash_report *);
 /* Appends a recent report, indented under a title. Returns false if there is none. */
 bool crash_report_write(const struct crash_report *, struct buffer *);
+/* Appends the first lines of a recent panic in Rust, if its backtrace has pushed them out of the last `kept` lines. */
+void crash_report_write_panic(const struct crash_report *, size_t kept, struct buffer *);
 
 #endif

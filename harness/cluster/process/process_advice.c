@@ -50,9 +50,9 @@ advise_silent(const struct process *process, struct buffer *text)
 		    text, "%zu bytes of its input are not read; is it in a loop, or does it wait for a lock?\n", left);
 	else if (pipes_unfinished(&process->server, &unfinished) > 0)
 		buffer_append_string(text, "does the program end each message with a newline, and flush after it?\n");
-	else if (process->asked && said <= 1)
+	else if (process->asked && server_may_buffer(&process->server))
 		buffer_append_string(text, "it has read all its input; does the program flush after each line?\n");
-	if (process->asked && left == 0 && said == 0)
+	if (process->asked && left == 0 && said == 0 && server_may_buffer(&process->server))
 		buffer_append_string(text, SERVER_STARTING_ADVICE);
 }
 

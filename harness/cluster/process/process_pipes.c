@@ -83,6 +83,7 @@ pipes_deliver(void *arg, const struct envelope *envelope)
 	if (process->full)
 		return false;
 	process->asked = true;
+	process->server.delivered++;
 	envelope_write(&process->input, envelope);
 	buffer_append_char(&process->input, '\n');
 	if (process->input.length >= GATHER_MAX) {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/checked/checked_lines.h"
+#include "crash_origin.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
 #include "harness/explain/signature.h"
@@ -126,6 +127,13 @@ failure_has(const char *failure, const char *section)
 }
 
 bool
+failure_ends_run(const char *failure)
+{
+	return failure_has(failure, "crash") || failure_has(failure, "signal") || failure_has(failure, "claim") ||
+	       failure_has(failure, FAILURE_ERROR_IN_C);
+}
+
+bool
 failure_is_signature(const char *text)
 {
 	static const char sections[] = "workload protocol availability liveness claim storm crash signal";
@@ -213,9 +221,9 @@ reason_of(const char *error)
 	return reason;
 }
 
-/* Adds "crash:HOW:LAST-WORDS". The node's last words only count where nothing else is known of the cause. */
+/* Adds "crash:HOW:REASON". Without a reason the node's last words count, where nothing else is known of the cause. */
 static void
-add_crash(char failure[FAILURE_MAX], const struct mishap *mishap)
+add_ending(char failure[FAILURE_MAX], const struct mishap *mishap, const char *reason)
 {
 	const struct ending *ending = &mishap->ending;
 	bool explained = ending->kind == ENDING_RACE || mishap->remains.advice[0] != '\0';
@@ -232,7 +240,39 @@ add_crash(char failure[FAILURE_MAX], const struct mishap *mishap)
 	else
 		name_cause(how, ending->signature != NULL ? ending->signature : reason_of(mishap->how), CAUSE_ENDS);
 	snprintf(section, sizeof(section), "crash%s%s", how[0] != '\0' ? ":" : "", how);
-	add_cause(failure, section, explained ? "" : mishap->remains.last_error, OUTPUT_ENDS);
+	if (reason == NULL)
+		reason = explained ? "" : mishap->remains.last_error;
+	add_cause(failure, section, reason, OUTPUT_ENDS);
+}
+
+/* The place is a word of its own. So shrinking keeps it, but a replay still matches after an edit has moved it. */
+static void
+add_crash(char failure[FAILURE_MAX], const struct mishap *mishap)
+{
+	const struct ending *ending = &mishap->ending;
+	struct crash_origin origin = {0};
+	struct arena arena = {0};
+
+	if ((ending->kind == ENDING_EXITED || ending->kind == ENDING_SIGNALLED) && !ending->is_error_in_c)
+		origin = crash_origin_find(&arena, mishap->remains.errors);
+	add_ending(failure, mishap, origin.reason);
+	if (origin.place != NULL)
+		failure_add(failure, "crash:at", origin.place);
+	arena_free(&arena);
+}
+
+static bool
+has_crash(const struct run *run)
+{
+	return run->crashed && run->leak == NULL && run->mishap.ending.kind != ENDING_NONE;
+}
+
+void
+failure_of_last_words(char failure[FAILURE_MAX], const struct run *run)
+{
+	failure[0] = '\0';
+	if (has_crash(run))
+		add_ending(failure, &run->mishap, NULL);
 }
 
 /* Returns the last line of a node, behind the name that programs put before their last words. */
@@ -356,7 +396,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	const struct value *workload;
 
 	failure[0] = '\0';
-	if (run->crashed && run->leak == NULL && run->mishap.ending.kind != ENDING_NONE)
+	if (has_crash(run))
 		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
 		return;

@@ -16,13 +16,18 @@
 /*
  * Sets `failure` to the signature of a run: the sections of its results that are not valid, each with the kind of
  * error, the gravest first. For example "workload:lost-at-some protocol:dest-is-not-there", "workload:lost-update",
- * "liveness:write" or "crash:exited-with-status-1". It is empty if the run is valid, if only :stats is not, or if
- * data has leaked into it.
+ * "liveness:write" or "crash:exited-with-status-2:panic-no-leader crash:at:raft.go:12". It is empty if the run is
+ * valid, if only :stats is not, or if data has leaked into it.
  */
 void failure_of_run(char failure[FAILURE_MAX], const struct run *);
 /*
- * The same for a run that ended its process with EXIT_CRASH or 128 + a signal, under watchdog_report_to(). `output` is
- * what the linked-in nodes wrote to stderr.
+ * Earlier releases knew a crash only by the node's last line, and their scenarios and stores have that signature. This
+ * sets `failure` to it, or empties it if no node has crashed.
+ */
+void failure_of_last_words(char failure[FAILURE_MAX], const struct run *);
+/*
+ * Does failure_of_run() for a run that ended its process with EXIT_CRASH or 128 + a signal, under watchdog_report_to().
+ * `output` is what the linked-in nodes wrote to stderr.
  */
 void failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding, const char *output);
 /*
@@ -33,6 +38,8 @@ void failure_of_end(char failure[FAILURE_MAX], int status, enum watchdog_finding
 bool failure_is_same(const char *failure, const char *other);
 /* Returns whether the first of some words, the gravest failure, is of the section liveness. */
 bool failure_is_stall(const char *words);
+/* Returns whether such a failure breaks its run off, as a crash does. */
+bool failure_ends_run(const char *failure);
 /* Returns whether a text is a signature, or "valid". */
 bool failure_is_signature(const char *text);
 /*
