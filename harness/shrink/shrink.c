@@ -36,6 +36,7 @@
 #define SHAKES      200  /* random changes in vain */
 
 /* Shares of the allowance that is left. */
+#define LARGE_SHARE   0.25
 #define LIGHTEN_SHARE 0.65
 #define REDRAW_SHARE  0.6
 #define SHRINK_SHARE  0.6 /* for one run, while there may be better ones */
@@ -123,6 +124,17 @@ shrink_first(struct shrinker *m)
 		shrinker_cut(m, CUT_STEPS);
 	shrinker_shrink(m);
 	m->attempts.allowance = all;
+}
+
+/* Returns whether that has left a light run. */
+static bool
+cut_large(struct shrinker *m)
+{
+	const struct allowance all = attempts_ration(&m->attempts, LARGE_SHARE);
+	const bool is_cut = needs_luck(m) && weight_of(&m->now) > HEAVY && shrinker_cut_large(m);
+
+	m->attempts.allowance = all;
+	return is_cut && weight_of(&m->now) <= HEAVY;
 }
 
 enum luck { LUCK_NONE, LUCK_SETBACK, LUCK_SMALLER };
@@ -221,7 +233,8 @@ shrink_all(struct shrinker *m, struct shrunk *minimised, struct shrink_limits li
 	/* Fewer nodes or workers may only do for the run that they were left out of, so drawn runs get these flags. */
 	const struct options model = shrinker_fair_options(m);
 	const bool is_easy = m->now.work <= CHEAP_WORK && !is_long(&m->now);
-	const bool is_focused = shrinker_focus(m) && weight_of(&m->now) <= HEAVY;
+	const bool is_focused =
+	    (shrinker_focus(m) && weight_of(&m->now) <= HEAVY) || (is_long(&m->now) && cut_large(m));
 	bool complete;
 
 	if (is_long(&m->now) && m->now.parts.faults.count > 0 && is_affordable(m, limits))

@@ -14,8 +14,10 @@ struct witnesses {
 	size_t count;
 };
 
-/* Returns those of a run of a traced program that the workload's checker has rejected. Any other run has none. */
+/* Returns those of a run that the workload's checker has rejected. Any other run has none. */
 struct witnesses witnesses_of(const struct run *, const struct test_options *);
+/* Returns whether an operation of that run is one of them. */
+bool witnesses_have(const struct witnesses *, const struct listed_op *);
 
 /*
  * The parts of a scenario that is being made smaller. The operations are those of the main phase, then of the liveness

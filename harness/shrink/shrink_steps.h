@@ -1,8 +1,8 @@
 /*
  * The steps of shrinking. shrink.c puts them in order, step_record.c turns a run into a fair scenario,
  * step_leave_out.c leaves things out of it, step_chance.c looks for other runs that fail in the same way, and
- * step_single_faults.c finds the single messages that a random fault must hit. step_witnesses.c is a short cut
- * for real servers.
+ * step_single_faults.c finds the single messages that a random fault must hit. step_large_cuts.c and
+ * step_witnesses.c are short cuts for costly runs.
  */
 #ifndef SHRINK_STEPS_H
 #define SHRINK_STEPS_H
@@ -87,6 +87,8 @@ bool shrinker_adopt(struct shrinker *, const struct options *, const struct reco
 bool shrinker_make_fair(struct shrinker *);
 /* Returns the options of `now` as that function would like to leave them, without trying them. */
 struct options shrinker_fair_options(const struct shrinker *);
+/* The same for all of its parts. Free them with parts_free(). */
+struct parts shrinker_fair_parts(const struct shrinker *);
 /* Gives a correct node the time to recover again, if the failing one never gets so far. */
 void shrinker_unhurry(struct shrinker *);
 
@@ -107,6 +109,14 @@ bool shrinker_shake(struct shrinker *, size_t count);
  * whether there are such faults, and the run still fails. The caller should then shrink it.
  */
 bool shrinker_single_out(struct shrinker *);
+
+/* ---- step_large_cuts.c --------------------------------------------------------- */
+
+/*
+ * Tries only the last operations before the failure of a recorded run, and only those with its key. Returns whether one
+ * of these runs fails. It must be no run that keeps its operations, and have no choices.
+ */
+bool shrinker_cut_large(struct shrinker *);
 
 /* ---- step_witnesses.c ---------------------------------------------------------- */
 

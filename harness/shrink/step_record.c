@@ -13,12 +13,6 @@
 
 /* ---- making it fair -------------------------------------------------------------- */
 
-static bool
-broke_off(const char *failure)
-{
-	return failure_has(failure, "crash") || failure_has(failure, "signal") || failure_has(failure, "claim");
-}
-
 /* An audit is only checked for safety, so a node that has not recovered yet may leave it unanswered. */
 static bool
 may_hurry(const struct test_options *test)
@@ -47,6 +41,27 @@ shrinker_fair_options(const struct shrinker *m)
 	if (!failure_is_stall(m->attempts.wanted))
 		drop_liveness(&options.test, true);
 	return options;
+}
+
+/* Returns whether a correct node would get other final operations than the recorded ones. */
+static bool
+has_own_finals(const struct shrinker *m)
+{
+	const struct test_options *test = &m->now.parts.options.test;
+
+	return test->workload->generator.final.due != NULL ||
+	       (test->workload->generator.final.f != NULL && failure_ends_run(m->attempts.wanted)) ||
+	       has_client_pattern(test, CLIENT_PATTERN_AUDIT);
+}
+
+struct parts
+shrinker_fair_parts(const struct shrinker *m)
+{
+	struct parts parts = parts_continuing(&m->now.parts, true, has_own_finals(m));
+
+	parts.options = shrinker_fair_options(m);
+	parts.operations.continues = has_own_finals(m) || parts.options.test.schedule.liveness_s > 0;
+	return parts;
 }
 
 static bool
@@ -92,9 +107,7 @@ shrinker_make_fair(struct shrinker *m)
 {
 	const char *failure = m->attempts.wanted;
 	struct test_options *test = &m->now.parts.options.test;
-	bool finals = test->workload->generator.final.due != NULL ||
-		      (test->workload->generator.final.f != NULL && broke_off(failure)) ||
-		      has_client_pattern(test, CLIENT_PATTERN_AUDIT);
+	bool finals = has_own_finals(m);
 	bool liveness = test->schedule.liveness_s > 0;
 
 	if (!failure_has(failure, "availability"))
@@ -111,7 +124,7 @@ shrinker_unhurry(struct shrinker *m)
 	const struct test_options *test = &m->now.parts.options.test;
 	struct parts parts;
 
-	if (!broke_off(m->attempts.wanted) || !may_hurry(test) || test->schedule.recovery_s != HURRIED_S)
+	if (!failure_ends_run(m->attempts.wanted) || !may_hurry(test) || test->schedule.recovery_s != HURRIED_S)
 		return;
 	parts = parts_copy(&m->now.parts);
 	parts.options.test.schedule.recovery_s = RECOVERY_S;

@@ -49,8 +49,7 @@ witnesses_of(const struct run *run, const struct test_options *test)
 	struct witnesses witnesses = {0};
 	struct explanation e;
 
-	if (!server_is_traced(&test->cluster.node) || run->results == NULL ||
-	    !evidence_is_invalid(&evidence, "workload"))
+	if (run->results == NULL || !evidence_is_invalid(&evidence, "workload"))
 		return witnesses;
 	explanation_begin(&e, &run->history, &(struct trace){0});
 	evidence.anomaly = gravest_kind(&e.arena, run);
@@ -61,8 +60,8 @@ witnesses_of(const struct run *run, const struct test_options *test)
 	return witnesses;
 }
 
-static bool
-is_witness(const struct witnesses *witnesses, const struct listed_op *op)
+bool
+witnesses_have(const struct witnesses *witnesses, const struct listed_op *op)
 {
 	for (size_t i = 0; i < witnesses->count; i++)
 		if (witnesses->times[i] == op->time)
@@ -98,7 +97,7 @@ make_focused(void *arg, size_t number, struct parts *parts)
 	bool *keep = memory_zero(count), is_useful;
 
 	for (size_t i = 0; i < count; i++) {
-		if (!is_witness(&now->witnesses, &now->parts.operations.ops[i]))
+		if (!witnesses_have(&now->witnesses, &now->parts.operations.ops[i]))
 			continue;
 		keep[i] = true;
 		keep_company(&now->parts, (ptrdiff_t)i, -1, companies[number], keep);
@@ -114,7 +113,8 @@ make_focused(void *arg, size_t number, struct parts *parts)
 static bool
 has_witnesses(const struct shrinker *m)
 {
-	return m->now.witnesses.count > 0 && !shrinker_keeps_ops(m);
+	return m->now.witnesses.count > 0 && server_is_traced(&m->now.parts.options.test.cluster.node) &&
+	       !shrinker_keeps_ops(m);
 }
 
 bool
