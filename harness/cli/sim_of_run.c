@@ -16,6 +16,7 @@
 #include "harness/present/checked_run.h"
 #include "harness/run/workload/registry.h"
 #include "harness/screen/next_command.h"
+#include "harness/vtime/withheld.h"
 
 struct request {
 	struct arena arena;
@@ -181,6 +182,20 @@ tell_found(struct request *r, const struct recurrence *found)
 	screen_free(&screen);
 }
 
+/* A program may put a name together, or have it in an archive. So the hint also comes if no name was found. */
+static const char *
+environment_hint(struct arena *arena, const struct node_options *node)
+{
+	const char *passing = withheld_flags(arena);
+
+	if (passing != NULL)
+		return arena_printf(
+		    arena, "These runs lacked environment variables that the program names. To pass them: %s", passing);
+	if (!server_is_traced(node))
+		return NULL;
+	return "A simulation withholds most environment variables. If the program reads one, add --env NAME.";
+}
+
 /* Returns the exit status, which is that of a sweep over these seeds. */
 static int
 tell_none(struct request *r, const struct options *options, const struct recurrence *found)
@@ -200,6 +215,7 @@ tell_none(struct request *r, const struct options *options, const struct recurre
 		found->is_out_of_time ? ", until the time was up" : "", found->valid));
 	options_command(options, options->test.seed, &command);
 	screen_add(&screen, SCREEN_REPLAY, words_take(arena, &command));
+	screen_add(&screen, SCREEN_HINT, environment_hint(arena, &options->test.cluster.node));
 	screen_add(&screen, SCREEN_HINT,
 	    words_join(arena, "--seeds 1000 tries more seeds.", " ",
 		server_is_traced(&options->test.cluster.node)
@@ -227,7 +243,9 @@ search(struct request *r, struct options *options, int (*sim)(int, char *[]))
 	if ((node->simulator != NULL && !run_can_simulate(node)) || run_refused(options))
 		return EXIT_CRASH;
 	checked_run_begin(options);
+	withheld_begin(node, r->real.variables);
 	found = recurrence_find(options, &r->real);
+	withheld_warn();
 	if (interrupt_signal() != 0)
 		return EXIT_CRASH;
 	if (found.likeness == LIKENESS_NONE)

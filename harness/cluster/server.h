@@ -44,6 +44,9 @@ enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
 /* Values of --disk-model. The second one only keeps the results of older scenarios. */
 enum disk_model { DISK_ORDERED, DISK_LEGACY };
 
+/* Values of --machine-model. The second one, without TMPDIR and dozing, only keeps the results of older scenarios. */
+enum machine_model { MACHINE_STANDARD, MACHINE_LEGACY };
+
 /* Values of --processors. Earlier releases had one, or two with --races. */
 #define PROCESSORS_DEFAULT 4
 #define PROCESSORS_MAX     32
@@ -70,6 +73,7 @@ struct node_options {
 	int64_t writeback_s;           /* but no change that is so old; or WRITEBACK_NEVER */
 	bool crashes;                  /* the run has the fault kill or disk, and the program is traced */
 	enum disk_model disk_model;
+	enum machine_model machine_model;
 	enum race_points races;
 	int64_t processors;  /* that a traced program is told of; see server_processors() */
 	double turn_limit_s; /* how long a simulated process may take for one message or timer */

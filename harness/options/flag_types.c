@@ -637,6 +637,15 @@ write_disk_model(const struct options *o, const struct flag *flag, struct buffer
 
 const struct flag_type flag_disk_model = {.parse = parse_choice, .write = write_disk_model};
 
+static void
+write_machine_model(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	if (server_is_traced(&o->test.cluster.node))
+		write_choice(o, flag, line);
+}
+
+const struct flag_type flag_machine_model = {.parse = parse_choice, .write = write_machine_model};
+
 static bool
 parse_processors(struct parsing *p, const struct flag *flag, const char *value)
 {

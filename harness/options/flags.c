@@ -16,6 +16,7 @@ static const char *const topologies[] = {"line", "grid", "tree2", "tree3", "tree
 static const char *const latency_dists[] = {"constant", "uniform", "exponential"};
 static const char *const race_points[] = {"none", "calls", "locks"};
 static const char *const disk_models[] = {"ordered", "legacy"};
+static const char *const machine_models[] = {"standard", "legacy"};
 static const char *const linkings[] = {"safe", "legacy"};
 
 const struct flag flags[] = {
@@ -71,6 +72,11 @@ const struct flag flags[] = {
 	.is_for_bin = true,
 	.help = "the number of processors that the program of --bin sees, or legacy (repeats the runs of earlier "
 		"releases)"},
+    {"machine-model", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_machine_model, .metavar = "MODEL",
+	.offset = AT(test.cluster.node.machine_model), .given = AT(machine_model_given), CHOICES(machine_models),
+	.initial = "standard", .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER, .is_for_bin = true,
+	.help = "the computer that the program of --bin sees: standard (each node has its own TMPDIR), or legacy "
+		"(repeats the runs of earlier releases)"},
     {"keep-unsynced", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.keep_unsynced),
 	.needs = NEEDS_TRACER, .is_for_bin = true,
 	.help = "the fault `disk` keeps writes that were not synced; shows whether a failure depends on their loss"},
@@ -96,7 +102,8 @@ const struct flag flags[] = {
 	.otherwise = "the next midnight; " START_DATE_FIXED " for eddy's own nodes and in a scenario",
 	.help = "the date in UTC at which the clocks of the nodes start, such as 2031-05-17"},
     {"node-count", IN_ALL, GROUP_NODES, ROLE_RUN, &flag_node_count, .metavar = "NUM", .maelstrom = MAELSTROM_HAS,
-	.summary = {IN_RUN, "the number of nodes"}, .help = "number of nodes, named n0, n1, ...; overrides --nodes"},
+	.summary = {IN_RUN, "the number of nodes"},
+	.help = "number of nodes, named n0, n1, ...; overrides --nodes; with --swarm also a range, such as 3..5"},
     {"nodes", IN_ALL, GROUP_NODES, ROLE_RUN, &flag_nodes, .metavar = "LIST", .otherwise = "n1,n2,n3,n4,n5",
 	.maelstrom = MAELSTROM_HAS, .help = "names of the nodes, separated by commas"},
     {"node", IN_TEST, GROUP_NODES, ROLE_RUN, &flag_host, .letter = 'n', .metavar = "HOSTNAME",

@@ -115,8 +115,28 @@ parse_file(struct parsing *p, const struct flag *flag, const char *value)
 const struct flag_type flag_nodes_file = {.parse = parse_file};
 
 static bool
+parse_range(struct parsing *p, const struct flag *flag, const char *value, const char *dots)
+{
+	struct options *o = p->options;
+	const char *least = arena_copy(&o->arena, value, (size_t)(dots - value));
+
+	if (!decimal_integer(least, 1, NODES_MAX, &o->least_nodes) ||
+	    !decimal_integer(dots + strlen(".."), o->least_nodes, NODES_MAX, &o->most_nodes))
+		return flag_bad(p,
+		    "--%s: expected a range such as 3..5, from 1 to %d and with the least size first, not '%s'",
+		    flag->name, NODES_MAX, value);
+	p->node_count = o->least_nodes;
+	return true;
+}
+
+static bool
 parse_count(struct parsing *p, const struct flag *flag, const char *value)
 {
+	const char *dots = strstr(value, "..");
+
+	if (dots != NULL)
+		return parse_range(p, flag, value, dots);
+	p->options->least_nodes = p->options->most_nodes = 0;
 	if (decimal_integer(value, 1, NODES_MAX, &p->node_count))
 		return true;
 	return flag_bad(p, "--%s: expected an integer from 1 to %d, not '%s'", flag->name, NODES_MAX, value);
@@ -186,6 +206,9 @@ names_finish(struct parsing *p)
 	struct options *o = p->options;
 	struct names all = {0};
 
+	if (o->most_nodes != 0 && !o->swarm)
+		return flag_bad(
+		    p, "--node-count: only a swarm draws from a range: give one size, or use `eddy sim --swarm`");
 	name_nodes(p, &all);
 	if (all.count > NODES_MAX)
 		return flag_bad(p, "more than %d nodes", NODES_MAX);

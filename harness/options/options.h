@@ -58,13 +58,14 @@ struct options {
 	double workload_limit_s;   /* for each answer of a workload outside the tree */
 	const char **default_date; /* the date among `given`, if eddy has chosen it; otherwise NULL */
 	bool seed_given;
-	bool transit_given, writeback_given, disk_model_given, linking_given, processors_given;
+	bool transit_given, writeback_given, disk_model_given, linking_given, processors_given, machine_model_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
 
 	/* Runs over many seeds. */
 	bool sweep; /* --seeds was given: run all seeds from the test's ... */
 	uint64_t last_seed;
-	bool swarm;           /* each seed also draws the options that were not given (swarm.h) */
+	bool swarm;                      /* each seed also draws the options that were not given (swarm.h) */
+	int64_t least_nodes, most_nodes; /* the range of its --node-count; 0: there is none */
 	int time_scale;       /* a swarm stretches its times by this factor (time_scale.h); 0: it was not measured */
 	double time_budget_s; /* for all runs of the command, in real time (budget.h); 0: no limit */
 	const char *summary;  /* a sweep's figures go into this file, as JSON; NULL: nowhere */

@@ -6,6 +6,7 @@
 #include "harness/run/outside/outside.h"
 #include "harness/vtime/fork_server.h"
 #include "harness/vtime/vtime.h"
+#include "harness/vtime/withheld.h"
 
 bool
 outside_is_folder(const char *name)
@@ -48,6 +49,12 @@ bool
 vtime_shows_random(void)
 {
 	return false;
+}
+
+void
+withheld_list(struct buffer *list)
+{
+	(void)list;
 }
 
 void

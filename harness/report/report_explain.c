@@ -306,6 +306,8 @@ store_replay(const struct run *run, const struct test_options *options, const ch
 		value_put_string(&arena, map, "disk-model", value_string(&arena, "ordered"));
 	if (options->cluster.node.processors != PROCESSORS_LEGACY)
 		value_put_int(&arena, map, "processors", options->cluster.node.processors);
+	if (options->cluster.node.machine_model == MACHINE_STANDARD)
+		value_put_string(&arena, map, "machine-model", value_string(&arena, "standard"));
 	value_put_string(&arena, map, "linking", value_string(&arena, "safe")); /* unless the command says otherwise */
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
 	if (run_exit_status(run) == 0) /* a failure has its source lines already */

@@ -94,9 +94,12 @@ read_run(struct scenario_reader *r)
 		return false;
 
 	/* A scenario of a linked node has no machine that it could keep for the program that replaces the node. */
-	if (!scenario->options.processors_given &&
-	    (names_bin || r->extra == NULL || !flag_is_among("bin", (const char *const *)r->extra, IN_SIM)))
+	if (!names_bin && r->extra != NULL && flag_is_among("bin", (const char *const *)r->extra, IN_SIM))
+		return true;
+	if (!scenario->options.processors_given)
 		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
+	if (!scenario->options.machine_model_given)
+		scenario->options.test.cluster.node.machine_model = MACHINE_LEGACY;
 	return true;
 }
 

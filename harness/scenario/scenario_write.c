@@ -160,11 +160,13 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	written.writeback_given = options->test.cluster.node.writeback_s != WRITEBACK_NEVER;
 	if (!written.writeback_given)
 		written.test.cluster.node.writeback_s = WRITEBACK_S;
-	/* And for --disk-model, --linking and --processors, with legacy. */
+	/* And for --disk-model, --linking, --machine-model and --processors, with legacy. */
 	written.disk_model_given = options->test.cluster.node.disk_model != DISK_LEGACY;
 	written.test.cluster.node.disk_model = DISK_ORDERED;
 	written.linking_given = options->linking != LINKING_LEGACY;
 	written.linking = LINKING_SAFE;
+	written.machine_model_given = options->test.cluster.node.machine_model != MACHINE_LEGACY;
+	written.test.cluster.node.machine_model = MACHINE_STANDARD;
 	written.processors_given = options->test.cluster.node.processors != PROCESSORS_LEGACY;
 	if (!written.processors_given)
 		written.test.cluster.node.processors = PROCESSORS_DEFAULT;

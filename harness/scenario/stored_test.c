@@ -109,6 +109,8 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 		scenario->options.test.cluster.node.disk_model = DISK_LEGACY;
 	if (value_get(replay, "processors") == NULL)
 		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
+	if (value_get(replay, "machine-model") == NULL)
+		scenario->options.test.cluster.node.machine_model = MACHINE_LEGACY;
 	if (value_get(replay, "linking") == NULL)
 		scenario->options.linking = LINKING_LEGACY;
 	return true;

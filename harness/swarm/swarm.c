@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "harness/options/flags.h"
@@ -20,6 +21,8 @@
 #define LARGE_EVERY   5
 #define LASTING_EVERY 2
 #define SLOW_EVERY    3
+
+#define ANY_SIZE_EVERY 3 /* one in so many runs takes any size of a range that goes beyond NODES_LISTED */
 
 #define CORE_EVERY      3  /* one in so many runs has faults that last, if the node promises progress then */
 #define SURVIVORS_EVERY 2  /* one in so many of the others checks the survivors, if they have the faults for that */
@@ -461,12 +464,31 @@ parse(struct swarm *swarm, struct drawing *d, const struct options *o, struct bu
 	return true;
 }
 
-/* Appends the user's flags, which override the ones before them. Their --nemesis only says what to draw from. */
+/* Returns the size that has been drawn so far if the user's range has it, and otherwise any size of that range. */
+static int64_t
+size_in_range(const struct drawing *d, const struct options *o)
+{
+	int64_t size = 0;
+
+	for (int i = 0; i + 1 < d->words.count; i++)
+		if (strcmp(d->words.items[i], "--node-count") == 0)
+			size = strtol(d->words.items[i + 1], NULL, 10);
+	if (size >= o->least_nodes && size <= o->most_nodes &&
+	    (o->most_nodes <= NODES_LISTED || draw(d, "any size", ANY_SIZE_EVERY) > 0))
+		return size;
+	return o->least_nodes + (int64_t)draw(d, "size", (uint64_t)(o->most_nodes - o->least_nodes + 1));
+}
+
+/* Appends the user's flags, which override the ones before them. Their faults and sizes say what to draw from. */
 static void
 add_given(struct drawing *d, const struct options *o)
 {
+	const int64_t size = o->most_nodes != 0 ? size_in_range(d, o) : 0;
+
 	for (const char *const *word = o->given; *word != NULL; word++)
 		shell_words_add(&d->words, *word);
+	if (size != 0)
+		add_number(d, "--node-count", (double)size);
 	add_faults(d);
 }
 

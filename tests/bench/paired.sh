@@ -129,9 +129,11 @@ verdict() {
 	compare "the verdict of $2 on a program in Go" 0 run glomers "$2" "$scratch/solver" "$3" --search 0 --jobs 1 --out STORE
 }
 
+# That commit simulated one processor. With more, Go wakes two idle threads for each message, and each stops once to
+# sleep again. In 3d these stops cost more than eddy has gained since.
 row_verdicts() {
 	has go && go build -o "$scratch/solver" tests/labs/glomers/node.go || return
-	verdict 1 3d broadcast
+	verdict 1.15 3d broadcast
 	verdict 0.95 5b kafka
 }
 

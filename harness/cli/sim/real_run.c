@@ -5,8 +5,12 @@
 
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/options/flags.h"
+#include "harness/os/file_read.h"
 #include "harness/report/store_index.h"
+#include "harness/run/store/store.h"
 #include "harness/value/listing.h"
+
+#define VARIABLES_BYTES 65536
 
 bool
 real_run_is_in(const char *folder)
@@ -126,6 +130,17 @@ real_run_meant(struct arena *arena, const char *folder)
 	return found != NULL ? found : folder;
 }
 
+static const char *
+read_variables(struct arena *arena, const char *folder)
+{
+	const char *path = arena_printf(arena, "%s/" STORE_VARIABLES, folder);
+	struct buffer text = {0};
+
+	if (file_is_regular(path))
+		file_read(&text, path, VARIABLES_BYTES);
+	return words_take(arena, &text);
+}
+
 bool
 real_run_read(struct real_run *real, struct arena *arena, const char *folder, struct buffer *error)
 {
@@ -143,6 +158,7 @@ real_run_read(struct real_run *real, struct arena *arena, const char *folder, st
 		return false;
 	}
 	take_test_flags(real, line.items + 2);
+	real->variables = read_variables(arena, folder);
 	real->has_failed = value_get(entry, "signature") != NULL;
 	strlcpy(real->failure, evidence_text(entry, "signature"), sizeof(real->failure));
 	return true;

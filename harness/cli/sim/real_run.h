@@ -9,6 +9,7 @@ struct real_run {
 	struct shell_words flags;  /* for `eddy sim`, without the program and the seed */
 	const char *bin;           /* as it was typed; NULL: it is not known */
 	struct shell_words args;   /* of the program */
+	const char *variables;     /* names from withheld_list(); NULL or empty: none is known */
 	bool has_failed;           /* in a known way */
 	char failure[FAILURE_MAX]; /* its signature, which is empty if only too little has succeeded */
 };

@@ -8,20 +8,23 @@
 #include "harness/run/budget.h"
 #include "harness/run/judge/failure.h"
 #include "harness/shrink/cause/observation.h"
+#include "harness/vtime/withheld.h"
 #include "wanted.h"
 
 /* A scenario fixes operations and faults, but not what nodes make of them. So a failure may be gone by mere chance. */
 static void
 compare_with_record(const char *path, const struct scenario *scenario, const struct run *run)
 {
-	char failure[FAILURE_MAX];
+	char failure[FAILURE_MAX], earlier[FAILURE_MAX];
 	const char *now;
 
 	if (scenario->comment == NULL || !failure_is_signature(scenario->comment) || run->signal != 0)
 		return;
 	failure_of_run(failure, run);
+	failure_of_last_words(earlier, run);
 	now = failure[0] != '\0' ? failure : verdict_name(run->verdict);
-	if (!failure_is_as_recorded(now, scenario->comment, scenario->format < 2))
+	if (!failure_is_as_recorded(now, scenario->comment, scenario->format < 2) &&
+	    !failure_is_as_recorded(earlier, scenario->comment, false))
 		fprintf(stderr,
 		    "eddy: %s was recorded as '%s', but now ends as '%s'. The node, the flags or eddy have changed. "
 		    "Another timing can hide a bug: sweep again to be sure\n",
@@ -73,6 +76,7 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 		status_mute();
 	checked_run_begin(options);
 	checked_run_choose(&scenario->options, CHECK_ALL);
+	withheld_begin(&options->test.cluster.node, NULL);
 	explain_end(scenario);
 	shown_run_init(&replay, options, SHOWN_REPLAY);
 	replay.scenario = scenario;
@@ -85,6 +89,7 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	warn_of_rest(path, scenario, &replay.run);
 	present_run(&replay, shown);
 	compare_with_record(path, scenario, &replay.run);
+	withheld_warn();
 
 	status = checked_run_end(options, run_exit_status(&replay.run));
 	shown_run_free(&replay);

@@ -4,14 +4,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/present/present.h"
 #include "harness/run/budget.h"
 #include "harness/run/workload/workload.h"
+#include "harness/screen/closing.h"
 #include "harness/search/sweep/sweep.h"
+#include "harness/swarm/least_size.h"
 #include "harness/swarm/swarm.h"
 #include "harness/vtime/vtime.h"
+#include "harness/vtime/withheld.h"
 
 bool
 run_refused(const struct options *options)
@@ -95,12 +99,20 @@ static int
 run_swarm(const struct options *options, struct screen *shown)
 {
 	struct options paced = *options;
+	struct buffer advice = {0};
+	int status;
 
 	if (!can_draw(options))
 		return EXIT_ARGUMENTS;
 	swarm_explain(options);
 	paced.time_scale = swarm_time_scale(options);
-	return run_seeds(&paced, shown);
+	if ((status = run_seeds(&paced, shown)) != EXIT_CRASH || interrupt_signal() != 0)
+		return status;
+	least_size_advise(options, &advice);
+	if (advice.length > 0)
+		closing_printf("%s", buffer_string(&advice));
+	buffer_free(&advice);
+	return status;
 }
 
 /* A search has too many runs for the checked build, so that gets one usual run before it. */
@@ -136,7 +148,9 @@ run_wanted(const struct options *options, struct screen *shown)
 
 	budget_set_time(options->time_budget_s);
 	checked_run_begin(options);
+	withheld_begin(&options->test.cluster.node, NULL);
 	status = checked_run_end(options, run_kind(options, shown));
+	withheld_warn();
 	present_warn_of_no_file(options, status);
 	budget_set_time(0);
 	return status;

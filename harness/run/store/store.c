@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "harness/run/workload/workload.h"
+#include "harness/vtime/withheld.h"
 #include "memory.h"
 #include "output_file.h"
 #include "state_log.h"
@@ -126,6 +127,19 @@ open_streams(struct store *store, struct buffer *error)
 }
 
 static bool
+write_variables(const struct store *store, struct buffer *error)
+{
+	FILE *file = output_open(store->path, STORE_VARIABLES);
+	struct buffer names = {0};
+
+	withheld_list(&names);
+	if (file != NULL)
+		fputs(buffer_string(&names), file);
+	buffer_free(&names);
+	return output_close(file, store->path, STORE_VARIABLES, error);
+}
+
+static bool
 open_in(struct store *store, const struct test_options *options, struct buffer *error)
 {
 	struct arena *arena = &store->arena;
@@ -133,6 +147,8 @@ open_in(struct store *store, const struct test_options *options, struct buffer *
 	char time[48];
 
 	if (!make_directories(arena, parent, error) || !make_run_directory(store, parent, time, sizeof(time), error))
+		return false;
+	if (!server_is_simulated(&options->cluster.node) && !write_variables(store, error))
 		return false;
 	return output_folder(arena_printf(arena, "%s/node-logs", store->path), error) &&
 	       store_point_at(options, time, error) && (options->results_only || open_streams(store, error));

@@ -19,6 +19,8 @@
 #include "harness/run/test.h"
 
 #define STORE_CRASH "crash.json"
+/* The names of the variables that real nodes had, and that a simulation would withhold (withheld_list()). */
+#define STORE_VARIABLES "variable-names.txt"
 
 struct store;
 

@@ -149,6 +149,7 @@ struct hold {
 	bool pausing; /* it could go on, but has done so too often without waiting */
 	bool timed;
 	bool yields; /* its time is too short for a timer: it only lets other threads go first */
+	bool dozes;  /* it has been given a far later deadline, since it does nothing but nap */
 	int64_t deadline;
 	struct pollfd *fds; /* eddy's copies of descriptors */
 	size_t fd_count, fd_capacity;

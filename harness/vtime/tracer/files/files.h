@@ -5,6 +5,7 @@
 #include "harness/vtime/tracer/machine.h"
 
 #if TRACER
+#include <limits.h>
 
 /* ---- files.c: what outlasts an incarnation --------------------------------------- */
 
@@ -63,7 +64,9 @@ bool workdir_prepare(struct buffer *error);
 char *workdir_new(struct buffer *error);
 /* Makes a companion for such a directory, in /dev/shm if possible. Its path, to be freed, is the same each time. */
 char *workdir_in_memory(const char *directory);
-/* Removes all that is in it. */
+/* Sets `path` to a file with this name and text that all nodes share. The first call makes it. */
+void workdir_constant(const char *name, const char *text, char path[PATH_MAX]);
+/* Removes all that is in a directory. */
 void workdir_clear(const char *);
 /* Returns a digest of the names, attributes and times of all that is in it, or 0 if it is empty. */
 uint64_t workdir_digest(const char *);

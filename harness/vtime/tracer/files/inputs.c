@@ -3,6 +3,7 @@
 
 #if TRACER
 #include "harness/cluster/compile/watched.h"
+#include "harness/vtime/withheld.h"
 
 static bool
 is_open(const struct thread *t)
@@ -80,9 +81,15 @@ lists(const struct thread *t, const char *path)
 void
 inputs_note(const struct thread *t, int from, const char *name, bool is_last_path)
 {
+	const bool is_searched =
+	    withheld_is_looking() && (t->call == SYS_execve || (is_open(t) && use_of(t, is_last_path) == USE_READ));
 	char path[PATH_MAX];
 
-	if (!watched_is_used() || !complete(t, from, name, path))
+	if ((!watched_is_used() && !is_searched) || !complete(t, from, name, path))
+		return;
+	if (is_searched && !paths_is_private(t->machine, path))
+		withheld_search(path);
+	if (!watched_is_used())
 		return;
 	note(t, path, use_of(t, is_last_path));
 	if (lists(t, path) && strlcat(path, "/*", sizeof(path)) < sizeof(path))

@@ -1,6 +1,6 @@
 /*
- * Where the paths of a program lead. Most lead where they do on the host. But a machine has a /dev/shm of its own and
- * its own Unix sockets, and /proc knows its processes by the ids that they were told.
+ * Where the paths of a program lead. Most lead where they do on the host. But a machine has its own temporary folder,
+ * /dev/shm and Unix sockets. It has no processor quota, and /proc knows its processes by the ids that they were told.
  *
  * Containers and many distributions refuse namespaces. So eddy stops each call that takes a path, and hands the kernel
  * another path where that is needed.
@@ -190,6 +190,34 @@ divert_to_shm(const struct thread *t, int from, const char *name, char to[PATH_M
 }
 
 bool
+paths_have_temporary(const struct node_options *options)
+{
+	return options->machine_model != MACHINE_LEGACY && !options->cooperative;
+}
+
+static bool
+divert_to_temporary(const struct thread *t, int from, const char *name, char to[PATH_MAX])
+{
+	const struct guest *guest = t->machine->guest;
+	const char *last = strrchr(PATHS_TEMPORARY, '/') + 1, *at = strstr(name, last);
+	char head[PATH_MAX], path[PATH_MAX];
+
+	if (at == NULL || !paths_is_below(at, last) || !paths_have_temporary(guest->node.options))
+		return false;
+	snprintf(head, sizeof(head), "%.*s%s", (int)(at - name), name, last);
+	if (strcmp(head, PATHS_TEMPORARY) != 0 &&
+	    (!paths_resolve(t, from, head, path) || strcmp(path, PATHS_TEMPORARY) != 0))
+		return false;
+	return snprintf(to, PATH_MAX, "%s%s", files_directory(guest), at + strlen(last)) < PATH_MAX;
+}
+
+static bool
+divert_to_own(const struct thread *t, int from, const char *name, char to[PATH_MAX])
+{
+	return divert_to_temporary(t, from, name, to) || divert_to_shm(t, from, name, to);
+}
+
+bool
 paths_is_private(const struct machine *m, const char *path)
 {
 	return paths_is_below(path, files_directory(m->guest)) ||
@@ -212,7 +240,7 @@ paths_of_socket(const struct thread *t, int from, const char *name, char to[PATH
 	char path[PATH_MAX], target[PATH_MAX];
 	struct stat file;
 
-	if (!divert_to_shm(t, from, name, to))
+	if (!divert_to_own(t, from, name, to))
 		strlcpy(to, name, PATH_MAX);
 	if (!paths_resolve(t, from, to, path))
 		return false;
@@ -289,7 +317,8 @@ paths_divert(struct thread *t)
 		if (kinds[i] != 'p' && kinds[i] != 'f')
 			continue;
 		paths_read(t, t->args[i], name);
-		diverted = divert_to_shm(t, from, name, to) || divert_to_process(t, name, to);
+		diverted = divert_to_own(t, from, name, to) || divert_to_process(t, name, to) ||
+			   quota_divert(t, from, name, to);
 		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
 		if (!diverted && name[0] != '\0')

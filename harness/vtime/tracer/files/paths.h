@@ -8,6 +8,14 @@
 #if TRACER
 #include <limits.h>
 
+/*
+ * A node's TMPDIR. It leads to the node's directory, as under Maelstrom, where both are /tmp. That directory's own path
+ * would differ from run to run.
+ */
+#define PATHS_TEMPORARY "/tmp/eddy-node"
+/* Returns whether nodes with these options have that folder. */
+bool paths_have_temporary(const struct node_options *);
+
 /* Returns whether a path is that of the directory, or begins with it. */
 bool paths_is_below(const char *path, const char *directory);
 /* Copies a name from the thread's memory. A bad address gives "". */
@@ -33,8 +41,10 @@ bool paths_are_taken_by(long call);
 int paths_argument(const struct thread *, int which, char name[PATH_MAX]);
 /* For a thread at such a call: replaces the paths in `args` that lead elsewhere. Returns whether there were any. */
 bool paths_divert(struct thread *);
-/* For one of its paths that leads to the host: adds the file to the list of watched.h, if that is in use. */
+/* For one of its paths that leads to the host: hands the file to watched.h and withheld.h, if they are in use. */
 void inputs_note(const struct thread *, int from, const char *name, bool is_last_path);
+/* For such a path: if it opens the processor quota of a container, sets `to` to a file without a limit. */
+bool quota_divert(const struct thread *, int from, const char *name, char to[PATH_MAX]);
 
 #endif
 #endif

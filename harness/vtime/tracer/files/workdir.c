@@ -286,6 +286,22 @@ workdir_new(struct buffer *error)
 	return workdir_prepare(error) ? make_below(root, error) : NULL;
 }
 
+/* Other processes of eddy may want the file at the same time, so it gets its name when it is whole. */
+void
+workdir_constant(const char *name, const char *text, char path[PATH_MAX])
+{
+	char draft[PATH_MAX];
+	int fd;
+
+	snprintf(path, PATH_MAX, "%s/%s", root, name);
+	if (access(path, F_OK) == 0)
+		return;
+	snprintf(draft, sizeof(draft), "%s/%s.%d", root, name, getpid());
+	if ((fd = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0444)) == -1 ||
+	    write(fd, text, strlen(text)) != (ssize_t)strlen(text) || close(fd) == -1 || rename(draft, path) == -1)
+		trouble_err("%s", path);
+}
+
 char *
 workdir_in_memory(const char *directory)
 {

@@ -5,6 +5,7 @@
 #include "processes.h"
 
 #include "harness/shell/shell_words.h"
+#include "harness/vtime/tracer/files/paths.h"
 #include "harness/vtime/vtime.h"
 
 static const char *const prefixes[] = {"PATH=", "HOME=", "LANG=", "LC_", "TZ=", "LD_", "PYTHON", "PYENV_",
@@ -23,8 +24,9 @@ vtime_passes_on(const char *variable)
 
 #if TRACER
 /* These keep runtimes from leaving files that the next run would find. */
+#define JAVA_SETTING "_JAVA_OPTIONS=-XX:-UsePerfData"
 static const char *const settings[] = {
-    "PYTHONDONTWRITEBYTECODE=1", "_JAVA_OPTIONS=-XX:-UsePerfData", "DOTNET_EnableDiagnostics=0", "TSX_DISABLE_CACHE=1"};
+    "PYTHONDONTWRITEBYTECODE=1", JAVA_SETTING, "DOTNET_EnableDiagnostics=0", "TSX_DISABLE_CACHE=1"};
 
 static int
 by_text(const void *a, const void *b)
@@ -52,6 +54,10 @@ environment_choose(struct shell_words *chosen, const struct node_options *option
 			set(chosen, *variable);
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
 		set(chosen, settings[i]);
+	if (paths_have_temporary(options)) {
+		set(chosen, "TMPDIR=" PATHS_TEMPORARY);
+		set(chosen, JAVA_SETTING " -Djava.io.tmpdir=" PATHS_TEMPORARY); /* Java ignores TMPDIR */
+	}
 	for (const char *const *given = options->env; given != NULL && *given != NULL; given++) {
 		if (strchr(*given, '=') != NULL)
 			set(chosen, *given);

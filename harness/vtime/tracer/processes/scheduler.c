@@ -191,6 +191,8 @@ run_slice(struct machine *m, struct thread *t)
 	     t->slice > 0 && outcome == STEP_GO_ON && t->state == THREAD_READY && guest_runs(m->guest); t->slice--)
 		if ((outcome = step(t)) == STEP_GONE)
 			return;
+	if (!t->hold.dozes)
+		vclock_rouse(t);
 	TAILQ_REMOVE(&m->threads, t, link);
 	TAILQ_INSERT_TAIL(&m->threads, t, link);
 	if (t->slice == 0 || t->spins > 0)

@@ -128,8 +128,8 @@ static bool
 read_path(const struct scout *scout, const struct thread *t, uint64_t address, char path[PATH_MAX])
 {
 	paths_read(t, address, path);
-	return path[0] == '/' && !paths_is_below(path, scout->directory) && !paths_is_below(path, "/proc") &&
-	       !paths_is_below(path, "/sys") && !paths_is_below(path, "/dev");
+	return path[0] == '/' && !paths_is_below(path, scout->directory) && !paths_is_below(path, PATHS_TEMPORARY) &&
+	       !paths_is_below(path, "/proc") && !paths_is_below(path, "/sys") && !paths_is_below(path, "/dev");
 }
 
 /* Code in C that does not come with Python, or that ctypes calls, might overlook that a reading has failed. */

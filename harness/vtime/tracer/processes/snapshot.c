@@ -297,6 +297,7 @@ key_of(const struct guest *guest)
 	uint64_t key = digest_number(0, node->seed / MACHINE_START_SEEDS);
 
 	key = digest_number(key, (uint64_t)node->options->date_s);
+	key = digest_number(key, node->options->machine_model);
 	key = digest_bytes(key, id, strlen(id) + 1);
 	key = digest_bytes(key, node->options->bin, strlen(node->options->bin));
 	for (char *const *arg = node->options->args; arg != NULL && *arg != NULL; arg++)

@@ -16,6 +16,9 @@
 #define SPINS_FREE    20 /* looks in vain that take no time; each further one takes twice as long, from 1 us ... */
 #define DOUBLINGS     10 /* ... to 1 ms */
 #define NAP_DOUBLINGS 4  /* of the slack */
+#define DOZE_NS       (10 * MS_NS)        /* how much longer a dozing thread sleeps, ... */
+#define DOZES         2                   /* ... at most so often in a row, ... */
+#define ROUSED_NS     MS_NS               /* ... and how soon it wakes up after another thread has run */
 #define TIME_S_MAX    INT64_C(8000000000) /* a longer time is cut to this, so that sums do not overflow */
 
 void
@@ -110,20 +113,46 @@ vclock_left(const struct thread *t)
 }
 
 /*
- * With idle processors, Go's monitor takes 50 naps of 20 us after a message, and each costs a turn. So a thread that
- * does nothing but nap oversleeps more each time, up to a millisecond.
+ * A thread that does nothing but nap is mostly polling, and can find nothing new while no other thread runs. So its
+ * first nap is a long one, and then it dozes. If it still naps after that, it may be counting its naps, and stops
+ * dozing.
  */
+static void
+doze(struct thread *t)
+{
+	t->hold.dozes = t->naps > 0 && t->naps <= DOZES;
+	t->hold.deadline += t->hold.dozes ? DOZE_NS : (SLACK_NS << NAP_DOUBLINGS) - SLACK_NS;
+	t->naps += t->naps <= DOZES;
+}
+
+/* With idle processors, Go's monitor takes naps of 20 us for 10 ms after a message, and each costs a turn. */
 static void
 oversleep(struct thread *t)
 {
-	const struct machine *m = t->machine;
+	const struct node_options *options = t->machine->guest->node.options;
 
-	if (!t->hold.yields || t->spins > 0 || m->thread_count == 1 || m->guest->node.options->processors < 2) {
+	if (!t->hold.yields || t->spins > 0 || t->machine->thread_count == 1 || options->processors < 2) {
 		t->naps = 0;
-		return;
+	} else if (options->machine_model != MACHINE_LEGACY) {
+		doze(t);
+	} else {
+		t->hold.deadline += (SLACK_NS << t->naps) - SLACK_NS;
+		t->naps += t->naps < NAP_DOUBLINGS;
 	}
-	t->hold.deadline += (SLACK_NS << t->naps) - SLACK_NS;
-	t->naps += t->naps < NAP_DOUBLINGS;
+}
+
+void
+vclock_rouse(const struct thread *running)
+{
+	const int64_t soon = running->machine->now + ROUSED_NS;
+	struct thread *t;
+
+	TAILQ_FOREACH (t, &running->machine->threads, link) {
+		if (t == running || !t->hold.dozes || t->hold.deadline <= soon)
+			continue;
+		t->hold.deadline = soon;
+		t->naps = 1;
+	}
 }
 
 bool

@@ -30,6 +30,8 @@ void vclock_write(struct thread *, uint64_t address, int unit, int64_t time);
 bool vclock_waited(struct thread *, int64_t span);
 /* Returns how much of that span is left. */
 int64_t vclock_left(const struct thread *);
+/* To be called when a thread has run. Those that doze wake up within a millisecond, to see what it has done. */
+void vclock_rouse(const struct thread *);
 /* For a wait that is over before it began. Returns true, unless the thread does little else: then time passes first. */
 bool vclock_spin(struct thread *);
 /* Makes the next reading of the clock in its process a system call. */
