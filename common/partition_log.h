@@ -24,8 +24,11 @@
 #define PARTITION_LOGS_POLL_MAX          8192              /* messages in one reply */
 
 struct partition_message {
-	json_t *pair; /* [offset, message], as in a reply; owned */
-	size_t bytes; /* of its JSON text */
+	union {
+		json_t *pair;    /* [offset, message], as in a reply; owned */
+		json_t *message; /* in a lean log, in its place */
+	};
+	size_t bytes; /* of the pair's JSON text */
 };
 
 struct partition_log {
@@ -35,6 +38,7 @@ struct partition_log {
 	int64_t count, capacity;
 	int64_t committed; /* the committed offset, or -1 */
 	void *data;        /* for the user of the log, who must free it */
+	bool is_lean;      /* see partition_logs_append_lean() */
 	char text[];       /* the text of `key` */
 };
 
@@ -51,6 +55,11 @@ struct partition_log *partition_logs_get(struct partition_logs *, const char *ke
 
 /* Appends a message (borrowed) and returns its offset. */
 int64_t partition_logs_append(struct partition_log *, json_t *message);
+/*
+ * The same, but the log keeps only the message, and each poll makes the pair anew. That takes a quarter of the memory
+ * for a small message. All messages of a log must be appended in the same way.
+ */
+int64_t partition_logs_append_lean(struct partition_log *, json_t *message);
 
 /* ---- requests ------------------------------------------------------------------ */
 
@@ -80,6 +89,11 @@ json_t *partition_logs_poll(struct partition_logs *, json_t *offsets);
 bool partition_logs_commit(struct partition_logs *, json_t *offsets);
 /* Returns {key: offset, ...}. Keys without a committed offset are absent. */
 json_t *partition_logs_committed(struct partition_logs *, json_t *keys);
+
+/* Returns the committed offset of a key, or -1. */
+int64_t partition_logs_committed_offset(struct partition_logs *, const char *key);
+/* Returns all committed offsets as a new object, {key: offset, ...}. */
+json_t *partition_logs_all_committed(struct partition_logs *);
 
 /*
  * For a program's describe(): returns a new object whose "logs" has the ends of a few logs, by key. A program that

@@ -7,16 +7,18 @@
  * its peers that it passes on. It tells each peer the part of the log that the
  * peer lacks. The peer answers "I have all before place N", with its next
  * message or on its own a while later, and what is not acknowledged is told
- * again. A peer that has not acknowledged anything for too long is silent: it is
- * only tried at intervals, and with few entries or none, until it answers again.
+ * again. A peer whose acknowledgement is overdue is suspected, and is asked. If
+ * it does not answer that either, it is silent: it is only tried at intervals,
+ * and with few entries or none, until it answers again.
  *
  * A peer may die, or lose a link, after it has told only some nodes. The others
  * must notice that although they wait for nothing. So a node sends a heartbeat
- * over a link that has been idle for three seconds. A peer is suspected while it
- * is silent or its heartbeat is overdue. A node that suspects a peer asks the
- * other nodes in turn for what it lacks. Thus nodes that can talk to each other
+ * over a link that has been idle for three seconds, and an overdue heartbeat counts
+ * like an overdue acknowledgement. While a peer is suspected or silent, a node asks
+ * the other nodes in turn for what it lacks. Thus nodes that can talk to each other
  * agree within seconds, even if the fault never ends. All this applies only to a
  * star and to `copies`. Other programs keep to their links, and fall silent.
+ * replication/README.md explains how the engine works.
  *
  * apply() gets the entries of a peer's log in order and without gaps, so a
  * change never arrives before one that its sender had seen. Several ways lead
@@ -40,17 +42,18 @@
 #include "durable.h"
 #include "node.h"
 
-#define REPLICATION_NEVER        INT64_MAX /* what wait() below may return, beside a time */
-#define REPLICATION_AWAITED      (-1)
-#define REPLICATION_PROBE_MS     1500 /* how often a silent peer is tried, unless the node says otherwise */
-#define REPLICATION_GRACE_MS     800  /* how long an acknowledgement may be under way */
-#define REPLICATION_GAP_MS       600  /* how long a node waits for a part that others overtook before it asks for it */
-#define REPLICATION_HEARTBEAT_MS 3000 /* the longest time that a link stays idle */
-#define REPLICATION_ASK_MS       400  /* how often a busy node asks another one while it suspects a peer */
-#define REPLICATION_BYTES_MAX    ((size_t)1 << 20) /* about so much in one message; the rest follows */
-#define REPLICATION_PROBE_BYTES  1024              /* more is not sent to a peer that may be out of reach */
-#define REPLICATION_UNSTORED_MAX 32 /* acknowledged entries that a restarted node may tell a peer again */
-#define REPLICATION_EARLY_MAX    64 /* messages of a peer that wait for one before them */
+#define REPLICATION_NEVER          INT64_MAX /* what wait() below may return, beside a time */
+#define REPLICATION_AWAITED        (-1)
+#define REPLICATION_PROBE_MS       1500 /* how often a silent peer is tried, unless the node says otherwise */
+#define REPLICATION_GRACE_MS       1200 /* how long a round trip may take: more than twice a latency of 500 ms */
+#define REPLICATION_GAP_MS         600 /* how long a node waits for a part that others overtook before it asks for it */
+#define REPLICATION_HEARTBEAT_MS   3000 /* the longest time that a link stays idle */
+#define REPLICATION_ASK_MS         400  /* how often a busy node asks another one while it suspects a peer */
+#define REPLICATION_BYTES_MAX      ((size_t)1 << 20) /* about so much in the first message; the rest follows ... */
+#define REPLICATION_PART_BYTES_MAX ((size_t)8 << 20) /* ... in parts that double up to this size */
+#define REPLICATION_PROBE_BYTES    1024              /* more is not sent to a peer that may be out of reach */
+#define REPLICATION_UNSTORED_MAX   32 /* acknowledged entries that a restarted node may tell a peer again */
+#define REPLICATION_EARLY_MAX      64 /* messages of a peer that wait for one before them */
 
 /* What apply() gets; all of it is borrowed. */
 struct replication_entry {
@@ -63,6 +66,19 @@ enum replication_outcome {
 	REPLICATION_KNOWN,   /* nothing has changed */
 	REPLICATION_NEW,     /* applied: others should hear of it, too */
 	REPLICATION_INVALID, /* no entry: the node fails if it was stored, and ignores it if a peer told it */
+};
+
+/*
+ * Lets logs with `copies` forget: they keep an entry only while some peer may still need it. replication_entries() and
+ * replication_admit() then see only those entries. All three functions are required.
+ */
+struct replication_forgetting {
+	/* Returns whether entries that this node has applied since have made this entry (borrowed) needless. */
+	bool (*is_outdated)(struct node *, json_t *entry);
+	/* Returns a new value that makes up for all outdated entries. */
+	json_t *(*summarise)(struct node *);
+	/* Gets such a value (borrowed) from a peer. It must append what is new in it, as it would for a client. */
+	void (*adopt)(struct node *, json_t *summary);
 };
 
 struct replication_program {
@@ -104,6 +120,9 @@ struct replication_program {
 	/* May be NULL. Called after entries were appended, and after a message has brought entries or acknowledgements.
 	 */
 	void (*progress)(struct node *);
+
+	/* May be NULL: then entries without a key stay for ever. */
+	const struct replication_forgetting *forgetting;
 };
 
 /* The first member of a node's state. Set the times before replication_start(); everything else is private. */
@@ -124,10 +143,13 @@ struct replication {
 	int64_t safe; /* a majority has our log before this place */
 	uint64_t timer;
 	int64_t timer_due;
-	int hub;         /* -1: there is none */
-	int asked;       /* while a peer is suspected: the node that was asked last, ... */
-	int64_t ask_due; /* ... when the next one is, ... */
-	int fruitless;   /* ... and how many were asked since anything was new */
+	int hub;                   /* -1: there is none */
+	int asked;                 /* while a peer is suspected: the node that was asked last, ... */
+	int64_t ask_due;           /* ... when the next one is, ... */
+	int fruitless;             /* ... and how many were asked since anything was new */
+	int feeder;                /* the spoke that is bringing this one up to date, ... */
+	int64_t fed_until;         /* ... unless its next part has not come by then */
+	struct prefixes *prefixes; /* what a spoke has of other nodes' logs */
 };
 
 /* For start(). Loads what is stored, and links this node with every peer: linked nodes tell each other their logs. */

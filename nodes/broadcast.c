@@ -6,9 +6,10 @@
  *
  * Why it works: every node keeps a log of the values that it has learned, and
  * repeats each part of it until the receiver has acknowledged it. So a value
- * crosses every link that works, and a set does not mind getting it twice. The
- * star has the fewest links that connect all nodes, and one message carries all
- * values of a batch. So the busier the clients are, the less a value costs.
+ * crosses every link that works in both directions, and a set does not mind
+ * getting it twice. The star has the fewest links that connect all nodes, and one
+ * message carries all values of a batch. So the busier the clients are, the less
+ * a value costs.
  *
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has

@@ -8,6 +8,10 @@
  * kills. It is the counter of pn-counter.c with all decrements at zero, and has the
  * same messages, promises and assumptions. A negative delta gets error 12.
  *
+ * The plain node gives each node a share of the 64 bits. Here any node may use all
+ * of them, so concurrent adds can overflow together. No decrement can undo that:
+ * from then on reads get error 22.
+ *
  * Source: Shapiro, Preguica, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),
  * specification 6.
@@ -48,7 +52,9 @@ static const struct node_about about = {
     .order = 135,
     .algorithm = "state-based CRDT that sends only changes",
     .source = "Shapiro et al. 2011",
-    .promise = "as for `g-counter-plain`",
+    .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
+	       "the sum would exceed 64 bits, but concurrent adds at several nodes may exceed them together",
+    .available = "always, while the sum fits into 64 bits. Beyond that, all reads and adds get error 22 for ever",
     .without_disk = "adds that no other node had heard of may be lost",
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",

@@ -208,15 +208,21 @@ handle_commit_offsets(struct node *n, const struct message *m)
 	node_reply_type(n, m, "commit_offsets_ok");
 }
 
+/* Malformed keys get an error, because an answer without offsets would tell a consumer to begin again at 0. */
 static void
 handle_list_committed_offsets(struct node *n, const struct message *m)
 {
 	const struct kafka *k = node_state(n);
-	json_t *keys, *key, *offsets;
+	json_t *keys = json_object_get(m->body, "keys"), *key, *offsets;
+	bool valid = json_is_array(keys);
 	size_t i;
 
-	if (!node_unpack(n, m, "{s:o}", "keys", &keys))
+	json_array_foreach (keys, i, key)
+		valid = valid && json_is_string(key);
+	if (!valid) {
+		node_error(n, m, ERROR_MALFORMED_REQUEST, "keys must be a list of strings");
 		return;
+	}
 	offsets = json_object();
 	json_array_foreach (keys, i, key) {
 		json_t *offset = json_object_get(k->committed, json_string_value(key));

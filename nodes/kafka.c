@@ -19,15 +19,20 @@
  * its sender sees the append come back, and then knows the offset. Commits merge by
  * their maximum, in any order.
  *
- * Promises: an acknowledged message keeps its offset for ever, and every node
- * shows it after --lag-ms and a hop, or after the partition; the node that was
- * asked to send it, at once. No poll skips an offset. A send is refused (error 11,
- * never done) when the owner is silent; one that was on its way then gets error 0,
- * and may be done later, once. Committed offsets never go back at a node. With
- * --acks majority a majority has a message before it is acknowledged. No other
- * node takes over the keys of one that is gone: they are read only until it returns.
- * But the others pass on its log. So if one of them shows a message or a committed
- * offset, all that can talk to it do within about ten seconds.
+ * Promises: an acknowledged message keeps its offset for ever. Every node shows it
+ * after a hop and --lag-ms or --batch-ms, whichever is longer, or after the
+ * partition; the node that was asked to send it, at once. No poll skips an offset.
+ * A send is refused (error 11, never done) when the owner is silent; one that was
+ * on its way then gets error 0, and may be done later, once. Committed offsets never
+ * go back at a node. With --acks majority a majority has a message before it is
+ * acknowledged. No other node takes over the keys of one that is gone: they are read
+ * only until it returns. But the others pass on its log. So if one of them shows a
+ * message or a committed offset, all that can talk to it do within about ten seconds.
+ *
+ * Costs: a message stays in its partition log, and the replicated logs forget an
+ * entry once all nodes have it. While a node is gone, every other node keeps the
+ * entries that it lacks, except for replaced commits. That buys the passing on;
+ * in kafka-plain.c only the owner keeps them. The disk keeps all entries.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
  * killed node must not come back: it would give out offsets a second time.
@@ -64,17 +69,21 @@ struct send {
 	int64_t offset; /* of the message in its partition log */
 };
 
-TAILQ_HEAD(sends, send);
+/* The sends for one owner, the oldest first. The owner appends them in this order. */
+struct waiting {
+	TAILQ_HEAD(sends, send)
+	sends;
+	size_t count;
+};
 
 struct kafka {
 	struct replication replication; /* first */
 	int64_t batch_ms, lag_ms;       /* options */
 	const char *acks;               /* option */
 	struct partition_logs logs;
-	struct sends sends;
-	size_t send_count;      /* how many there are */
-	json_int_t incarnation; /* random, and new at each start, even with --data-dir; 0 while the disk is read */
-	json_int_t last_number; /* of a send in this incarnation */
+	struct waiting *waiting; /* by owner */
+	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
+	json_int_t last_number;  /* of a send in this incarnation */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
@@ -136,18 +145,33 @@ log_forward(struct node *n, const char *key, json_t *message, json_t *origin, in
 	replication_append(n, json_pack("[[s, O, O, s]]", key, message, origin, node_peer(n, owner)));
 }
 
+/* Adds those offsets to the log that are news. So each key has one commit in our log that is not outdated, at most. */
+static void
+log_commit(struct node *n, json_t *offsets)
+{
+	struct kafka *k = node_state(n);
+	json_t *grown = json_object(), *offset;
+	const char *key;
+
+	json_object_foreach (offsets, key, offset)
+		if (json_is_integer(offset) &&
+		    json_integer_value(offset) > partition_logs_committed_offset(&k->logs, key))
+			json_object_set(grown, key, offset);
+	replication_append(n, json_pack("[o]", grown));
+}
+
 /* ---- applying entries --------------------------------------------------------------- */
 
 /* Returns the send with this origin if it waits at this node, or NULL. */
 static struct send *
-find_send(struct node *n, const struct origin *origin)
+find_send(struct node *n, int owner, const struct origin *origin)
 {
 	struct kafka *k = node_state(n);
 	struct send *send;
 
 	if (origin->incarnation != k->incarnation || strcmp(origin->sender, node_id(n)) != 0)
 		return NULL;
-	TAILQ_FOREACH (send, &k->sends, link)
+	TAILQ_FOREACH (send, &k->waiting[owner].sends, link)
 		if (send->number == origin->number)
 			return send;
 	return NULL;
@@ -163,8 +187,8 @@ apply_append(struct node *n, const struct entry *append, int writer, int64_t pla
 
 	if (writer != rendezvous(n, append->key))
 		return REPLICATION_INVALID;
-	offset = partition_logs_append(partition_logs_get(&k->logs, append->key), append->message);
-	send = find_send(n, &append->origin);
+	offset = partition_logs_append_lean(partition_logs_get(&k->logs, append->key), append->message);
+	send = find_send(n, writer, &append->origin);
 	if (send != NULL) {
 		send->appended = true;
 		send->place = place;
@@ -228,6 +252,30 @@ wait_of(struct node *n, json_t *json, int peer)
 	return k->replication.majority ? 0 : k->lag_ms;
 }
 
+/* A commit is outdated when all its keys have higher offsets. Appends and forwards never are. */
+static bool
+is_outdated(struct node *n, json_t *json)
+{
+	struct kafka *k = node_state(n);
+	struct entry entry = entry_unpack(json);
+	const char *key;
+	json_t *offset;
+
+	json_object_foreach (entry.offsets, key, offset)
+		if (json_integer_value(offset) >= partition_logs_committed_offset(&k->logs, key))
+			return false;
+	return entry.kind == ENTRY_COMMIT;
+}
+
+/* A peer that has missed outdated commits gets this one instead. */
+static json_t *
+commit_of_all_keys(struct node *n)
+{
+	struct kafka *k = node_state(n);
+
+	return partition_logs_all_committed(&k->logs);
+}
+
 /* ---- sends -------------------------------------------------------------------------- */
 
 /* Keeps a client's send until answer_sends() finds it done. Returns its origin (a new reference). */
@@ -240,17 +288,19 @@ send_begin(struct node *n, const struct message *m, int owner)
 	k->last_number++;
 	*send = (struct send){.request = node_defer(n, m), .number = k->last_number, .owner = owner};
 	request_deadline(send->request, DEADLINE_MS, ERROR_TIMEOUT);
-	TAILQ_INSERT_TAIL(&k->sends, send, link);
-	k->send_count++;
+	TAILQ_INSERT_TAIL(&k->waiting[owner].sends, send, link);
+	k->waiting[owner].count++;
 	return json_pack("[s, I, I]", node_id(n), k->incarnation, send->number);
 }
 
 static void
 send_end(struct kafka *k, struct send *send)
 {
-	assert(k->send_count > 0);
-	TAILQ_REMOVE(&k->sends, send, link);
-	k->send_count--;
+	struct waiting *waiting = &k->waiting[send->owner];
+
+	assert(waiting->count > 0);
+	TAILQ_REMOVE(&waiting->sends, send, link);
+	waiting->count--;
 	free(send);
 }
 
@@ -269,41 +319,29 @@ static void
 answer_sends(struct node *n)
 {
 	struct kafka *k = node_state(n);
-	struct send *send, *next;
+	struct send *send;
 
-	TAILQ_FOREACH_SAFE (send, &k->sends, link, next) {
-		json_t *reply;
+	for (int owner = 0; owner < node_count(n); owner++)
+		while ((send = TAILQ_FIRST(&k->waiting[owner].sends)) != NULL && send_is_done(n, send)) {
+			json_t *reply = json_pack("{s:s, s:I}", "type", "send_ok", "offset", (json_int_t)send->offset);
 
-		if (!send_is_done(n, send))
-			continue;
-		reply = json_pack("{s:s, s:I}", "type", "send_ok", "offset", (json_int_t)send->offset);
-		request_reply(send->request, reply);
-		send_end(k, send);
-	}
-}
-
-/* Forgets the sends whose deadline has passed. The runtime has answered them already. */
-static void
-expire_sends(struct kafka *k)
-{
-	struct send *send, *next;
-
-	TAILQ_FOREACH_SAFE (send, &k->sends, link, next)
-		if (request_closed(send->request)) {
-			request_error(send->request, ERROR_TIMEOUT, "the send has timed out");
+			request_reply(send->request, reply);
 			send_end(k, send);
 		}
 }
 
-static size_t
-count_sends(const struct kafka *k, int owner)
+/* Forgets the oldest sends if their deadline has passed. The runtime has answered them already. */
+static void
+expire_sends(struct node *n)
 {
-	const struct send *send;
-	size_t count = 0;
+	struct kafka *k = node_state(n);
+	struct send *send;
 
-	TAILQ_FOREACH (send, &k->sends, link)
-		count += send->owner == owner;
-	return count;
+	for (int owner = 0; owner < node_count(n); owner++)
+		while ((send = TAILQ_FIRST(&k->waiting[owner].sends)) != NULL && request_closed(send->request)) {
+			request_error(send->request, ERROR_TIMEOUT, "the send has timed out");
+			send_end(k, send);
+		}
 }
 
 /* Returns why this node takes no send for that owner now, or NULL if it does. */
@@ -312,7 +350,7 @@ reason_to_refuse(struct node *n, int owner)
 {
 	const struct kafka *k = node_state(n);
 
-	if (count_sends(k, owner) >= node_limit(n, "sends", SENDS_MAX, 4))
+	if (k->waiting[owner].count >= node_limit(n, "sends", SENDS_MAX, 4))
 		return "too many sends are waiting";
 	if (replication_is_silent(n, owner))
 		return "the owner is cut off";
@@ -332,7 +370,7 @@ handle_send(struct node *n, const struct message *m)
 	if (!partition_logs_unpack_send(n, m, &key, &message))
 		return;
 	owner = rendezvous(n, key);
-	expire_sends(node_state(n));
+	expire_sends(n);
 	reason = reason_to_refuse(n, owner);
 	if (reason != NULL) {
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%s: %s", node_peer(n, owner), reason);
@@ -367,7 +405,7 @@ handle_commit_offsets(struct node *n, const struct message *m)
 
 	if (offsets == NULL)
 		return;
-	replication_append(n, json_pack("[O]", offsets));
+	log_commit(n, offsets);
 	node_reply_type(n, m, "commit_offsets_ok");
 }
 
@@ -386,11 +424,18 @@ handle_list_committed_offsets(struct node *n, const struct message *m)
 
 /* ---- the program ------------------------------------------------------------------ */
 
+static const struct replication_forgetting forgetting = {
+    .is_outdated = is_outdated,
+    .summarise = commit_of_all_keys,
+    .adopt = log_commit,
+};
+
 static const struct replication_program replicated = {
     .apply = apply,
     .copies = true,
     .wait = wait_of,
     .progress = answer_sends,
+    .forgetting = &forgetting,
 };
 
 static void
@@ -403,7 +448,9 @@ start(struct node *n)
 	if (!r->majority && strcmp(k->acks, "owner") != 0)
 		node_fail(n, "--acks is owner or majority, not %s", k->acks);
 	partition_logs_init(&k->logs);
-	TAILQ_INIT(&k->sends);
+	k->waiting = node_array(n, sizeof(*k->waiting));
+	for (int i = 0; i < node_count(n); i++)
+		TAILQ_INIT(&k->waiting[i].sends);
 	r->wait_ms = k->lag_ms;
 	r->pause_ms = k->batch_ms;
 	r->ack_ms = r->majority ? 0 : ACK_MS;
@@ -418,8 +465,9 @@ stop(struct node *n)
 	struct kafka *k = node_state(n);
 	struct send *send, *next;
 
-	TAILQ_FOREACH_SAFE (send, &k->sends, link, next)
-		send_end(k, send);
+	for (int i = 0; i < node_count(n); i++)
+		TAILQ_FOREACH_SAFE (send, &k->waiting[i].sends, link, next)
+			send_end(k, send);
 	replication_stop(n);
 	partition_logs_free(&k->logs);
 }
@@ -429,12 +477,15 @@ describe(struct node *n)
 {
 	struct kafka *k = node_state(n);
 	json_t *description = partition_logs_describe(&k->logs, NULL), *owners = json_object(), *log;
+	size_t open_sends = 0;
 	const char *key;
 
+	for (int i = 0; i < node_count(n); i++)
+		open_sends += k->waiting[i].count;
 	json_object_foreach (json_object_get(description, "logs"), key, log)
 		json_object_set_new(owners, key, json_string(node_peer(n, rendezvous(n, key))));
 	json_object_set_new(description, "owners", owners);
-	json_object_set_new(description, "open_sends", json_integer((json_int_t)k->send_count));
+	json_object_set_new(description, "open_sends", json_integer((json_int_t)open_sends));
 	return replication_describe(n, description);
 }
 

@@ -12,10 +12,11 @@
  * random bits differ, but for a chance of 2^-64 each pair.
  *
  * Order: an id is greater than another one that was given out earlier, if the wall
- * clocks were right at both times, to the millisecond. If they were not, it is
- * greater as soon as this node has heard of that id's time: nodes tell each other
- * the time within --gossip-ms after each id. So one wrong clock takes the others
- * with it. A node that was killed has forgotten what it had heard.
+ * clocks were right at both times, to the millisecond, and no wrong time that a
+ * clock showed earlier still lies ahead. Otherwise it is greater as soon as this
+ * node has heard of that id's time: nodes tell each other the time within
+ * --gossip-ms after each id. So one wrong clock takes the others with it, even after
+ * its correction. A node that was killed has forgotten what it had heard.
  *
  * Source: Kulkarni, Demirbas, Madappa, Avva and Leone, Logical Physical Clocks
  * (OPODIS 2014).

@@ -27,7 +27,7 @@ load_copy(struct node *n, json_t *copy)
 	entry.writer = node_find(n, id);
 	if (entry.writer == -1)
 		return false;
-	end = entry.writer == node_index(n) ? &r->log->end : &replication_link_of(n, entry.writer)->received;
+	end = entry.writer == node_index(n) ? &r->log->end : &link_of(n, entry.writer)->received;
 	entry.place = place > *end ? place : *end;
 	*end = entry.place;
 	if (r->program->apply(n, &entry) == REPLICATION_INVALID)
@@ -35,8 +35,9 @@ load_copy(struct node *n, json_t *copy)
 	if (entry.writer == node_index(n))
 		entry_log_append(r->log, entry.json, entry.writer);
 	else
-		replication_keep(n, &entry);
+		relay_keep(n, &entry);
 	*end = entry.place + 1;
+	forget_own(n);
 	return true;
 }
 
@@ -65,4 +66,7 @@ replication_load_copies(struct node *n)
 			node_fail(n, "a stored record is of no known form");
 			return;
 		}
+	for (int i = 0; i < node_count(n); i++) /* the disk does not say why a copy has gaps */
+		if (i != node_index(n))
+			forget_assume_gaps(n, i, link_of(n, i)->received);
 }

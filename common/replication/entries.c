@@ -22,25 +22,25 @@ apply(struct node *n, const struct replication_entry *entry)
 }
 
 void
-replication_take(struct node *n, int writer, int64_t place, json_t *json)
+replication_take(struct node *n, const struct replication_entry *entry, struct prefix within)
 {
 	struct replication *r = replication_of(n);
-	struct replication_entry entry = {.json = json, .writer = writer, .place = place};
-	enum replication_outcome outcome = apply(n, &entry);
-	bool is_copy = r->program->copies && writer != node_index(n);
+	enum replication_outcome outcome = apply(n, entry);
+	bool is_copy = r->program->copies && entry->writer != node_index(n);
 
 	/* A copy also has the entries that change nothing here, because another node may need them. */
 	if (outcome == REPLICATION_INVALID || (outcome == REPLICATION_KNOWN && !is_copy))
 		return;
 	if (node_is_durable(n))
 		json_array_append_new(
-		    r->unwritten, r->program->copies ? replication_copy(n, &entry) : json_incref(json));
+		    r->unwritten, r->program->copies ? replication_copy(n, entry) : json_incref(entry->json));
 	if (is_copy) {
-		replication_keep(n, &entry);
+		relay_keep(n, entry);
 		return;
 	}
-	entry_log_append(r->log, json, writer);
-	replication_announce(n, json);
+	entry_log_append(r->log, entry->json, entry->writer);
+	r->log->entries[r->log->count - 1].within = within;
+	schedule_entry(n, entry->json);
 	r->fruitless = 0;
 }
 
@@ -57,23 +57,35 @@ replication_write(struct node *n)
 }
 
 void
+replication_progress(struct node *n)
+{
+	const struct replication_program *p = replication_of(n)->program;
+
+	replication_count(n);
+	forget_own(n);
+	if (p->progress != NULL)
+		p->progress(n);
+}
+
+void
 replication_append(struct node *n, json_t *entries)
 {
-	struct replication *r = replication_of(n);
-	json_t *entry;
+	const struct replication *r = replication_of(n);
+	json_t *json;
 	size_t i;
 
 	memory_made(entries);
-	json_array_foreach (entries, i, entry)
-		replication_take(n, node_index(n), r->log->end, entry);
+	json_array_foreach (entries, i, json) {
+		struct replication_entry entry = {.json = json, .writer = node_index(n), .place = r->log->end};
+
+		replication_take(n, &entry, (struct prefix){.log = 0});
+	}
 	json_decref(entries);
 	if (r->applying)
 		return; /* the rest is done after the entry that led to these */
 	replication_write(n);
-	replication_count(n);
-	if (r->program->progress != NULL)
-		r->program->progress(n);
-	replication_schedule(n);
+	replication_progress(n);
+	schedule_all(n);
 }
 
 bool
@@ -155,39 +167,44 @@ load_entries(struct node *n, json_t *entries)
 }
 
 void
-replication_store_acked(struct node *n, int peer)
+replication_store_acked(struct node *n, int peer, bool is_idle)
 {
-	struct replication *r = replication_of(n);
-	struct replication_link *link = replication_link_of(n, peer);
+	struct replication_link *link = link_of(n, peer);
+	size_t unstored = (size_t)(link->acked - link->stored);
+	json_t *record;
 
-	if (r->program->copies || !node_is_durable(n) ||
-	    (size_t)(link->acked - link->stored) < node_limit(n, "replication unstored", REPLICATION_UNSTORED_MAX, 1))
+	if (replication_of(n)->program->copies || !node_is_durable(n) || unstored == 0)
+		return;
+	if (!is_idle && unstored < node_limit(n, "replication unstored", REPLICATION_UNSTORED_MAX, 1))
 		return;
 	link->stored = link->acked;
-	replication_store(n, json_pack("{s:s, s:I, s:I}", "peer", node_peer(n, peer), "incarnation",
-				 (json_int_t)link->incarnation, "acked", (json_int_t)link->acked));
+	record = json_pack("{s:s, s:I, s:I}", "peer", node_peer(n, peer), "incarnation", (json_int_t)link->incarnation,
+	    "acked", (json_int_t)link->acked);
+	prefixes_store(n, peer, record);
+	replication_store(n, record);
 }
 
-/* The peer may be in another incarnation by now, so it is asked. */
+/* The link stays new, because the peer may be in another incarnation by now. */
 static bool
 load_acked(struct node *n, json_t *record)
 {
 	json_int_t incarnation, acked;
 	struct replication_link *link;
+	json_t *hub = NULL;
 	const char *id;
 	int peer;
 
-	if (json_unpack(record, "{s:s, s:I, s:I!}", "peer", &id, "incarnation", &incarnation, "acked", &acked) == -1 ||
+	if (json_unpack(record, "{s:s, s:I, s:I, s?o!}", "peer", &id, "incarnation", &incarnation, "acked", &acked,
+		"hub", &hub) == -1 ||
 	    incarnation <= 0 || acked < 0 || acked > replication_of(n)->log->end)
 		return false;
 	peer = node_find(n, id);
 	if (peer == -1 || peer == node_index(n)) /* with --adopt-data */
 		return true;
-	link = replication_link_of(n, peer);
+	link = link_of(n, peer);
 	link->incarnation = incarnation;
 	link->acked = link->sent = link->next = link->stored = acked;
-	link->doubtful = true;
-	return true;
+	return hub == NULL || prefixes_load(n, incarnation, acked, hub);
 }
 
 /* Loads a record: an array of entries, {"place": of the first entry that follows}, or what a peer has acknowledged. */
@@ -234,6 +251,7 @@ replication_start(struct node *n, const struct replication_program *program)
 	r->program = program;
 	r->log = entry_log_new(program->key, node_limit(n, "replaced entries", ENTRY_LOG_REPLACED_MIN, 1));
 	r->unwritten = json_array();
+	r->prefixes = prefixes_new();
 	r->hub = -1;
 	r->asked = node_index(n);
 	r->links = memory_zero((size_t)node_count(n) * sizeof(struct replication_link *));
@@ -243,7 +261,7 @@ replication_start(struct node *n, const struct replication_program *program)
 		replication_load_copies(n);
 	else
 		durable_start(&r->durable, n, load, program->key > 0 ? records : NULL);
-	replication_schedule(n);
+	schedule_all(n);
 }
 
 void
@@ -252,13 +270,9 @@ replication_stop(struct node *n)
 	struct replication *r = replication_of(n);
 
 	for (int i = 0; i < node_count(n); i++)
-		if (r->links[i] != NULL) {
-			reorder_clear(&r->links[i]->early);
-			if (r->links[i]->copy != NULL)
-				entry_log_free(r->links[i]->copy);
-			free(r->links[i]);
-		}
+		link_free(r->links[i]);
 	free(r->links);
+	prefixes_free(r->prefixes);
 	entry_log_free(r->log);
 	json_decref(r->unwritten);
 }

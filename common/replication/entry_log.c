@@ -8,6 +8,8 @@
 #include "encode.h"
 #include "memory.h"
 
+#define SPARE_MAX 1024 /* a log that has shrunk keeps room for so many more entries */
+
 struct entry_log *
 entry_log_new(size_t key, size_t replaced_min)
 {
@@ -57,6 +59,31 @@ squeeze(struct entry_log *log)
 			log->entries[count++] = log->entries[i];
 	log->count = count;
 	log->replaced = 0;
+	if (log->capacity > 4 * count + SPARE_MAX) {
+		log->capacity = 2 * count + SPARE_MAX;
+		log->entries = memory_resize(log->entries, log->capacity, sizeof(*log->entries));
+	}
+}
+
+void
+entry_log_drop(struct entry_log *log, struct entry *entry)
+{
+	json_decref(entry->json);
+	entry->json = NULL;
+	log->replaced++;
+	log->bytes -= entry->bytes + 1;
+}
+
+void
+entry_log_drop_before(struct entry_log *log, int64_t place)
+{
+	assert(log->key == 0);
+	if (place <= log->start)
+		return;
+	for (size_t i = entry_log_find(log, log->start); i < log->count && log->entries[i].place < place; i++)
+		if (log->entries[i].json != NULL)
+			entry_log_drop(log, &log->entries[i]);
+	log->start = place < log->end ? place : log->end;
 }
 
 /* Returns the first elements as text, which the caller frees. */
@@ -98,12 +125,8 @@ replace(struct entry_log *log, json_t *json)
 	char *key = key_of(log, json);
 	struct entry *old = newest(log, key);
 
-	if (old != NULL) {
-		json_decref(old->json);
-		old->json = NULL;
-		log->replaced++;
-		log->bytes -= old->bytes + 1;
-	}
+	if (old != NULL)
+		entry_log_drop(log, old);
 	json_object_set_new(log->newest, key, json_integer(log->end));
 	free(key);
 }
@@ -131,17 +154,28 @@ entry_log_append(struct entry_log *log, json_t *json, int source)
 }
 
 void
-entry_log_append_text(struct entry_log *log, json_t *json, int source)
+entry_log_make_text(struct entry *entry)
 {
 	struct buffer text = {0};
 
-	assert(log->key == 0);
-	encode_value(&text, json);
-	add(log, (struct entry){.json = memory_made(json_stringn_nocheck(text.bytes, text.length)),
-		     .bytes = text.length,
-		     .is_text = true,
-		     .source = source});
+	if (entry->is_text)
+		return;
+	encode_value(&text, entry->json);
+	json_decref(entry->json);
+	entry->json = memory_made(json_stringn_nocheck(text.bytes, text.length));
+	entry->bytes = text.length;
+	entry->is_text = true;
 	buffer_free(&text);
+}
+
+void
+entry_log_append_text(struct entry_log *log, json_t *json, int source)
+{
+	struct entry entry = {.json = json_incref(json), .source = source};
+
+	assert(log->key == 0);
+	entry_log_make_text(&entry);
+	add(log, entry);
 }
 
 json_t *

@@ -24,7 +24,7 @@ at_majority(struct node *n)
 	int64_t *places = memory_resize(NULL, (size_t)count, sizeof(*places)), place;
 
 	for (int i = 0; i < count; i++)
-		places[i] = i == node_index(n) ? r->log->end : replication_link_of(n, i)->acked;
+		places[i] = i == node_index(n) ? r->log->end : link_of(n, i)->acked;
 	qsort(places, (size_t)count, sizeof(*places), compare_descending);
 	place = places[count / 2];
 	free(places);
@@ -42,9 +42,9 @@ replication_count(struct node *n)
 	for (int i = 0; i < node_count(n); i++) {
 		struct replication_link *link = r->links[i];
 
-		if (link != NULL && r->safe > link->told_safe && r->safe > link->first_await &&
-		    link->end_await > link->told_safe)
-			link->ack_due = node_now_ms(n);
+		if (link != NULL && r->safe > link->majority.told_safe && r->safe > link->majority.first_await &&
+		    link->majority.end_await > link->majority.told_safe)
+			link->time.ack_due = node_now_ms(n);
 	}
 }
 
@@ -53,7 +53,7 @@ replication_is_safe(struct node *n, int writer, int64_t place)
 {
 	const struct replication *r = replication_of(n);
 
-	return place < (writer == node_index(n) ? r->safe : replication_link_of(n, writer)->safe);
+	return place < (writer == node_index(n) ? r->safe : link_of(n, writer)->majority.safe);
 }
 
 bool

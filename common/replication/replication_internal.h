@@ -1,51 +1,11 @@
-/*
- * Inside the replication engine: entries.c says what a node learns and stores,
- * link.c what two nodes tell each other, schedule.c when. relay.c passes on the
- * copy of a suspected peer's log.
- */
+/* What the files of the replication engine offer each other. README.md says in which order to read them. */
 #ifndef REPLICATION_INTERNAL_H
 #define REPLICATION_INTERNAL_H
 
-#include "common/toolkit/reorder.h"
 #include "entry_log.h"
+#include "link_internal.h"
+#include "log_message_internal.h"
 #include "replication.h"
-
-#define NEVER INT64_MAX
-
-/* What a node knows of a peer. Places are counted from 0. */
-struct replication_link {
-	bool linked;
-
-	/* Our log, as far as the peer is concerned. */
-	int64_t acked;  /* the peer has all before this place */
-	int64_t stored; /* at most `acked`: the disk says so, too */
-	int64_t sent;   /* ... and all before this one, once what is on its way arrives */
-	int64_t next;   /* at least `sent`: nothing before it is news to the peer */
-	int64_t told;   /* the peer was told entries up to here, and must acknowledge them */
-	int64_t base;   /* the peer may have forgotten what it told us, if that stands before this place */
-
-	/* The peer's log, as far as we are concerned. */
-	int64_t incarnation;    /* of the peer; 0: we never heard from it */
-	int64_t received;       /* we have all before this place */
-	struct entry_log *copy; /* with `copies`: the entries that we can pass on; NULL: none */
-	struct reorder early;   /* messages that overtook others */
-	int64_t safe;           /* a majority has all before this place, says the peer */
-	bool doubtful; /* its last message was from another incarnation than the one before: a new one, or an old
-			  one whose message came late */
-
-	/* What a majority has of our log. */
-	int64_t told_safe;              /* the peer was told that a majority has all before this place */
-	int64_t first_await, end_await; /* it waits to hear that of places from the first to before the second */
-
-	/* When to talk. */
-	int64_t news_due; /* news may wait until then; NEVER: there are none that we know of */
-	int64_t last_news, last_sent;
-	int64_t last_heard;  /* when the peer last showed that it keeps us up to date */
-	int64_t ack_due;     /* NEVER: there is nothing to acknowledge */
-	int64_t mark, since; /* our log before `mark` has waited for an acknowledgement since then */
-	bool asked, silent;  /* the peer did not answer in time: once, more than once */
-	bool holding;        /* there is much news, and it waits until the peer answers */
-};
 
 static inline struct replication *
 replication_of(struct node *n)
@@ -53,14 +13,86 @@ replication_of(struct node *n)
 	return node_state(n);
 }
 
-/* ---- entries.c -------------------------------------------------------------- */
+/* ---- entries.c: what a node learns and stores ------------------------------- */
 
 /* Applies an entry of a node's log. If it is new, appends it to ours, and to what is to be stored. */
-void replication_take(struct node *, int writer, int64_t place, json_t *entry);
+void replication_take(struct node *, const struct replication_entry *, struct prefix within);
 /* Stores as one record what was learned since the last call. */
 void replication_write(struct node *);
-/* Now and then stores how much of our log the peer has, so that a restart does not make us tell it all again. */
-void replication_store_acked(struct node *, int peer);
+/* To be called after new entries or acknowledgements. Tells the program. */
+void replication_progress(struct node *);
+/*
+ * Now and then stores how much of our log the peer has, so that a restart does not make us tell it all again.
+ * `is_idle`: no more is expected soon.
+ */
+void replication_store_acked(struct node *, int peer, bool is_idle);
+
+/* ---- part.c: a stretch of a log in one message ------------------------------ */
+
+struct part {
+	int64_t to;   /* the place behind it */
+	size_t bytes; /* about its size */
+};
+
+/* Returns the place of the first entry of our log from `from` on that is news to the peer, or the log's end. */
+int64_t part_first_news(struct node *, int peer, int64_t from);
+/* Returns whether our log from that place on is too much to send it in vain. Takes constant time. */
+bool part_is_much(struct node *, int peer, int64_t from);
+/* Adds to a body the entries of a log from `from` on that are news to the peer: about `most` bytes, or one entry. */
+struct part part_collect(struct node *, int peer, const struct entry_log *, int64_t from, size_t most, json_t *body);
+/* Returns the size of the part that follows a full one. */
+size_t part_grow(size_t bytes);
+/* Takes a part that continues the writer's log without a gap, up to `to`, and then the parts that came early. */
+void part_take(struct node *, int writer, int64_t to, json_t *body);
+
+/* ---- tell.c: what a node sends over a link ---------------------------------- */
+
+/* Returns whether our log has anything that is news to the peer. */
+bool tell_has_news(struct node *, int peer);
+/* Tells the peer this news, and how much of its log we have. */
+void tell_news(struct node *, int peer);
+/* The same, when all that the peer has not acknowledged counts as lost. */
+void tell_again(struct node *, int peer, bool hears_us);
+/* The same, and the peer answers at once. `why` is LINK_ON_QUESTION or LINK_ON_TIMEOUT. */
+void tell_question(struct node *, int peer, enum link_event why);
+/* Shows the peer that this node is alive. The peer does not answer. */
+void tell_heartbeat(struct node *, int peer);
+
+/* ---- schedule.c: when a node talks ------------------------------------------ */
+
+/* An entry was appended to our log. */
+void schedule_entry(struct node *, json_t *entry);
+/* Sets the timer for what must be said next. To be called after anything has happened. */
+void schedule_all(struct node *);
+/* Returns whether this node relies on the peer for news, and may not get them. */
+bool schedule_suspects(struct node *, int peer);
+/* Returns false if this message is to be ignored, because another spoke is bringing us up to date. */
+bool schedule_listens_to(struct node *, int peer, const struct log_message *);
+
+/* ---- prefixes.c: what two spokes both have. Other nodes may call these, to no effect ---- */
+
+struct prefixes *prefixes_new(void);
+void prefixes_free(struct prefixes *);
+/* Returns whether messages to this peer carry prefixes. */
+bool prefixes_are_told(struct node *, int peer);
+/* Adds our prefixes to a message, as "has". */
+void prefixes_add(struct node *, int peer, json_t *body);
+/* A part of the writer's log was taken: notes the prefixes that we have now. */
+void prefixes_merge(struct node *, int writer, json_t *body);
+/* A peer has acknowledged entries. If it is the hub, they are within its log now. */
+void prefixes_note_hub(struct node *, int peer, const struct log_message *);
+/* Returns an entry's element of "within", as a new reference. */
+json_t *prefixes_pack_entry(struct node *, const struct entry *);
+/* Returns the prefix of the entry at this index of a message. */
+struct prefix prefixes_unpack_entry(struct node *, const struct replication_entry *, const json_t *body, size_t index);
+/* Between these two calls, prefixes_peer_has() says whether an entry is within the prefixes of a message's sender. */
+void prefixes_begin_answer(struct node *, int peer, const json_t *body);
+void prefixes_end_answer(struct node *);
+bool prefixes_peer_has(struct node *, const struct entry *);
+/* If a record has the hub's acknowledgement, adds "hub": the end of the hub's log, and how much of it we have. */
+void prefixes_store(struct node *, int peer, json_t *record);
+/* Loads that member. Returns false if it is malformed. */
+bool prefixes_load(struct node *, int64_t incarnation, int64_t acked, json_t *hub);
 
 /* ---- copies.c: what is stored by nodes that keep copies of their peers' logs ---- */
 
@@ -68,42 +100,44 @@ void replication_store_acked(struct node *, int peer);
 json_t *replication_copy(struct node *, const struct replication_entry *);
 void replication_load_copies(struct node *);
 
-/* ---- relay.c ---------------------------------------------------------------- */
+/* ---- relay.c: passing on the copy of a suspected peer's log ----------------- */
 
-/* Adds a peer's entry to our copy of its log. */
-void replication_keep(struct node *, const struct replication_entry *);
+/* Returns our copy of a peer's log, or NULL if there is no third node to pass it on to. */
+struct entry_log *relay_copy_of(struct node *, int writer);
+/* Adds a peer's entry to that copy. */
+void relay_keep(struct node *, const struct replication_entry *);
 /* Asks a peer for what we lack of the logs of all suspected nodes. */
-void replication_ask_relay(struct node *, int peer);
+void relay_ask(struct node *, int peer);
 /* Handles such a question, or its answer. Ignores any other body. */
-void replication_receive_relay(struct node *, int peer, json_t *body);
+void relay_receive(struct node *, int peer, json_t *body);
 
-/* ---- link.c ----------------------------------------------------------------- */
+/* ---- forget.c: logs that forget. Other programs may call these, to no effect ---- */
 
-/* Returns what we know of a peer; makes it if there is nothing yet. */
-struct replication_link *replication_link_of(struct node *, int peer);
-/* Returns whether our log has anything that is news to the peer. */
-bool replication_has_news(struct node *, int peer);
-/* Tells the peer this news, and how much of its log we have. */
-void replication_tell(struct node *, int peer);
-/* The same, when all that the peer has not acknowledged counts as lost. The peer answers in the same way, at once. */
-void replication_ask(struct node *, int peer);
-/* Shows the peer that this node is alive. The peer does not answer. */
-void replication_heartbeat(struct node *, int peer);
-/* Takes the "entries" of a body, which continue the peer's log without a gap, to before the place `to`. */
-void replication_take_part(struct node *, int peer, int64_t to, json_t *body);
+/* Drops from our log what no peer needs any more. */
+void forget_own(struct node *);
+/* Appends an entry to a copy that forgets. Returns false, and does nothing, if the program's logs do not forget. */
+bool forget_keeps_copy(struct node *, struct entry_log *copy, const struct replication_entry *);
+/* Adds to a message how much of our log all nodes have; drops that much from our copy of the sender's log. */
+void forget_add_everywhere(struct node *, json_t *body);
+void forget_take_everywhere(struct node *, int peer, const json_t *body);
+/* Returns whether the sender keeps so many entries for us that they should be acknowledged at once. */
+bool forget_is_urgent(struct node *, const struct log_message *);
+/* Adds a summary to a part that begins at `from`, if it needs one; adopts the summary of a part, if it has one. */
+void forget_add_summary(struct node *, const struct entry_log *, int64_t from, json_t *body);
+void forget_take_summary(struct node *, int writer, int64_t to, const json_t *body);
+/* Notes that our copy of the writer's log may lack outdated entries before this place. */
+void forget_assume_gaps(struct node *, int writer, int64_t end);
+
+/* Returns whether a log lacks outdated entries from this place on. */
+static inline bool
+forget_needs_summary(const struct entry_log *log, int64_t from)
+{
+	return from < log->outdated_end;
+}
 
 /* ---- majority.c ------------------------------------------------------------- */
 
 /* After entries were appended or acknowledged: peers that wait for it will hear what a majority has by now. */
 void replication_count(struct node *);
-
-/* ---- schedule.c ------------------------------------------------------------- */
-
-/* An entry was appended to our log. */
-void replication_announce(struct node *, json_t *entry);
-/* Returns whether this node relies on the peer for news, and may not get them. */
-bool replication_suspects(struct node *, int peer);
-/* Sets the timer for what must be said next. To be called after anything has happened. */
-void replication_schedule(struct node *);
 
 #endif

@@ -1,13 +1,13 @@
 /* When nodes talk to each other: one timer serves all links. */
 #include <sys/param.h>
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "replication_internal.h"
 
-#define ROUND_MS   3200 /* a node that suspects a peer asks all others within this time, ... */
-#define ASK_MIN_MS 100  /* ... unless it would have to ask more often than this */
+#define ROUND_MS          3200 /* a node that suspects a peer asks all others within this time, ... */
+#define ASK_MIN_MS        100  /* ... unless it would have to ask more often than this */
+#define HEARTBEAT_LATE_MS 800  /* how much longer one heartbeat may be under way than the message before it */
 
 /* ---- when ----------------------------------------------------------------------------- */
 
@@ -17,58 +17,11 @@ earlier(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-/* Whether an answer is missing: an acknowledgement, or the peer's incarnation. */
-static bool
-is_unanswered(const struct replication_link *link)
-{
-	return link->incarnation == 0 || link->doubtful || link->holding || link->silent || link->acked < link->told;
-}
-
-/* Whether news are told to the peer as they come. */
-static bool
-takes_news(const struct replication_link *link)
-{
-	return !link->silent && !link->holding;
-}
-
-static int64_t
-overdue_at(const struct replication *r, const struct replication_link *link)
-{
-	int64_t probe_ms = r->probe_ms > 0 ? r->probe_ms : REPLICATION_PROBE_MS;
-
-	return link->since + (link->silent ? probe_ms : r->ack_ms + REPLICATION_GRACE_MS);
-}
-
 /* Whether there is nothing to say to a peer, and never will be. */
 static inline bool
 is_unused(const struct replication_link *link)
 {
-	return link == NULL || (!link->linked && link->ack_due == NEVER);
-}
-
-/* Returns when something is to be said to a peer. */
-static int64_t
-due_of(struct node *n, int peer)
-{
-	const struct replication *r = replication_of(n);
-	struct replication_link *link = r->links[peer];
-	int64_t due = link->ack_due;
-
-	if (!link->linked) /* a peer may think otherwise, and wait for our acknowledgement */
-		return r->hub == -1 ? due : NEVER;
-	if (takes_news(link) && replication_has_news(n, peer)) {
-		int64_t earliest = link->last_news + r->pause_ms;
-
-		if (link->news_due == NEVER)
-			link->news_due = node_now_ms(n) + r->wait_ms;
-		if (link->news_due > earliest)
-			earliest = link->news_due;
-		if (r->doubt_ms == 0 || link->acked >= link->told || earliest < link->since + r->doubt_ms)
-			due = earliest < due ? earliest : due;
-	}
-	if (is_unanswered(link) && overdue_at(r, link) < due)
-		due = overdue_at(r, link);
-	return due;
+	return link == NULL || (!link->linked && link->state != LINK_HOLDING && link->time.ack_due == NEVER);
 }
 
 /* Other programs choose their own links, and pass on every entry over all of them. A suspicion would change nothing. */
@@ -78,32 +31,84 @@ has_fallback(const struct replication *r)
 	return r->hub != -1 || r->program->copies;
 }
 
+/* Whether we turn to other nodes if we lose this peer. Such a peer sends us heartbeats. */
+static bool
+relies_on(const struct replication *r, int peer)
+{
+	return has_fallback(r) && r->links[peer] != NULL && r->links[peer]->linked && (r->hub == -1 || peer == r->hub);
+}
+
+bool
+schedule_suspects(struct node *n, int peer)
+{
+	const struct replication *r = replication_of(n);
+
+	return relies_on(r, peer) && link_is_lost(r->links[peer]);
+}
+
+/* Returns when the answer that a link waits for is overdue. A peer answers a question at once. */
+static int64_t
+answer_overdue_at(const struct replication *r, const struct replication_link *link)
+{
+	if (!link_is_waiting(link) || (!link->linked && link->state != LINK_HOLDING))
+		return NEVER;
+	if (link->state == LINK_NEW || link->state == LINK_OPEN)
+		return link->time.since + r->ack_ms + REPLICATION_GRACE_MS;
+	if (link->state == LINK_SILENT)
+		return link->time.since + (r->probe_ms > 0 ? r->probe_ms : REPLICATION_PROBE_MS);
+	return link->time.since + REPLICATION_GRACE_MS;
+}
+
+/* Returns when the peer's next heartbeat is overdue. */
+static int64_t
+heartbeat_overdue_at(const struct replication *r, int peer)
+{
+	const struct replication_link *link = r->links[peer];
+
+	if (!relies_on(r, peer) || link_is_lost(link))
+		return NEVER;
+	return link->time.last_heard + REPLICATION_HEARTBEAT_MS + HEARTBEAT_LATE_MS;
+}
+
 /* Returns when a peer gets its next heartbeat. The hub needs none, as it has nobody else to ask. */
 static int64_t
 heartbeat_at(const struct replication *r, int peer)
 {
 	const struct replication_link *link = r->links[peer];
 
-	if (!has_fallback(r) || !link->linked || peer == r->hub || is_unanswered(link))
+	if (!has_fallback(r) || !link->linked || peer == r->hub || link_is_waiting(link))
 		return NEVER;
-	return link->last_sent + REPLICATION_HEARTBEAT_MS;
+	return link->time.last_sent + REPLICATION_HEARTBEAT_MS;
 }
 
-/* Returns from when on a peer is suspected, unless it is heard before. */
+/* Returns when a peer is told news, or gets an acknowledgement. */
 static int64_t
-suspected_at(const struct replication *r, int peer)
+news_at(struct node *n, int peer)
 {
-	const struct replication_link *link = r->links[peer];
+	const struct replication *r = replication_of(n);
+	struct replication_link *link = r->links[peer];
+	int64_t due;
 
-	if (!has_fallback(r) || link == NULL || !link->linked || (r->hub != -1 && peer != r->hub))
-		return NEVER;
-	return link->last_heard + (link->silent ? 0 : REPLICATION_HEARTBEAT_MS + REPLICATION_GRACE_MS);
+	if (!link->linked) /* a peer may think otherwise, and wait for our acknowledgement */
+		return r->hub == -1 ? link->time.ack_due : NEVER;
+	if (!link_takes_news(link) || !tell_has_news(n, peer))
+		return link->time.ack_due;
+	if (link->time.news_due == NEVER)
+		link->time.news_due = node_now_ms(n) + r->wait_ms;
+	due = MAX(link->time.news_due, link->time.last_news + r->pause_ms);
+	if (r->doubt_ms > 0 && link->acked < link->told && due >= link->time.since + r->doubt_ms)
+		return link->time.ack_due;
+	return earlier(due, link->time.ack_due);
 }
 
-bool
-replication_suspects(struct node *n, int peer)
+/* Returns when anything is to be said to a peer. */
+static int64_t
+due_of(struct node *n, int peer)
 {
-	return suspected_at(replication_of(n), peer) <= node_now_ms(n);
+	const struct replication *r = replication_of(n);
+	int64_t overdue = earlier(answer_overdue_at(r, r->links[peer]), heartbeat_overdue_at(r, peer));
+
+	return earlier(overdue, earlier(news_at(n, peer), heartbeat_at(r, peer)));
 }
 
 static void flush(struct node *, void *);
@@ -123,18 +128,19 @@ arm(struct node *n, int64_t due)
 }
 
 void
-replication_schedule(struct node *n)
+schedule_all(struct node *n)
 {
 	struct replication *r = replication_of(n);
-	int64_t due = NEVER, suspicion = NEVER;
+	int64_t due = NEVER;
 
 	for (int i = 0, count = node_count(n); i < count; i++) {
 		if (is_unused(r->links[i]))
 			continue;
-		due = earlier(due, earlier(due_of(n, i), heartbeat_at(r, i)));
-		suspicion = earlier(suspicion, suspected_at(r, i));
+		due = earlier(due, due_of(n, i));
+		if (schedule_suspects(n, i))
+			due = earlier(due, r->ask_due);
 	}
-	arm(n, earlier(due, MAX(suspicion, r->ask_due)));
+	arm(n, due);
 }
 
 /* ---- links ---------------------------------------------------------------------------- */
@@ -146,11 +152,11 @@ replication_link(struct node *n, int peer, bool linked)
 
 	if (peer == node_index(n) || (!linked && *link == NULL))
 		return;
-	replication_link_of(n, peer)->linked = linked;
+	link_of(n, peer)->linked = linked;
 	if (linked) {
-		arm(n, earlier(due_of(n, peer), suspected_at(replication_of(n), peer)));
+		arm(n, due_of(n, peer));
 	} else if ((*link)->incarnation == 0 && (*link)->told == 0 && (*link)->received == 0) {
-		free(*link); /* the two have not talked yet */
+		link_free(*link); /* the two have not talked yet */
 		*link = NULL;
 	}
 }
@@ -170,7 +176,7 @@ replication_star(struct node *n)
 }
 
 void
-replication_announce(struct node *n, json_t *entry)
+schedule_entry(struct node *n, json_t *entry)
 {
 	const struct replication *r = replication_of(n);
 
@@ -179,19 +185,21 @@ replication_announce(struct node *n, json_t *entry)
 		int64_t wait = link != NULL ? r->program->wait(n, entry, i) : REPLICATION_NEVER;
 
 		if (wait == REPLICATION_AWAITED) {
-			if (link->end_await <= link->told_safe)
-				link->first_await = r->log->end - 1;
-			link->end_await = r->log->end;
+			if (link->majority.end_await <= link->majority.told_safe)
+				link->majority.first_await = r->log->end - 1;
+			link->majority.end_await = r->log->end;
 		}
-		if (wait != REPLICATION_NEVER && node_now_ms(n) + wait < link->news_due)
-			link->news_due = node_now_ms(n) + wait;
+		if (wait != REPLICATION_NEVER && node_now_ms(n) + wait < link->time.news_due)
+			link->time.news_due = node_now_ms(n) + wait;
 	}
 }
 
 bool
 replication_is_silent(struct node *n, int peer)
 {
-	return replication_of(n)->links[peer] != NULL && replication_of(n)->links[peer]->silent;
+	const struct replication_link *link = replication_of(n)->links[peer];
+
+	return link != NULL && link->state == LINK_SILENT;
 }
 
 void
@@ -200,25 +208,12 @@ replication_hurry(struct node *n)
 	const struct replication *r = replication_of(n);
 
 	for (int i = 0, count = node_count(n); i < count; i++)
-		if (r->links[i] != NULL && r->links[i]->linked && takes_news(r->links[i]) && replication_has_news(n, i))
-			replication_tell(n, i);
-	replication_schedule(n);
+		if (r->links[i] != NULL && r->links[i]->linked && link_takes_news(r->links[i]) && tell_has_news(n, i))
+			tell_news(n, i);
+	schedule_all(n);
 }
 
 /* ---- what happens then ------------------------------------------------------------------- */
-
-/* A peer has not answered in time. */
-static void
-miss(struct node *n, int peer)
-{
-	struct replication_link *link = replication_link_of(n, peer);
-
-	if (!link->silent && (link->asked || link->acked < link->told)) {
-		node_log(n, LOG_LEVEL_TRACE, "%s is silent", node_peer(n, peer));
-		link->silent = true;
-	}
-	replication_ask(n, peer);
-}
 
 /* Asks the next node for what a suspected peer would have told us. A linked node tells its own log anyway. */
 static void
@@ -235,12 +230,33 @@ ask_next(struct node *n)
 		r->asked = (r->asked + 1) % node_count(n);
 	while (r->asked == r->hub);
 	r->ask_due = node_now_ms(n) + pause_ms;
-	if (r->asked == node_index(n) || replication_suspects(n, r->asked))
+	if (r->asked == node_index(n) || schedule_suspects(n, r->asked))
 		return;
 	if (r->program->copies)
-		replication_ask_relay(n, r->asked);
-	if (r->links[r->asked] == NULL || !r->links[r->asked]->linked)
-		replication_ask(n, r->asked);
+		relay_ask(n, r->asked);
+	if (!link_of(n, r->asked)->linked && link_of(n, r->asked)->state != LINK_HOLDING)
+		tell_question(n, r->asked, LINK_ON_QUESTION);
+}
+
+/*
+ * All other spokes have what a spoke lacks that is far behind, and each would send it. So while one of them sends part
+ * after part, we neither ask the others nor answer them.
+ */
+bool
+schedule_listens_to(struct node *n, int peer, const struct log_message *m)
+{
+	struct replication *r = replication_of(n);
+
+	if (r->hub == -1 || link_of(n, peer)->linked)
+		return true;
+	if (peer != r->feeder && node_now_ms(n) < r->fed_until)
+		return false;
+	if (m->from < m->to) {
+		r->feeder = peer;
+		r->fed_until = node_now_ms(n) + (m->to < m->end ? REPLICATION_GRACE_MS : 0);
+		r->ask_due = MAX(r->ask_due, r->fed_until);
+	}
+	return true;
 }
 
 /* Sends a peer the message that is due, if any. */
@@ -249,14 +265,17 @@ serve(struct node *n, int peer)
 {
 	const struct replication *r = replication_of(n);
 	const struct replication_link *link = r->links[peer];
+	bool owes_nothing = link->state == LINK_NEW && link->acked >= link->told; /* it has merely not spoken yet */
 	int64_t now = node_now_ms(n);
 
-	if (link->linked && is_unanswered(link) && overdue_at(r, link) <= now)
-		miss(n, peer);
-	else if (due_of(n, peer) <= now)
-		replication_tell(n, peer);
+	if (heartbeat_overdue_at(r, peer) <= now)
+		tell_question(n, peer, LINK_ON_TIMEOUT);
+	else if (answer_overdue_at(r, link) <= now)
+		tell_question(n, peer, owes_nothing ? LINK_ON_QUESTION : LINK_ON_TIMEOUT);
+	else if (news_at(n, peer) <= now)
+		tell_news(n, peer);
 	else if (heartbeat_at(r, peer) <= now)
-		replication_heartbeat(n, peer);
+		tell_heartbeat(n, peer);
 }
 
 static void
@@ -271,9 +290,9 @@ flush(struct node *n, void *arg)
 		if (is_unused(r->links[i]))
 			continue;
 		serve(n, i);
-		suspects = suspects || replication_suspects(n, i);
+		suspects = suspects || schedule_suspects(n, i);
 	}
 	if (suspects && r->ask_due <= node_now_ms(n))
 		ask_next(n);
-	replication_schedule(n);
+	schedule_all(n);
 }

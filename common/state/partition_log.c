@@ -1,6 +1,10 @@
-/* The logs are in a tree by key. Each is an array of the pairs [offset, message] that replies to polls contain. */
+/*
+ * The logs are in a tree by key. Each is an array of the pairs [offset, message] that replies to polls contain, or of
+ * the messages alone.
+ */
 #include "partition_log.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -75,11 +79,35 @@ partition_logs_append(struct partition_log *log, json_t *message)
 {
 	struct partition_message *next;
 
+	assert(!log->is_lean);
 	ARRAY_GROW(log->messages, log->count, log->capacity);
 	next = &log->messages[log->count];
 	next->pair = json_pack("[I, O]", (json_int_t)log->count, message);
 	next->bytes = encode_length(next->pair);
 	return log->count++;
+}
+
+int64_t
+partition_logs_append_lean(struct partition_log *log, json_t *message)
+{
+	size_t bytes = strlen("[0,]") + encode_length(message);
+
+	assert(log->is_lean || log->count == 0);
+	for (int64_t rest = log->count; rest >= 10; rest /= 10) /* the other digits of the offset */
+		bytes++;
+	ARRAY_GROW(log->messages, log->count, log->capacity);
+	log->is_lean = true;
+	log->messages[log->count] = (struct partition_message){.message = json_incref(message), .bytes = bytes};
+	return log->count++;
+}
+
+/* Returns [offset, message] as a new reference. */
+static json_t *
+pair_at(const struct partition_log *log, int64_t offset)
+{
+	const struct partition_message *m = &log->messages[offset];
+
+	return log->is_lean ? json_pack("[I, O]", (json_int_t)offset, m->message) : json_incref(m->pair);
 }
 
 /* ---- requests ---------------------------------------------------------------- */
@@ -143,13 +171,13 @@ take(const struct partition_log *log, int64_t offset, int64_t *messages, size_t 
 	json_t *pairs = json_array();
 
 	while (offset<log->count && * messages> 0) {
-		const struct partition_message *m = &log->messages[offset++];
+		const struct partition_message *m = &log->messages[offset];
 
 		if (m->bytes > *bytes && *messages < PARTITION_LOGS_POLL_MAX)
 			break;
 		*bytes -= m->bytes < *bytes ? m->bytes : *bytes;
 		--*messages;
-		json_array_append(pairs, m->pair);
+		json_array_append_new(pairs, pair_at(log, offset++));
 	}
 	return pairs;
 }
@@ -206,14 +234,37 @@ partition_logs_committed(struct partition_logs *logs, json_t *keys)
 	return found;
 }
 
+int64_t
+partition_logs_committed_offset(struct partition_logs *logs, const char *key)
+{
+	const struct partition_log *log = find(logs, key);
+
+	return log != NULL ? log->committed : -1;
+}
+
+json_t *
+partition_logs_all_committed(struct partition_logs *logs)
+{
+	json_t *found = json_object();
+	struct partition_log *log;
+
+	RB_FOREACH (log, logs_tree, &logs->tree)
+		if (log->committed >= 0)
+			json_object_set_new(found, log->key, json_integer(log->committed));
+	return found;
+}
+
 static json_t *
 describe_log(const struct partition_log *log, json_t *committed)
 {
 	int64_t first = shape_log_first(0, log->count - 1);
 	json_t *entries = json_array();
 
-	for (int64_t offset = first; offset < log->count; offset++)
-		json_array_append_new(entries, shape_brief(json_array_get(log->messages[offset].pair, 1)));
+	for (int64_t offset = first; offset < log->count; offset++) {
+		json_auto_t *pair = pair_at(log, offset);
+
+		json_array_append_new(entries, shape_brief(json_array_get(pair, 1)));
+	}
 	return shape_log(entries, first, json_is_integer(committed) ? json_integer_value(committed) : log->committed);
 }
 

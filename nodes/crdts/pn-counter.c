@@ -65,7 +65,9 @@ static const struct node_about about = {
     .order = 320,
     .algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",
     .source = "Shapiro et al. 2011",
-    .promise = "as for `g-counter-plain`",
+    .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
+	       "the sum would exceed 64 bits, but concurrent adds at several nodes may exceed them together",
+    .available = "always, but reads get error 22 while the sum exceeds 64 bits",
     .without_disk = "adds that no other node had heard of may be lost",
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",

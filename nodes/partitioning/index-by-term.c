@@ -6,19 +6,19 @@
  * node. But a put concerns up to three: the owners of the record, of the old term
  * and of the new term. To change them all at once would take a distributed
  * transaction. Instead the record's owner answers at once, and leaves updates for
- * the two others in an outbox, which it empties in the background.
+ * the two others in outboxes, which it empties in the background, batch by batch.
  *
- * Why it works: an update is repeated until it is acknowledged, so it arrives in the
- * end. It may arrive twice, or after a newer one. So the record's owner numbers its
+ * Why it works: a batch is repeated until it is acknowledged, so it arrives in the
+ * end. A copy of it may arrive after a newer batch. So the record's owner numbers its
  * puts, and an entry takes only an update with a higher version than its own. A
  * removed entry stays as a tombstone with its version, or else a late update would
  * bring it back. Each entry thus ends as its newest update says, in any order.
  *
  * Messages:
- *	put {key, attribute}                       client to node, and on to the key's owner; put_ok
- *	get {key}                                  the same; get_ok {attribute}
- *	find {attribute}                           client to node, and on to the term's owner; find_ok {keys}
- *	update {attribute, key, present, version}  the key's owner to the term's owner; update_ok
+ *	put {key, attribute}  client to node, and on to the key's owner; put_ok
+ *	get {key}             the same; get_ok {attribute}
+ *	find {attribute}      client to node, and on to the term's owner; find_ok {keys}
+ *	update {updates}      the key's owner to the term's owner, each as {attribute, key, present, version}; update_ok
  *
  * Promises: puts and gets are linearizable. A find may be stale: for a while a key
  * may be under its old attribute, under both, or under neither. It is exact once the
@@ -27,7 +27,7 @@
  * Assumes:
  * - No node is killed, for records, entries and updates are only in memory.
  * - The network does not double a forwarded put: the copy might undo a later put.
- * - All nodes have the same list of nodes, and the keys of a find fit into a message.
+ * - All nodes have the same list of nodes, and the keys of a find or a batch fit into a message.
  * - Memory suffices for the tombstones, which are never deleted.
  *
  * The lesson: k1 turns from red to blue while its owner cannot reach the owner of
@@ -49,6 +49,7 @@
 #include "shapes.h"
 
 #define OUTBOX_MS  500
+#define BATCH_MAX  4096 /* updates in one message */
 #define TIMEOUT_MS 3000 /* clients give up after 5 s */
 
 static const struct retry until_acknowledged = {.initial_ms = 2000, .cap_ms = 2000};
@@ -60,11 +61,19 @@ struct update {
 	json_int_t version;
 };
 
+/* The updates for the terms of another node. */
+struct outbox {
+	const char *owner; /* that node's id */
+	json_t *batches;   /* an array of the batches that it has yet to be sent; each is an array of updates */
+	bool waiting;      /* it has not acknowledged the last batch yet */
+};
+
 struct partition {
 	json_t *records;    /* from each key that this node owns to its attribute */
 	json_int_t version; /* the number of the last put that has changed one of them */
-	json_t *outbox;     /* an array of the updates that it has yet to send */
 	json_t *index;      /* from each attribute that this node owns to its entries: {key: {present, version}, ...} */
+
+	struct outbox *outboxes; /* for each node, by its index */
 };
 
 /* Returns the index of the node that owns a key or a term. Every node computes the same one. */
@@ -95,14 +104,16 @@ apply(struct partition *p, const struct update *u)
 static void
 handle_update(struct node *n, const struct message *m)
 {
+	json_t *update;
 	struct update u;
+	size_t i;
 
 	if (node_sender(n, m) == -1)
 		return; /* the sender has been sent an error */
-	if (!node_unpack(n, m, "{s:s, s:s, s:b, s:I}", "attribute", &u.attribute, "key", &u.key, "present", &u.present,
-		"version", &u.version))
-		return;
-	apply(node_state(n), &u);
+	json_array_foreach (json_object_get(m->body, "updates"), i, update)
+		if (json_unpack(update, "{s:s, s:s, s:b, s:I}", "attribute", &u.attribute, "key", &u.key, "present",
+			&u.present, "version", &u.version) == 0)
+			apply(node_state(n), &u);
 	node_reply_type(n, m, "update_ok");
 }
 
@@ -126,30 +137,57 @@ static void
 publish(struct node *n, struct update u)
 {
 	struct partition *p = node_state(n);
+	int owner = owner_of(n, u.attribute);
+	json_t *batches = p->outboxes[owner].batches, *last = json_array_get(batches, json_array_size(batches) - 1);
 
-	if (owner_of(n, u.attribute) == node_index(n))
+	if (owner == node_index(n)) {
 		apply(p, &u);
-	else
-		json_array_append_new(
-		    p->outbox, json_pack("{s:s, s:s, s:s, s:b, s:I}", "type", "update", "attribute", u.attribute, "key",
-				   u.key, "present", u.present, "version", u.version));
+		return;
+	}
+	if (last == NULL || json_array_size(last) == BATCH_MAX) {
+		last = json_array();
+		json_array_append_new(batches, last);
+	}
+	json_array_append_new(last, json_pack("{s:s, s:s, s:b, s:I}", "attribute", u.attribute, "key", u.key, "present",
+					u.present, "version", u.version));
 }
 
-/* Each update travels and is repeated by itself, so one may overtake another. */
+static void on_acknowledged(struct node *, const struct message *, void *);
+
+/* A node gets one batch at a time. So a node that is gone takes up one RPC, however many updates wait for it. */
+static void
+send_batch(struct node *n, struct outbox *outbox)
+{
+	json_t *batch = json_array_get(outbox->batches, 0);
+
+	if (batch == NULL || outbox->waiting)
+		return;
+	node_rpc_retry(n, outbox->owner, json_pack("{s:s, s:O}", "type", "update", "updates", batch),
+	    &until_acknowledged, on_acknowledged, outbox, NULL);
+	json_array_remove(outbox->batches, 0);
+	outbox->waiting = true;
+}
+
+/* A full batch has no reason to wait for the timer. */
+static void
+on_acknowledged(struct node *n, const struct message *reply, void *arg)
+{
+	struct outbox *outbox = arg;
+
+	(void)reply;
+	outbox->waiting = false;
+	if (json_array_size(outbox->batches) > 1)
+		send_batch(n, outbox);
+}
+
 static void
 send_updates(struct node *n, void *unused)
 {
 	struct partition *p = node_state(n);
-	json_t *update;
-	size_t i;
 
 	(void)unused;
-	json_array_foreach (p->outbox, i, update) {
-		int owner = owner_of(n, json_string_value(json_object_get(update, "attribute")));
-
-		node_rpc_retry(n, node_peer(n, owner), json_copy(update), &until_acknowledged, NULL, NULL, NULL);
-	}
-	json_array_clear(p->outbox);
+	for (int i = 0; i < node_count(n); i++)
+		send_batch(n, &p->outboxes[i]);
 }
 
 static void
@@ -247,8 +285,10 @@ start(struct node *n)
 	struct partition *p = node_state(n);
 
 	p->records = node_keep(n, json_object());
-	p->outbox = node_keep(n, json_array());
 	p->index = node_keep(n, json_object());
+	p->outboxes = node_array(n, sizeof(*p->outboxes));
+	for (int i = 0; i < node_count(n); i++)
+		p->outboxes[i] = (struct outbox){.owner = node_peer(n, i), .batches = node_keep(n, json_array())};
 	node_every(n, OUTBOX_MS, send_updates, NULL, NULL);
 }
 
@@ -267,8 +307,13 @@ static json_t *
 describe(struct node *n)
 {
 	const struct partition *p = node_state(n);
-	json_t *description = json_pack("{s:I}", "outbox", (json_int_t)json_array_size(p->outbox));
+	json_t *description, *batch;
+	size_t unsent = 0, k;
 
+	for (int i = 0; i < node_count(n); i++)
+		json_array_foreach (p->outboxes[i].batches, k, batch)
+			unsent += json_array_size(batch);
+	description = json_pack("{s:I}", "outbox", (json_int_t)unsent);
 	shape_add_values(description, "records", p->records);
 	return shape_add_keys(description, "global_index", p->index, SHAPE_CELLS, describe_entries, NULL);
 }

@@ -115,8 +115,11 @@ static const struct node_about about = {
     .algorithm = "[chain replication](chain/README.md) and CRAQ: reads at any member",
     .source = "van Renesse and Schneider 2004; Terrace and Freedman 2009",
     .promise = "linearizable, if clocks run at nearly the same rate",
-    .available = "at the members of the chain, while the service answers. One living member is enough. Writes wait "
-		 "after each change of the chain, and their member must reach the head",
+    .available =
+	"at the members of the chain, while the service answers. One living member is enough. Writes wait "
+	"after each change of the chain, and their member must reach the head. Members keep renewing leases "
+	"in `lin-kv`, so Maelstrom may crash with \"Invalid dest\" as a run ends, the more often the longer the "
+	"latency. Then run the test again",
     .without_disk = "the node joins again; if it was the last member, the data is lost and all requests get error 11",
     .state_limit = "32 MiB",
     .play = "--node-count 4 --opening 2100",

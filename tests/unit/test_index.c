@@ -71,9 +71,34 @@ a_tombstone_stops_a_late_update(void **state)
 	world_new(&w, registry_find("index-by-term"), 3, 1, NULL);
 	for (int version = 2; version > 0; version--)
 		world_tell(&w, "n2", 1,
-		    json_pack("{s:s, s:s, s:s, s:b, s:i}", "type", "update", "attribute", "red", "key", "k1", "present",
-			version == 1, "version", version));
+		    json_pack("{s:s, s:[{s:s, s:s, s:b, s:i}]}", "type", "update", "updates", "attribute", "red", "key",
+			"k1", "present", version == 1, "version", version));
 	ask(&w, FIND("red"), "keys", "[]");
+	world_free(&w);
+}
+
+/* More updates wait for a lost node than the runtime has RPCs. They hinder no other request, and arrive quickly. */
+static void
+updates_for_a_lost_node_wait_in_batches(void **state)
+{
+	struct world w;
+
+	(void)state;
+	world_new(&w, registry_find("index-by-term"), 3, 1, NULL);
+	world_partition(&w, 1 << 1);
+	for (int i = 0; i <= NODE_RPCS_MAX; i++) {
+		const char *attribute = i % 2 == 0 ? "red" : "black"; /* n1 owns both terms */
+
+		world_tell(
+		    &w, "c1", 0, json_pack("{s:s, s:s, s:s}", "type", "put", "key", "k3", "attribute", attribute));
+	}
+	world_run(&w, 1000);
+	assert_in_range(w.server_messages, 0, 1);
+	ask(&w, "{\"type\":\"get\",\"key\":\"k1\"}", "type", "\"get_ok\"");
+	world_partition(&w, 0);
+	world_run(&w, 3000);
+	ask(&w, FIND("red"), "keys", "[\"k3\"]");
+	assert_int_equal(ask(&w, FIND("black"), "keys", "[]"), 2);
 	world_free(&w);
 }
 
@@ -106,6 +131,7 @@ main(void)
 	    cmocka_unit_test(by_document_a_find_needs_all_nodes),
 	    cmocka_unit_test(by_term_a_find_needs_one_node),
 	    cmocka_unit_test(a_tombstone_stops_a_late_update),
+	    cmocka_unit_test(updates_for_a_lost_node_wait_in_batches),
 	    cmocka_unit_test(bad_requests_get_errors),
 	};
 

@@ -248,8 +248,11 @@ splits_what_is_long(void **state)
 	assert_int_equal(json_array_size(json_object_get(body, "entries")), 2);
 	json_decref(body);
 	world_run(&p.world, 400);
+	say(&p, "7,0,0", 0, "", "", true); /* a question that has crossed the part */
+	assert_told(&p, 0, 0, "", "", 0);
+	say(&p, "7,0,0", 2, "", "", false);
 	body = heard(&p);
-	assert_int_equal(json_array_size(json_object_get(body, "entries")), 2);
+	assert_int_equal(json_array_size(json_object_get(body, "entries")), 3);
 	json_decref(body);
 	free(text);
 	world_free(&p.world);

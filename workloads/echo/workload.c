@@ -41,7 +41,7 @@ static const struct node_about about = {
     .title = "Echo",
     .topic = "The six workloads",
     .order = 105,
-    .promise = "any JSON value comes back unchanged",
+    .promise = "any JSON value comes back unchanged, if its numbers fit into 64 bits",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that the node is alive",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --availability total",
