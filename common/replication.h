@@ -143,13 +143,14 @@ struct replication {
 	int64_t safe; /* a majority has our log before this place */
 	uint64_t timer;
 	int64_t timer_due;
-	int hub;                   /* -1: there is none */
-	int asked;                 /* while a peer is suspected: the node that was asked last, ... */
-	int64_t ask_due;           /* ... when the next one is, ... */
-	int fruitless;             /* ... and how many were asked since anything was new */
-	int feeder;                /* the spoke that is bringing this one up to date, ... */
-	int64_t fed_until;         /* ... unless its next part has not come by then */
-	struct prefixes *prefixes; /* what a spoke has of other nodes' logs */
+	int hub;                             /* -1: there is none */
+	int asked;                           /* while a peer is suspected: the node that was asked last, ... */
+	int64_t ask_due;                     /* ... when the next one is, ... */
+	int fruitless;                       /* ... and how many were asked since anything was new */
+	int feeder;                          /* the spoke that is bringing this one up to date, ... */
+	int64_t fed_until;                   /* ... unless its next part has not come by then */
+	struct prefixes *prefixes;           /* what a spoke has of other nodes' logs */
+	const struct log_message *answering; /* the peer's message, while we answer it */
 };
 
 /* For start(). Loads what is stored, and links this node with every peer: linked nodes tell each other their logs. */

@@ -59,6 +59,7 @@ take_part(struct node *n, int peer, const struct log_message *m)
 {
 	struct replication_link *link = link_of(n, peer);
 
+	feeder_note(n, peer, m);
 	if (m->from <= link->received) {
 		part_take(n, peer, m->to, m->body);
 		return;
@@ -94,6 +95,8 @@ answer(struct node *n, int peer, const struct log_message *m, bool has_opened)
 {
 	struct replication_link *link = link_of(n, peer);
 
+	if (m->has != NULL) /* we need never look again at the entries before the first one that the peer lacks */
+		link_acknowledge(link, part_first_news(n, peer, link->acked));
 	if (m->asks || (has_opened && tell_has_news(n, peer))) {
 		tell_again(n, peer, hears_us(n, m));
 		if (hears_us(n, m) && link->state == LINK_OPEN)
@@ -129,9 +132,9 @@ hear(struct node *n, int peer, const struct log_message *m)
 			link_await(n, link);
 	}
 	replication_progress(n);
-	prefixes_begin_answer(n, peer, m->body);
+	replication_of(n)->answering = m;
 	answer(n, peer, m, has_opened);
-	prefixes_end_answer(n);
+	replication_of(n)->answering = NULL;
 }
 
 void
@@ -146,7 +149,7 @@ replication_receive(struct node *n, const struct message *message)
 		relay_receive(n, peer, message->body);
 	} else if (names_us(n, &m) && m.received > replication_of(n)->log->end) {
 		node_log(n, LOG_LEVEL_ERROR, "%s has more of our log than we: our memory was lost", message->src);
-	} else if (schedule_listens_to(n, peer, &m)) {
+	} else {
 		hear(n, peer, &m);
 		schedule_all(n);
 	}

@@ -52,6 +52,7 @@ log_message_unpack(json_t *body, struct log_message *m)
 	m->asks = json_object_get(body, "ask") == json_true();
 	m->is_probe = json_object_get(body, "probe") == json_true();
 	m->is_heartbeat = json_object_get(body, "heartbeat") == json_true();
+	m->has = json_object_get(body, "has");
 	m->body = body;
 	if (entries != NULL && !json_is_array(entries))
 		return false;

@@ -9,6 +9,7 @@
  *	"probe"		true: the sender has got no answer to its last question
  *	"heartbeat"	true: the link was idle
  *	"has", "within"			between two spokes: see prefixes.c
+ *	"feed"				between two spokes: see feeder.c
  *	"everywhere", "summary"		from a log that forgets: see forget.c
  *
  * Places mean something in one incarnation only. Of several acknowledgements the farthest counts, in whatever order
@@ -31,7 +32,8 @@ struct log_message {
 
 	int64_t end; /* of the sender's log */
 	bool asks, is_probe, is_heartbeat;
-	json_t *body; /* the whole message, with the entries; borrowed */
+	const json_t *has; /* the sender's prefixes, or NULL */
+	json_t *body;      /* the whole message, with the entries; borrowed */
 };
 
 /* Returns a new body that has only its type. */

@@ -62,6 +62,7 @@ part_collect(struct node *n, int peer, const struct entry_log *log, int64_t from
 	json_auto_t *places = json_array(), *entries = json_array();
 	json_auto_t *within = prefixes_are_told(n, peer) ? json_array() : NULL;
 	struct part part = {.to = log->end, .bytes = 0};
+	struct prefix last = {.log = 0};
 
 	for (size_t i = entry_log_find(log, from); i < log->count; i++) {
 		const struct entry *e = &log->entries[i];
@@ -76,7 +77,7 @@ part_collect(struct node *n, int peer, const struct entry_log *log, int64_t from
 		json_array_append_new(places, json_integer(e->place));
 		json_array_append_new(entries, entry_log_value(e));
 		if (within != NULL)
-			json_array_append_new(within, prefixes_pack_entry(n, e));
+			prefixes_pack_entry(n, e, within, &last);
 	}
 	json_object_set_nocheck(body, "places", places);
 	json_object_set_nocheck(body, "entries", entries);
@@ -97,7 +98,8 @@ static void
 take_entries(struct node *n, int writer, int64_t to, json_t *body)
 {
 	struct replication_link *link = link_of(n, writer);
-	json_t *entries = json_object_get(body, "entries"), *number;
+	json_t *entries = json_object_get(body, "entries"), *within = json_object_get(body, "within"), *number;
+	struct prefix prefix = {.log = 0};
 	int64_t from = link->received;
 	size_t i;
 
@@ -105,8 +107,9 @@ take_entries(struct node *n, int writer, int64_t to, json_t *body)
 		struct replication_entry entry = {
 		    .json = json_array_get(entries, i), .writer = writer, .place = json_integer_value(number)};
 
+		prefix = prefixes_unpack_entry(n, &entry, json_array_get(within, i), prefix);
 		if (json_is_integer(number) && entry.place >= from && entry.place < to)
-			replication_take(n, &entry, prefixes_unpack_entry(n, &entry, body, i));
+			replication_take(n, &entry, prefix);
 	}
 	link->received = MAX(link->received, to);
 	prefixes_merge(n, writer, body);

@@ -15,7 +15,7 @@
  * one for each node that has told its own entries to other spokes. Messages to and from the hub carry none of it.
  *
  *	"has"		[[log, end], ...]: the sender's prefixes, sorted. A log is named by its writer's incarnation
- *	"within"	[[log, end], ...]: a prefix for each of the "entries"
+ *	"within"	[[log, end], ...]: a prefix for each of the "entries"; only its end if the log is as before
  */
 #include <sys/param.h>
 
@@ -28,10 +28,9 @@
 struct prefixes {
 	struct prefix *ours; /* the longest prefix that we have of each log, sorted by log */
 	size_t count, capacity;
-	int64_t hub_log;      /* the hub's incarnation; 0: unknown */
-	int64_t hub_acked;    /* our entries before this place have a prefix of that log */
-	int64_t hub_end;      /* the end of that log when the hub had acknowledged them */
-	const json_t *theirs; /* the "has" of the message that we are answering; NULL: none */
+	int64_t hub_log;   /* the hub's incarnation; 0: unknown */
+	int64_t hub_acked; /* our entries before this place have a prefix of that log */
+	int64_t hub_end;   /* the end of that log when the hub had acknowledged them */
 };
 
 struct prefixes *
@@ -60,6 +59,15 @@ bool
 prefixes_are_told(struct node *n, int peer)
 {
 	return is_spoke(n) && peer != replication_of(n)->hub;
+}
+
+/* Returns the prefixes of the message that we are answering, or NULL. */
+static const json_t *
+theirs(struct node *n)
+{
+	const struct log_message *m = replication_of(n)->answering;
+
+	return m != NULL ? m->has : NULL;
 }
 
 static json_t *
@@ -140,7 +148,7 @@ prefixes_add(struct node *n, int peer, json_t *body)
 	json_t *has;
 
 	/* If neither log has grown since the last exchange, there is nothing to leave out. */
-	if (!prefixes_are_told(n, peer) || (link_of(n, peer)->acked == r->log->end && r->prefixes->theirs == NULL))
+	if (!prefixes_are_told(n, peer) || (link_of(n, peer)->acked == r->log->end && theirs(n) == NULL))
 		return;
 	has = json_array();
 	for (size_t i = 0; i < r->prefixes->count; i++)
@@ -183,25 +191,28 @@ prefix_of(struct node *n, const struct entry *e)
 	return e->within.log != 0 ? e->within : (struct prefix){.log = replication_incarnation(n), .end = e->place + 1};
 }
 
-json_t *
-prefixes_pack_entry(struct node *n, const struct entry *e)
+void
+prefixes_pack_entry(struct node *n, const struct entry *e, json_t *within, struct prefix *last)
 {
 	const struct replication *r = replication_of(n);
 	struct prefix prefix = prefix_of(n, e);
 
 	if (prefix.log == replication_incarnation(n)) /* from now on others need to know who has our log */
 		extend(r->prefixes, prefix);
-	return prefix_pack(prefix);
+	json_array_append_new(within, prefix.log == last->log ? json_integer(prefix.end) : prefix_pack(prefix));
+	*last = prefix;
 }
 
 struct prefix
-prefixes_unpack_entry(struct node *n, const struct replication_entry *entry, const json_t *body, size_t index)
+prefixes_unpack_entry(struct node *n, const struct replication_entry *entry, const json_t *element, struct prefix last)
 {
 	if (!is_spoke(n))
 		return (struct prefix){.log = 0};
 	if (entry->writer == replication_of(n)->hub)
 		return (struct prefix){.log = link_of(n, entry->writer)->incarnation, .end = entry->place + 1};
-	return prefix_unpack(json_array_get(json_object_get(body, "within"), index));
+	if (json_integer_value(element) > 0)
+		return (struct prefix){.log = last.log, .end = json_integer_value(element)};
+	return prefix_unpack(element);
 }
 
 /* ---- what the peer has -------------------------------------------------------------- */
@@ -209,12 +220,12 @@ prefixes_unpack_entry(struct node *n, const struct replication_entry *entry, con
 bool
 prefixes_peer_has(struct node *n, const struct entry *e)
 {
-	const json_t *theirs = replication_of(n)->prefixes->theirs;
-	size_t from = 0, to = theirs != NULL ? json_array_size(theirs) : 0;
+	const json_t *has = theirs(n);
+	size_t from = 0, to = json_array_size(has);
 
 	while (from < to) {
 		size_t middle = from + (to - from) / 2;
-		struct prefix needed = prefix_of(n, e), had = prefix_unpack(json_array_get(theirs, middle));
+		struct prefix needed = prefix_of(n, e), had = prefix_unpack(json_array_get(has, middle));
 
 		if (had.log == needed.log)
 			return had.end >= needed.end;
@@ -224,24 +235,6 @@ prefixes_peer_has(struct node *n, const struct entry *e)
 			to = middle;
 	}
 	return false;
-}
-
-/* All before the first entry that the peer lacks counts as acknowledged, so we never look at it again. */
-void
-prefixes_begin_answer(struct node *n, int peer, const json_t *body)
-{
-	struct replication_link *link = link_of(n, peer);
-
-	if (!prefixes_are_told(n, peer))
-		return;
-	replication_of(n)->prefixes->theirs = json_object_get(body, "has");
-	link_acknowledge(link, part_first_news(n, peer, link->acked));
-}
-
-void
-prefixes_end_answer(struct node *n)
-{
-	replication_of(n)->prefixes->theirs = NULL;
 }
 
 /* ---- on disk ------------------------------------------------------------------------ */

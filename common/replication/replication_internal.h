@@ -66,8 +66,6 @@ void schedule_entry(struct node *, json_t *entry);
 void schedule_all(struct node *);
 /* Returns whether this node relies on the peer for news, and may not get them. */
 bool schedule_suspects(struct node *, int peer);
-/* Returns false if this message is to be ignored, because another spoke is bringing us up to date. */
-bool schedule_listens_to(struct node *, int peer, const struct log_message *);
 
 /* ---- prefixes.c: what two spokes both have. Other nodes may call these, to no effect ---- */
 
@@ -81,18 +79,26 @@ void prefixes_add(struct node *, int peer, json_t *body);
 void prefixes_merge(struct node *, int writer, json_t *body);
 /* A peer has acknowledged entries. If it is the hub, they are within its log now. */
 void prefixes_note_hub(struct node *, int peer, const struct log_message *);
-/* Returns an entry's element of "within", as a new reference. */
-json_t *prefixes_pack_entry(struct node *, const struct entry *);
-/* Returns the prefix of the entry at this index of a message. */
-struct prefix prefixes_unpack_entry(struct node *, const struct replication_entry *, const json_t *body, size_t index);
-/* Between these two calls, prefixes_peer_has() says whether an entry is within the prefixes of a message's sender. */
-void prefixes_begin_answer(struct node *, int peer, const json_t *body);
-void prefixes_end_answer(struct node *);
+/* Appends an entry's prefix to "within". *last is the prefix of the entry before it, and begins zeroed. */
+void prefixes_pack_entry(struct node *, const struct entry *, json_t *within, struct prefix *last);
+/* Returns the prefix of a message's entry, from its element of "within" and the prefix of the entry before it. */
+struct prefix prefixes_unpack_entry(
+    struct node *, const struct replication_entry *, const json_t *element, struct prefix last);
+/* Returns whether an entry is within the prefixes of the message that we are answering. */
 bool prefixes_peer_has(struct node *, const struct entry *);
 /* If a record has the hub's acknowledgement, adds "hub": the end of the hub's log, and how much of it we have. */
 void prefixes_store(struct node *, int peer, json_t *record);
 /* Loads that member. Returns false if it is malformed. */
 bool prefixes_load(struct node *, int64_t incarnation, int64_t acked, json_t *hub);
+
+/* ---- feeder.c: one spoke at a time brings another one up to date ------------ */
+
+/* Makes the sender of a part our feeder, if it has more and we have none. */
+void feeder_note(struct node *, int peer, const struct log_message *);
+/* Adds to a message whether the peer is our feeder. */
+void feeder_add(struct node *, int peer, json_t *body);
+/* Returns how many bytes of entries the peer wants now. 0: it wants only few news. */
+size_t feeder_room(struct node *, int peer);
 
 /* ---- copies.c: what is stored by nodes that keep copies of their peers' logs ---- */
 

@@ -238,27 +238,6 @@ ask_next(struct node *n)
 		tell_question(n, r->asked, LINK_ON_QUESTION);
 }
 
-/*
- * All other spokes have what a spoke lacks that is far behind, and each would send it. So while one of them sends part
- * after part, we neither ask the others nor answer them.
- */
-bool
-schedule_listens_to(struct node *n, int peer, const struct log_message *m)
-{
-	struct replication *r = replication_of(n);
-
-	if (r->hub == -1 || link_of(n, peer)->linked)
-		return true;
-	if (peer != r->feeder && node_now_ms(n) < r->fed_until)
-		return false;
-	if (m->from < m->to) {
-		r->feeder = peer;
-		r->fed_until = node_now_ms(n) + (m->to < m->end ? REPLICATION_GRACE_MS : 0);
-		r->ask_due = MAX(r->ask_due, r->fed_until);
-	}
-	return true;
-}
-
 /* Sends a peer the message that is due, if any. */
 static void
 serve(struct node *n, int peer)

@@ -28,10 +28,11 @@ add_part(struct node *n, int peer, struct log_message *m)
 	const struct entry_log *log = replication_of(n)->log;
 	struct replication_link *link = link_of(n, peer);
 	bool begins_wait = (link->state == LINK_NEW || link->state == LINK_OPEN) && link->acked >= link->told;
+	size_t room = feeder_room(n, peer), most = room > 0 ? MIN(room, link->part_bytes) : link->part_bytes;
 	struct part part = {.to = log->end, .bytes = 0};
 
 	if (tell_has_news(n, peer)) {
-		part = part_collect(n, peer, log, link->next, link->part_bytes, m->body);
+		part = part_collect(n, peer, log, link->next, most, m->body);
 		forget_add_summary(n, log, link->sent, m->body);
 		link->told = MAX(link->told, part.to);
 		link->time.last_news = node_now_ms(n);
@@ -41,7 +42,7 @@ add_part(struct node *n, int peer, struct log_message *m)
 	m->from = link->sent;
 	m->to = link->sent = link->next = part.to;
 	link->time.news_due = NEVER;
-	if (part.to < log->end)
+	if (part.to < log->end && most == link->part_bytes)
 		link->part_bytes = part_grow(link->part_bytes);
 	if (part.to < log->end || part.bytes >= link_first_part_bytes(n)) {
 		link_step(n, peer, LINK_ON_MUCH_NEWS);
@@ -58,13 +59,23 @@ needs_answer(const struct replication_link *link)
 	return link->early.count > 0 || !link_takes_news(link) || (link->state == LINK_NEW && link->incarnation != 0);
 }
 
+/* Returns whether a message must go without the news. */
+static bool
+holds_news(struct node *n, int peer)
+{
+	const struct replication_link *link = link_of(n, peer);
+
+	if (link->state == LINK_HOLDING)
+		return true;
+	return (link_is_lost(link) || feeder_room(n, peer) == 0) && part_is_much(n, peer, link->next);
+}
+
 /* Sends a message with these flags, and with the news unless they are held back. */
 static void
 send_log(struct node *n, int peer, struct log_message m)
 {
 	const struct replication *r = replication_of(n);
 	struct replication_link *link = link_of(n, peer);
-	bool holds = link->state == LINK_HOLDING || (link_is_lost(link) && part_is_much(n, peer, link->next));
 
 	m.body = log_message_body();
 	m.incarnation = r->durable.incarnation;
@@ -74,10 +85,11 @@ send_log(struct node *n, int peer, struct log_message m)
 	m.received = link->received;
 	m.end = r->log->end;
 	m.asks = m.asks || needs_answer(link);
-	if (!holds)
+	if (!holds_news(n, peer))
 		add_part(n, peer, &m);
 	log_message_pack(&m);
 	prefixes_add(n, peer, m.body);
+	feeder_add(n, peer, m.body);
 	forget_add_everywhere(n, m.body);
 	node_send(n, node_peer(n, peer), m.body);
 	link->time.last_sent = node_now_ms(n);
