@@ -28,6 +28,11 @@
  * Without faults a value is everywhere after two hops, --collect-ms, --batch-ms
  * and at most 50 ms. Values are any JSON, and equal values are one.
  *
+ * Costs: a value travels with its place in a log, so it takes about twice the bytes
+ * of broadcast-plain.c. That lets one number acknowledge many batches. While the hub
+ * is gone, the other nodes keep asking each other, and every value still reaches all
+ * of them. That takes several times the work of plain nodes, which wait for the hub.
+ *
  * Kills: with --data-dir no acknowledged value is lost, though all nodes be
  * killed. Without, a killed node forgets, and gets back within seconds of its
  * return what others have. An acknowledged value is lost if its node is killed

@@ -8,6 +8,9 @@
  * kills. It is the counter of pn-counter.c with all decrements at zero, and has the
  * same messages, promises and assumptions. A negative delta gets error 12.
  *
+ * An add takes about twice the plain node's processor time, because it goes through
+ * the replicated log. That log buys the disk, and the messages with changes only.
+ *
  * The plain node gives each node a share of the 64 bits. Here any node may use all
  * of them, so concurrent adds can overflow together. No decrement can undo that:
  * from then on reads get error 22.

@@ -31,8 +31,9 @@
  *
  * Costs: a message stays in its partition log, and the replicated logs forget an
  * entry once all nodes have it. While a node is gone, every other node keeps the
- * entries that it lacks, except for replaced commits. That buys the passing on;
- * in kafka-plain.c only the owner keeps them. The disk keeps all entries.
+ * entries that it lacks, except for replaced commits. In kafka-plain.c only the owner
+ * keeps them, which takes half the processor time, but nobody can pass them on. The
+ * disk keeps all entries.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
  * killed node must not come back: it would give out offsets a second time.

@@ -26,6 +26,9 @@
  * may read older values, and what they write may lose against what they no
  * longer see. It stays read committed and read atomic.
  *
+ * Costs: a transaction takes about half as much processor time again as in the plain
+ * node. That buys the log of versions, in whose order causes arrive before effects.
+ *
  * Assumes: what a peer lacks fits into one message of NODE_LINE_MAX.
  *
  * Sources: Bailis et al., Highly Available Transactions: Virtues and

@@ -38,6 +38,8 @@ entry_log_find(const struct entry_log *log, int64_t place)
 
 	if (place >= log->end)
 		return log->count;
+	if ((int64_t)log->count == log->end) /* it has no gaps */
+		return place > 0 ? (size_t)place : 0;
 	while (from < to) {
 		size_t middle = from + (to - from) / 2;
 

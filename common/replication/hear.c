@@ -101,7 +101,7 @@ answer(struct node *n, int peer, const struct log_message *m, bool has_opened)
 		tell_again(n, peer, hears_us(n, m));
 		if (hears_us(n, m) && link->state == LINK_OPEN)
 			link_await(n, link);
-	} else if (json_object_get(m->body, "entries") != NULL) {
+	} else if (m->has_entries) {
 		acknowledge_within(n, peer, forget_is_urgent(n, m) ? 0 : replication_of(n)->ack_ms);
 	}
 	if (link->early.count > 0 || link->state == LINK_NEW || is_mistaken(n, m))

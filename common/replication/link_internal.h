@@ -69,8 +69,8 @@ struct replication_link {
 	int64_t mark; /* that answer must acknowledge our log up to this place */
 };
 
-/* Returns the link with a peer. Makes a new one if there is none. */
-struct replication_link *link_of(struct node *, int peer);
+/* Returns a link in the state LINK_NEW. */
+struct replication_link *link_new(struct node *);
 /* Frees a link, which may be NULL. */
 void link_free(struct replication_link *);
 

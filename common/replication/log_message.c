@@ -33,14 +33,26 @@ log_message_pack(const struct log_message *m)
 		json_object_set_nocheck(m->body, "heartbeat", json_true());
 }
 
+static void
+unpack_rare_members(struct log_message *m)
+{
+	int64_t end = json_integer_value(json_object_get(m->body, "end"));
+
+	m->end = MAX(m->to, end);
+	m->asks = json_object_get(m->body, "ask") == json_true();
+	m->is_probe = json_object_get(m->body, "probe") == json_true();
+	m->is_heartbeat = json_object_get(m->body, "heartbeat") == json_true();
+	m->has = json_object_get(m->body, "has");
+}
+
 bool
 log_message_unpack(json_t *body, struct log_message *m)
 {
 	int64_t *const numbers[NUMBERS] = {
 	    &m->incarnation, &m->from, &m->to, &m->acked, &m->safe, &m->receiver, &m->received};
 	const json_t *log = json_object_get(body, "log"), *entries = json_object_get(body, "entries");
-	int64_t end = json_integer_value(json_object_get(body, "end"));
 
+	*m = (struct log_message){.body = body, .has_entries = entries != NULL};
 	for (size_t i = 0; i < NUMBERS; i++) {
 		const json_t *number = json_array_get(log, i);
 
@@ -48,12 +60,9 @@ log_message_unpack(json_t *body, struct log_message *m)
 			return false;
 		*numbers[i] = json_integer_value(number);
 	}
-	m->end = MAX(m->to, end);
-	m->asks = json_object_get(body, "ask") == json_true();
-	m->is_probe = json_object_get(body, "probe") == json_true();
-	m->is_heartbeat = json_object_get(body, "heartbeat") == json_true();
-	m->has = json_object_get(body, "has");
-	m->body = body;
+	m->end = m->to;
+	if (json_object_size(body) > (m->has_entries ? 4 : 2)) /* "type" and "log", "entries" and "places" */
+		unpack_rare_members(m);
 	if (entries != NULL && !json_is_array(entries))
 		return false;
 	return m->incarnation > 0 && m->acked >= 0 && m->acked <= m->from && m->from <= m->to && m->received >= 0 &&

@@ -31,7 +31,7 @@ struct log_message {
 	int64_t received;    /* the sender has all before this place of the receiver's log */
 
 	int64_t end; /* of the sender's log */
-	bool asks, is_probe, is_heartbeat;
+	bool has_entries, asks, is_probe, is_heartbeat;
 	const json_t *has; /* the sender's prefixes, or NULL */
 	json_t *body;      /* the whole message, with the entries; borrowed */
 };

@@ -98,7 +98,8 @@ static void
 take_entries(struct node *n, int writer, int64_t to, json_t *body)
 {
 	struct replication_link *link = link_of(n, writer);
-	json_t *entries = json_object_get(body, "entries"), *within = json_object_get(body, "within"), *number;
+	json_t *entries = json_object_get(body, "entries"), *number;
+	const json_t *within = prefixes_are_told(n, writer) ? json_object_get(body, "within") : NULL;
 	struct prefix prefix = {.log = 0};
 	int64_t from = link->received;
 	size_t i;

@@ -221,7 +221,7 @@ bool
 prefixes_peer_has(struct node *n, const struct entry *e)
 {
 	const json_t *has = theirs(n);
-	size_t from = 0, to = json_array_size(has);
+	size_t from = 0, to = has != NULL ? json_array_size(has) : 0;
 
 	while (from < to) {
 		size_t middle = from + (to - from) / 2;

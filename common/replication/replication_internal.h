@@ -13,6 +13,17 @@ replication_of(struct node *n)
 	return node_state(n);
 }
 
+/* Returns the link with a peer. Makes a new one if there is none. */
+static inline struct replication_link *
+link_of(struct node *n, int peer)
+{
+	struct replication_link **link = &replication_of(n)->links[peer];
+
+	if (*link == NULL)
+		*link = link_new(n);
+	return *link;
+}
+
 /* ---- entries.c: what a node learns and stores ------------------------------- */
 
 /* Applies an entry of a node's log. If it is new, appends it to ours, and to what is to be stored. */

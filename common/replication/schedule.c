@@ -106,9 +106,9 @@ static int64_t
 due_of(struct node *n, int peer)
 {
 	const struct replication *r = replication_of(n);
-	int64_t overdue = earlier(answer_overdue_at(r, r->links[peer]), heartbeat_overdue_at(r, peer));
+	int64_t due = earlier(news_at(n, peer), answer_overdue_at(r, r->links[peer]));
 
-	return earlier(overdue, earlier(news_at(n, peer), heartbeat_at(r, peer)));
+	return has_fallback(r) ? earlier(due, earlier(heartbeat_overdue_at(r, peer), heartbeat_at(r, peer))) : due;
 }
 
 static void flush(struct node *, void *);
@@ -137,7 +137,7 @@ schedule_all(struct node *n)
 		if (is_unused(r->links[i]))
 			continue;
 		due = earlier(due, due_of(n, i));
-		if (schedule_suspects(n, i))
+		if (has_fallback(r) && schedule_suspects(n, i))
 			due = earlier(due, r->ask_due);
 	}
 	arm(n, due);

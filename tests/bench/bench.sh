@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source class sandbox messages"
+parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -618,6 +618,11 @@ part_length() {
 part_dead() {
 	heading "The nodes' memory in 200 s against 20 s, with a dead peer"
 	tests/bench/length-dead.sh
+}
+
+part_siblings() {
+	heading "Plain nodes beside their tuned siblings"
+	tests/bench/siblings.sh
 }
 
 # ---- search ----------------------------------------------------------------------------
