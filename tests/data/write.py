@@ -333,6 +333,13 @@ def elements(add: str, member: str, read: str) -> Callable[[Cluster], list[Read]
     return write
 
 
+def broadcast_hub(cluster: Cluster) -> list[Read]:
+    """The nodes are idle until the spokes have stored how much of the hub's log they have."""
+    reads = elements("broadcast", "message", "messages")(cluster)
+    cluster.idle(10)
+    return reads
+
+
 def or_set(cluster: Cluster) -> list[Read]:
     """Removed elements stay away, also through a restart, unless they are added again."""
     left: list[Any] = elements("add", "element", "value")(cluster)[0].answer["value"]
@@ -576,6 +583,7 @@ STORES = {
     "bank-saga": Store(bank, together=True),
     "broadcast": Store(elements("broadcast", "message", "messages"), True, "messages"),
     "broadcast-flood": Store(broadcast_flood, True, "messages"),
+    "broadcast-hub": Store(broadcast_hub, True, "messages", program="broadcast"),
     "broadcast-plumtree": Store(broadcast_flood, True, "messages"),
     "causal-total": Store(posts, True),
     "causal-vector": Store(posts, True),

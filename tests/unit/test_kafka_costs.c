@@ -91,6 +91,21 @@ forgets_what_all_nodes_have(void **state)
 	world_free(&w);
 }
 
+/* An acknowledgement usually waits for half a second, in which a busy writer would pile up entries. */
+static void
+acknowledges_a_burst_at_once(void **state)
+{
+	struct world w;
+
+	(void)state;
+	begin(&w, 2, 1, NULL);
+	for (int i = 0; i < 2000; i++)
+		send_text(&w, 0, "8", 1);
+	world_run(&w, 150);
+	assert_int_equal(kept_at(&w, 0), 0);
+	world_free(&w);
+}
+
 /* A forward is of no use to the lost node. The append shares a large message with the partition log. */
 static void
 keeps_each_message_once_for_a_lost_node(void **state)
@@ -302,6 +317,7 @@ main(void)
 {
 	static const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(forgets_what_all_nodes_have),
+	    cmocka_unit_test(acknowledges_a_burst_at_once),
 	    cmocka_unit_test(keeps_each_message_once_for_a_lost_node),
 	    cmocka_unit_test(drops_replaced_commits_that_a_lost_node_lacks),
 	    cmocka_unit_test(a_part_makes_up_for_the_commits_that_it_lacks),

@@ -115,8 +115,7 @@ test_kafka_copies_become_equal(void **state)
 		msgs = agreed(&w, "{\"type\":\"poll\",\"offsets\":{\"a\":0,\"b\":0,\"c\":0}}", "msgs");
 		assert_int_equal(json_object_size(msgs), 2);
 		for (int i = 0; i < NODES; i++)
-			assert_member(
-			    ask(&w, i, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\",\"b\",\"c\",1]}"),
+			assert_member(ask(&w, i, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\",\"b\",\"c\"]}"),
 			    "offsets", "{\"a\":200,\"b\":0}");
 		world_free(&w);
 	}
@@ -170,6 +169,9 @@ test_bad_requests_change_nothing(void **state)
 	assert_member(ask(&w, 0, "{\"type\":\"send\",\"key\":\"a\\u0000b\",\"msg\":1}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"poll\",\"offsets\":{\"a\":-1}}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"commit_offsets\",\"offsets\":{\"a\":1,\"b\":\"2\"}}"), "code", "12");
+	assert_member(ask(&w, 0, "{\"type\":\"list_committed_offsets\"}"), "code", "12");
+	assert_member(ask(&w, 0, "{\"type\":\"list_committed_offsets\",\"keys\":\"a\"}"), "code", "12");
+	assert_member(ask(&w, 0, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\",1]}"), "code", "12");
 	assert_member(ask(&w, 0, "{\"type\":\"list_committed_offsets\",\"keys\":[\"a\"]}"), "offsets", "{}");
 	world_free(&w);
 }

@@ -138,13 +138,13 @@ a_value_that_only_the_dead_hub_had_acknowledged_spreads(void **state)
 		struct world w;
 
 		begin(&w, programs[i], 3, 10, NULL);
+		write_at(&w, 0, 0, 10);
+		world_run(&w, 4000);
+		world_partition(&w, 1 << 2);
 		w.blocked[0][1] = true;
-		write_at(&w, 0, 0, 5000);
-		world_run(&w, 10000);
-		w.blocked[0][2] = true;
-		w.blocked[1][2] = w.blocked[2][1] = true;
+		write_at(&w, 0, 2, 5000); /* the hub will take this value with it */
 		write_at(&w, 1, 1, 10);
-		world_run(&w, 3000);
+		world_run(&w, 10000);
 		w.blocked[0][1] = false;
 		w.blocked[1][0] = true;
 		world_run(&w, 3000);
