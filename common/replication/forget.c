@@ -107,7 +107,8 @@ void
 forget_own(struct node *n)
 {
 	struct entry_log *log = replication_of(n)->log;
-	int64_t everywhere = log->end, settled = log->end;
+	int64_t everywhere = log->end; /* all peers have our log before this place ... */
+	int64_t settled = INT64_MAX;   /* ... and all that are not lost, before this one */
 
 	if (forgetting_of(n) == NULL)
 		return;
