@@ -6,9 +6,10 @@
  *
  * Why it works: every node keeps a log of the values that it has learned, and
  * repeats each part of it until the receiver has acknowledged it. So a value
- * crosses every link that works, and a set does not mind getting it twice. The
- * star has the fewest links that connect all nodes, and one message carries all
- * values of a batch. So the busier the clients are, the less a value costs.
+ * crosses every link that works in both directions, and a set does not mind
+ * getting it twice. The star has the fewest links that connect all nodes, and one
+ * message carries all values of a batch. So the busier the clients are, the less
+ * a value costs.
  *
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
@@ -26,6 +27,11 @@
  * and about three more to ask all others (0.1 s per node with over 32 nodes).
  * Without faults a value is everywhere after two hops, --collect-ms, --batch-ms
  * and at most 50 ms. Values are any JSON, and equal values are one.
+ *
+ * Costs: a value travels with its place in a log, so it takes about twice the bytes
+ * of broadcast-plain.c. That lets one number acknowledge many batches. While the hub
+ * is gone, the other nodes keep asking each other, and every value still reaches all
+ * of them. That takes several times the work of plain nodes, which wait for the hub.
  *
  * Kills: with --data-dir no acknowledged value is lost, though all nodes be
  * killed. Without, a killed node forgets, and gets back within seconds of its
