@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "core.h"
+#include "deadline_text.h"
 #include "task.h"
 
 /*
@@ -81,8 +82,8 @@ static void
 request_fire(struct node *node, struct alarm *alarm)
 {
 	struct request *request = (struct request *)alarm;
-	json_t *body =
-	    node_error_body(request->code, "no answer within %lld ms", (long long)(alarm->due - request->read_ms));
+	json_t *body = node_error_body(request->code, DEADLINE_TEXT_BEFORE "%lld" DEADLINE_TEXT_AFTER "%s",
+	    (long long)(alarm->due - request->read_ms), request->forgotten ? DEADLINE_TEXT_FORGOTTEN : "");
 
 	node_log(node, LOG_LEVEL_DEBUG, "%s's %lld met its deadline", request->src, (long long)request->msg_id);
 	answer(request, body);

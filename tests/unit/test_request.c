@@ -68,6 +68,9 @@ static const struct route routes[] = {{"bare", bare}, {"defer", defer}, {"ignore
 static const struct program program = {.name = "late", .state_size = sizeof(struct state), .routes = routes};
 
 #define TIMED_OUT(id) "{'type':'error','code':0,'text':'no answer within 4000 ms','in_reply_to':" #id "}"
+#define FORGOTTEN_AFTER(ms, id) \
+	"{'type':'error','code':0,'text':'no answer within " ms " ms: its handler did not reply','in_reply_to':" #id "}"
+#define FORGOTTEN(id) FORGOTTEN_AFTER("4000", id)
 
 static void
 begin(struct fake *fake)
@@ -182,7 +185,7 @@ a_forgotten_request_gets_an_error_too(void **unused)
 	fake_until(&fake, READ + NODE_DEADLINE_MS - 1);
 	fake_expect_nothing(&fake);
 	fake_until(&fake, READ + NODE_DEADLINE_MS);
-	fake_expect_to(&fake, "c1", TIMED_OUT(1));
+	fake_expect_to(&fake, "c1", FORGOTTEN(1));
 	assert_int_equal(fake.node->request_count, 0);
 	fake_until(&fake, READ + 60000);
 	fake_expect_nothing(&fake);
@@ -246,7 +249,7 @@ a_late_turn_still_answers(void **unused)
 	fake_from(&fake, "c1", "{'type':'ignore','msg_id':1}");
 	fake_until(&fake, READ + NODE_DEADLINE_MS - 1);
 	node_turn(fake.node, READ + NODE_DEADLINE_MS - 1 + NODE_STALL_MS);
-	fake_expect_to(&fake, "c1", TIMED_OUT(1));
+	fake_expect_to(&fake, "c1", FORGOTTEN(1));
 	assert_true(node_now_ms(fake.node) < READ + NODE_SILENCE_MS);
 	fake_close(&fake);
 }
@@ -268,14 +271,13 @@ static void
 expect_deadline(struct fake *fake, int64_t ms)
 {
 	const int64_t now = node_now_ms(fake->node);
-	char error[100];
+	char error[200];
 
 	fake_from(fake, "c9", "{'type':'ignore','msg_id':9}");
 	fake_until(fake, now + ms - 1);
 	fake_expect_nothing(fake);
 	fake_until(fake, now + ms);
-	snprintf(
-	    error, sizeof(error), "{'type':'error','code':0,'text':'no answer within %d ms','in_reply_to':9}", (int)ms);
+	snprintf(error, sizeof(error), FORGOTTEN_AFTER("%d", 9), (int)ms);
 	fake_expect_to(fake, "c9", error);
 }
 
@@ -309,7 +311,7 @@ a_short_wait_changes_nothing(void **unused)
 	fake_until(&fake, READ + 250 + NODE_DEADLINE_MS - 1);
 	fake_expect_nothing(&fake);
 	fake_until(&fake, READ + 250 + NODE_DEADLINE_MS);
-	fake_expect_to(&fake, "c1", TIMED_OUT(1));
+	fake_expect_to(&fake, "c1", FORGOTTEN(1));
 	fake_close(&fake);
 }
 
@@ -423,7 +425,7 @@ a_short_stall_drops_nothing(void **unused)
 	request_reply_type(kept(&fake, 0), "ok");
 	fake_expect_to(&fake, "c1", "{'type':'ok','in_reply_to':1}");
 	node_turn(fake.node, READ + NODE_SILENCE_MS - 1);
-	fake_expect_to(&fake, "c2", TIMED_OUT(2));
+	fake_expect_to(&fake, "c2", FORGOTTEN(2));
 	assert_false(fake_logged(&fake, "stood still"));
 	fake_close(&fake);
 }
@@ -448,7 +450,7 @@ a_stall_drops_old_requests(void **unused)
 	request_reply_type(kept(&fake, 1), "ok");
 	fake_expect_to(&fake, "n1", "{'type':'ok','in_reply_to':3}");
 	fake_until(&fake, READ + 20000);
-	fake_expect_to(&fake, "c3", TIMED_OUT(4));
+	fake_expect_to(&fake, "c3", FORGOTTEN(4));
 	fake_expect_nothing(&fake);
 	fake_close(&fake);
 }
@@ -572,7 +574,7 @@ a_short_stall_only_shortens_deadlines(void **unused)
 	assert_true(is_answered_at(&fake, READ + 4000));
 	fake_from(&fake, "c2", "{'type':'ignore','msg_id':2}");
 	fake_until(&fake, READ + NODE_LATEST_MS);
-	fake_expect_to(&fake, "c2", "{'type':'error','code':0,'text':'no answer within 250 ms','in_reply_to':2}");
+	fake_expect_to(&fake, "c2", FORGOTTEN_AFTER("250", 2));
 	fake_close(&fake);
 }
 
