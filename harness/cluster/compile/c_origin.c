@@ -83,8 +83,10 @@ c_origin_may_be_c(const char *binary)
 {
 	struct buffer bytes = read_binary(binary);
 	const bool has_c = find(&bytes, "GCC: (") || find(&bytes, "clang version") || find(&bytes, "libjansson");
-	const bool may_be =
-	    has_c && !find(&bytes, "/rustc") && !find(&bytes, "Go buildinf") && !find(&bytes, "Py_BytesMain");
+	const bool has_cxx =
+	    find(&bytes, "__gxx_personality") || find(&bytes, "libstdc++.so") || find(&bytes, "libc++.");
+	const bool may_be = has_c && !has_cxx && !find(&bytes, "/rustc") && !find(&bytes, "Go buildinf") &&
+			    !find(&bytes, "Py_BytesMain");
 
 	buffer_free(&bytes);
 	return may_be && !c_program_is_script(binary);
