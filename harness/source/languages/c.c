@@ -6,6 +6,7 @@
 #include <fnmatch.h>
 #include <limits.h>
 
+#include "copied_header.h"
 #include "harness/cluster/compile/node_source.h"
 
 /* Students must not see the solutions of the labs. */
@@ -64,7 +65,7 @@ is_library(const struct image *image, const char *path)
 	for (const char *const *file = library_files; *file != NULL; file++)
 		if (fnmatch(*file, rest, 0) == 0)
 			return true;
-	return false;
+	return copied_header_is_library(image->execution, path, c->program);
 }
 
 static bool
