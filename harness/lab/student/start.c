@@ -13,17 +13,24 @@
 #define NAIVE   "naive"     /* begins the names of the programs that a lab's page runs */
 #define HEADERS "\"$home\"" /* stands for the folder of the headers in TOOLCHAIN_CFLAGS */
 
-static const struct language *
-choose_language(struct arena *arena, const struct language *all, const char *name)
+/* Returns their names, each behind a blank. */
+static const char *
+language_names(struct arena *arena, const struct language *all)
 {
 	const char *names = "";
 
-	for (; all->name != NULL; all++) {
-		if (strcmp(all->name, name) == 0)
-			return all;
+	for (; all->name != NULL; all++)
 		names = arena_printf(arena, "%s %s", names, all->name);
-	}
-	errx(EXIT_ARGUMENTS, "there is no language '%s': --lang takes one of%s", name, names);
+	return names;
+}
+
+static const struct language *
+choose_language(struct arena *arena, const struct language *all, const char *name)
+{
+	for (const struct language *language = all; language->name != NULL; language++)
+		if (strcmp(language->name, name) == 0)
+			return language;
+	errx(EXIT_ARGUMENTS, "there is no language '%s': --lang takes one of%s", name, language_names(arena, all));
 }
 
 static void
@@ -130,7 +137,9 @@ submission_start(struct submission *s, const char *name)
 	submission_write_notes(s);
 	shell_words_quote(&quoted, s->folder);
 	printf("Week %d: %s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"
+	       "For another language, start the lab in a new folder with --lang, which takes one of%s.\n"
 	       "eddy's manual is in %s.\n",
-	    s->lab->week, s->lab->title, language->suffix, buffer_string(&quoted), home_path(HOME_DOCS));
+	    s->lab->week, s->lab->title, language->suffix, buffer_string(&quoted), language_names(s->arena, all),
+	    home_path(HOME_DOCS));
 	buffer_free(&quoted);
 }
