@@ -112,7 +112,7 @@ harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
 harness_o += $(patsubst %,$(BUILD)/gen/%.o,gdb_jansson_py python_loader_py python_probe_py python_state_py \
-	javascript_probe_js play_html)
+	javascript_lines_js javascript_probe_js play_html)
 
 # Without it eddy shows no source lines of compiled programs. It may be installed at any time.
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
@@ -289,7 +289,8 @@ $(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.s
 $(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe python_state): $(BUILD)/gen/%_py.c: \
 	harness/source/languages/%.py harness/make/embed.sh
 	@$(embed)
-$(BUILD)/gen/javascript_probe_js.c: harness/source/languages/javascript_probe.js harness/make/embed.sh
+$(patsubst %,$(BUILD)/gen/javascript_%_js.c,lines probe): $(BUILD)/gen/%_js.c: harness/source/languages/%.js \
+		harness/make/embed.sh
 	@$(embed)
 
 nodes_in_order = $(foreach node,$(nodes),$(patsubst nodes/%.c,%,$(filter %/$(node).c,$(nodes_c))))

@@ -22,6 +22,7 @@ static const struct kind {
     {"line-length", GRAVITY_FAILURE},
 
     {RANKS_UNANSWERED, GRAVITY_FORGOTTEN},
+    {RANKS_NO_REPLY, GRAVITY_FORGOTTEN},
     {"forgotten-write", GRAVITY_FORGOTTEN},
     {"final-anomaly", GRAVITY_MISSING},
     {"left-behind", GRAVITY_MISSING},

@@ -1,6 +1,8 @@
 /* Puts the parts of an explanation together, and writes them as JSON. */
 #include "explanation.h"
 
+#include "finding_run.h"
+
 void
 explanation_begin(struct explanation *e, const struct history *history, const struct trace *trace)
 {
@@ -65,6 +67,7 @@ explanation_finish(struct explanation *e)
 		e->rows = arena_alloc(&e->arena, 0);
 		return;
 	}
+	finding_add_silent_nodes(&e->finding, &e->transcript);
 	e->trail = trail_follow(&e->transcript, &e->finding);
 	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, e->is_whole);
 	e->rows = arena_zero(&e->arena, (e->slice.count + e->slice.step_count + FINDING_MOMENTS) * sizeof(*e->rows));
@@ -133,9 +136,42 @@ put_text(struct arena *arena, struct value *map, const char *key, const char *te
 		value_put_keyword(arena, map, key, value_string(arena, text));
 }
 
-static const struct value *
-finding_value(struct arena *arena, const struct finding *finding)
+/* Returns the node and the row of a request, or NULL if that is NULL. */
+static struct value *
+request_value(struct arena *arena, const struct transcript *t, const struct trace_message *request)
 {
+	struct value *map = request != NULL ? value_collection(arena, VALUE_MAP) : NULL;
+
+	if (map != NULL) {
+		put_text(arena, map, "node", trace_name(t->trace, request->dest));
+		put_text(arena, map, "type", request->type);
+		value_put_int(arena, map, "row", (int64_t)transcript_entry(t, request)->row);
+	}
+	return map;
+}
+
+static const struct value *
+unanswered_value(struct arena *arena, const struct explanation *e)
+{
+	static const char *const ways[] = {[UNANSWERED_TIMED_OUT] = "timed-out",
+	    [UNANSWERED_DEFERRED] = "deferred",
+	    [UNANSWERED_FORGOTTEN] = "forgotten"};
+	const struct finding_unanswered *u = &e->finding.unanswered;
+	struct value *map = request_value(arena, &e->transcript, u->request);
+
+	if (map != NULL) {
+		put_text(arena, map, "way", ways[u->way]);
+		put_text(arena, map, "handler", evidence_text(e->source, "handler"));
+		put_text(arena, map, "deferred-at", evidence_text(e->source, "deferred-at"));
+		put_value(arena, map, "open", request_value(arena, &e->transcript, u->cited));
+	}
+	return map;
+}
+
+static const struct value *
+finding_value(struct arena *arena, const struct explanation *e)
+{
+	const struct finding *finding = &e->finding;
 	struct value *map = value_collection(arena, VALUE_MAP), *ops = value_collection(arena, VALUE_VECTOR);
 
 	put_text(arena, map, "title", finding->title);
@@ -147,6 +183,8 @@ finding_value(struct arena *arena, const struct finding *finding)
 		value_push(arena, ops, value_int(arena, finding->ops[i]->index));
 	put_value(arena, map, "witnesses", ops);
 	put_text(arena, map, "printed", finding->printed);
+	put_value(arena, map, "unanswered", unanswered_value(arena, e));
+	put_value(arena, map, "silent", request_value(arena, &e->transcript, finding->silent));
 	return map;
 }
 
@@ -229,7 +267,7 @@ explanation_write(struct buffer *to, const struct explanation *e)
 	struct value *map = value_collection(&arena, VALUE_MAP), *rows = value_collection(&arena, VALUE_VECTOR);
 
 	put_text(&arena, map, "caveat", e->caveat);
-	put_value(&arena, map, "finding", finding_value(&arena, &e->finding));
+	put_value(&arena, map, "finding", finding_value(&arena, e));
 	for (size_t i = 0; i < e->row_count; i++)
 		value_push(&arena, rows, row_value(&arena, e, &e->rows[i]));
 	put_value(&arena, map, "rows", rows);

@@ -114,6 +114,10 @@ finding_end(const struct finding *finding)
 		end = MAX(end, finding->messages[i]->ended_ns);
 	for (size_t i = 0; i < finding->moment_count; i++)
 		end = MAX(end, finding->moments[i].time_ns);
+	if (finding->unanswered.way != UNANSWERED_NOT) /* nothing happens while its client waits */
+		end = finding->unanswered.end_ns;
+	if (finding->silent != NULL && end != INT64_MIN)
+		end = MAX(end, finding->silent->ended_ns);
 	return end != INT64_MIN ? end : INT64_MAX;
 }
 

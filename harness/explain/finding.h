@@ -8,6 +8,7 @@
 
 #include "explainer.h"
 #include "harness/check/check.h"
+#include "unanswered.h"
 #include "words.h"
 
 #define FINDING_OPS      8
@@ -50,6 +51,18 @@ struct finding {
 	} followed;
 	int64_t from_ns, to_ns; /* of a failure that lasts, such as a stall; equal: it does not */
 	enum finding_miss misses;
+	const struct op *failed; /* the witness of finding_of_failed(); NULL: the finding is about more than that */
+
+	/* If the finding is a request without a reply. */
+	struct finding_unanswered {
+		enum unanswered_way way;
+		const char *node;
+		const struct trace_message *request; /* NULL: the trace lacks it */
+		const struct trace_message *cited;   /* a request of that node which got no reply either; may be NULL */
+		int64_t end_ns;                      /* no later message is known to be about the request */
+		const char *consequence;             /* a clause: "no read ever succeeded"; NULL: it has none */
+	} unanswered;
+	const struct trace_message *silent; /* from this request on, its node answers nothing; NULL: there is none */
 
 	/* The rest is for failures that are not in the history, such as a crash or a protocol violation. */
 	const struct trace_message *messages[FINDING_MESSAGES]; /* further witnesses */
@@ -101,7 +114,7 @@ void finding_alike(struct finding *, const struct history *, const struct op *);
 bool finding_objects_to(const struct finding *, const struct op *witness);
 /* Sets the title to the first sentence of an error's meaning, or to its name if it has none. */
 void finding_title_of_error(struct finding *, const struct evidence *, const char *name);
-/* Returns when the last witness ends, or INT64_MAX if there is none. */
+/* Returns when the last witness or cited request ends, or INT64_MAX if there is none. */
 int64_t finding_end(const struct finding *);
 /* If all acknowledged values have reached all nodes after the test, it adds that to `seen`, and returns true. */
 finding_fn finding_is_late;

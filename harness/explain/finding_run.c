@@ -116,11 +116,9 @@ find_verdict(struct finding *finding, const struct evidence *evidence)
 	return true;
 }
 
-bool
-finding_of_run(struct finding *finding, const struct evidence *evidence)
+static bool
+find_complaint(struct finding *finding, const struct evidence *evidence)
 {
-	if (evidence->results->type != VALUE_MAP || verdict_of(evidence->results) == VERDICT_VALID)
-		return false;
 	if ((evidence->check == NULL || evidence->check->choice.fail_on == NULL) &&
 	    findings_yield_to_stall(evidence->results) && finding_of_stall(finding, evidence))
 		return true;
@@ -134,6 +132,21 @@ finding_of_run(struct finding *finding, const struct evidence *evidence)
 		return find_anomaly(finding, evidence) || find_verdict(finding, evidence);
 	return finding_of_stall(finding, evidence) || finding_of_rule(finding, evidence, "late-reply", NULL) ||
 	       find_anomaly(finding, evidence) || find_verdict(finding, evidence);
+}
+
+bool
+finding_of_run(struct finding *finding, const struct evidence *evidence)
+{
+	const struct value *chosen = ranks_warning(value_get(evidence->results, "workload"), RANKS_NO_REPLY);
+
+	if (evidence->results->type != VALUE_MAP || verdict_of(evidence->results) == VERDICT_VALID)
+		return false;
+	if (finding_of_unanswered(finding, evidence_op(evidence, evidence_item(value_get(chosen, "witnesses"), 0))))
+		return true;
+	if (!find_complaint(finding, evidence))
+		return false;
+	finding_prefer_unanswered(finding, evidence);
+	return true;
 }
 
 /* ---- any value ----------------------------------------------------------------------------- */

@@ -12,7 +12,7 @@
 /*
  * Of a run that is not valid. If several checkers complain, it takes the failure from which the others tend to follow:
  * first a protocol violation, then a kind of request that always gets error 10, 12 or 13, then the workload's anomaly,
- * and then operations that had to succeed and did not.
+ * and then operations that had to succeed and did not. If those got no reply, the first such request is the finding.
  */
 finding_fn finding_of_run;
 /* Of the operations that have a key, or else a value, in any run. */
@@ -47,6 +47,25 @@ bool finding_of_failed(struct finding *, const struct evidence *, const struct o
 const struct op *evidence_first_failure(const struct evidence *, bool (*counts)(const struct op *));
 /* Whether an operation ended with a malformed reply, or with error 10, 12 or 13. */
 bool evidence_is_unhandled(const struct op *);
+
+/* ---- finding_unanswered.c ---- */
+
+/* Of the completion of an operation that lacks an answer, or NULL. It replaces all that the finding had. */
+bool finding_of_unanswered(struct finding *, const struct op *);
+/* Of the request of this type with which the set-up of a node has failed. */
+bool finding_of_unanswered_set_up(struct finding *, const char *node, const char *type, enum unanswered_way);
+/*
+ * Replaces a finding that objects only to operations without an answer by that of the first such request, unless a
+ * fault excuses it, or its node may merely be slow. A checker's finding about what nodes have answered stays.
+ */
+void finding_prefer_unanswered(struct finding *, const struct evidence *);
+/* Adds what a replay has seen: the name of the request's handler, and the place of its node_defer(). "": unknown. */
+void finding_name_handler(struct finding *, const char *handler, const char *deferral);
+
+/* ---- finding_silent.c ---- */
+
+/* Adds a sentence to any finding if nodes have stopped answering for good, and sets `silent`. */
+void finding_add_silent_nodes(struct finding *, const struct transcript *);
 
 /* ---- finding_protocol.c ---- */
 

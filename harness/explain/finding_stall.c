@@ -92,6 +92,7 @@ finding_of_failed(struct finding *finding, const struct evidence *evidence, cons
 	    ((is_malformed(op) && finding_of_rule(finding, evidence, "schema", op->node)) ||
 		(evidence_timed_out(op) && finding_of_rule(finding, evidence, "in-reply-to", op->node))))
 		return true;
+	finding->failed = op;
 	finding_printf(finding, title, "%s: %s", summary, failure_of(finding, op));
 	if (evidence_timed_out(op)) {
 		const struct op *first = first_time_out(evidence->history, op);
@@ -109,7 +110,10 @@ finding_of_silence(struct finding *finding, const struct evidence *evidence)
 {
 	const struct op *op = evidence_op(evidence, value_get(value_get(evidence->results, "workload"), SILENCE_KEY));
 
-	return finding_of_failed(finding, evidence, op, "The first time-out without a fault");
+	if (!finding_of_failed(finding, evidence, op, "The first time-out without a fault"))
+		return false;
+	finding_prefer_unanswered(finding, evidence);
+	return true;
 }
 
 void

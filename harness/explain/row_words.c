@@ -214,6 +214,16 @@ note_reply(struct wording *w, const struct trace_message *m, const struct trace_
 
 /* ---- the kinds of rows --------------------------------------------------------------------- */
 
+/* Where the finding is about that, the error at a request's deadline must not look like the node's answer. */
+static bool
+is_given_up(const struct wording *w, const struct trace_message *reply)
+{
+	const struct finding *finding = &w->e->finding;
+
+	return reply != NULL && (finding->unanswered.way != UNANSWERED_NOT || finding->silent != NULL) &&
+	       unanswered_way_of_reply(reply) != UNANSWERED_NOT;
+}
+
 static void
 word_message(struct wording *w, struct explanation_row *words)
 {
@@ -230,10 +240,17 @@ word_message(struct wording *w, struct explanation_row *words)
 	else
 		note_cause(w);
 	note_arrival(w, false);
-	if (reply != NULL)
+	if (is_given_up(w, reply)) {
+		words->outcome = "no reply";
+		note(w, "the runtime's error 0 follows after %s",
+		    words_duration(w->arena, reply->sent_ns - m->ended_ns));
+	} else if (reply != NULL) {
 		note_reply(w, m, reply);
+	}
 	if (w->shown->times > 1)
 		note_repeats(w);
+	if (w->e->finding.survived != NULL && m == w->e->finding.unanswered.request) /* the finding quotes more */
+		return;
 	if (logged != NULL && (reply == NULL || strcmp(reply->type, "error") == 0))
 		note(w, "%s logs %s", trace_name(w->t->trace, m->dest),
 		    abridge_value(&w->e->finding, value_string(w->arena, logged), 2 * BODY_BYTES));

@@ -338,6 +338,10 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	c.is_witness = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	if (trail->message != NULL)
 		show(&c, transcript_entry(t, trail->message)->row);
+	if (finding->unanswered.cited != NULL)
+		show(&c, transcript_entry(t, finding->unanswered.cited)->row);
+	if (finding->silent != NULL)
+		show(&c, transcript_entry(t, finding->silent)->row);
 	if (cause != NULL) {
 		show(&c, cause->parting.row);
 		show(&c, cause->faults.count > 0 ? cause->faults.rows[cause->faults.count - 1] : 0);

@@ -314,13 +314,27 @@ split(struct picking *p, const char *text)
 	p->lines[p->count] = arena_copy(p->arena, "", 0);
 }
 
-/* Only Python names the error last. */
+/* Only Python names the error last. A first line that ends with a colon has its reason in the next one. */
 static struct traceback
 with_gist(struct picking *p)
 {
-	if (p->result.recognised && p->result.gist == NULL && p->result.lines != NULL)
-		p->result.gist = arena_copy(p->arena, p->result.lines, strcspn(p->result.lines, "\n"));
+	char *gist, *end;
+
+	if (!p->result.recognised || p->result.gist != NULL || p->result.lines == NULL)
+		return p->result;
+	gist = arena_printf(p->arena, "%s", p->result.lines);
+	end = gist + strcspn(gist, "\n");
+	if (end > gist && end[-1] == ':' && *end == '\n' && !is_indented(end + 1))
+		*end = ' ';
+	gist[strcspn(gist, "\n")] = '\0';
+	p->result.gist = gist;
 	return p->result;
+}
+
+bool
+traceback_is_sign(const char *line)
+{
+	return is_python_frame(line) || is_frame(line) || begins_report(line);
 }
 
 struct traceback

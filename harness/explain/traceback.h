@@ -8,7 +8,7 @@
 
 struct traceback {
 	const char *lines; /* at most TRACEBACK_LINES, joined by newlines; NULL: nothing matters */
-	const char *gist;  /* the one of them that names the error, if they are recognised */
+	const char *gist;  /* the one of them that names the error, with its reason, if they are recognised */
 	bool recognised;   /* they are a runtime's report of an error, and not just the last lines */
 };
 
@@ -27,6 +27,8 @@ typedef const char *traceback_reader(struct arena *, const char *file, long line
 /* As traceback_find(), but each access of a data race also gets the source line of the user's innermost frame. */
 struct traceback traceback_find_with_source(struct arena *, const char *text, traceback_reader *);
 
+/* Returns whether a line begins a report that traceback_find() knows, or is a frame of one. */
+bool traceback_is_sign(const char *line);
 /* Returns whether a line only logs a message: "2020/01/01 00:00:00 Received {c1 n0 {...}}". */
 bool traceback_logs_message(struct arena *, const char *line);
 

@@ -113,8 +113,10 @@ exercise_list(struct answer_writer *a)
 
 /* ---- a failure ----------------------------------------------------------- */
 
+/* `why` is a sentence about the original run, or NULL. */
 static void
-add_shrunk_run(struct answer_writer *a, const struct shrunk *shrunk, const struct test_options *original)
+add_shrunk_run(
+    struct answer_writer *a, const struct shrunk *shrunk, const struct test_options *original, const char *why)
 {
 	const struct scenario *scenario = &shrunk->scenario;
 	const struct cause *cause = experiment_cause(&a->arena, scenario, original, shrunk->failure, MINIMISE_S);
@@ -124,6 +126,7 @@ add_shrunk_run(struct answer_writer *a, const struct shrunk *shrunk, const struc
 
 	answer_text(a, "scenario", scenario_text(&a->arena, scenario));
 	answer_value(a, "isShrunk", value_bool(true));
+	screen_add(&size, SCREEN_CAUSE, why);
 	shrunk_describe(shrunk, &size);
 	test_silence(&test, TEST_NEEDS_REPORT);
 	run_test(&run, &test);
@@ -149,6 +152,9 @@ add_failure(struct answer_writer *a, const struct run *run, const struct options
 	const struct shrink_limits limits = {.seconds = MINIMISE_S, .jobs = 1, .gives_up = true};
 	struct shrunk shrunk = {0};
 	struct buffer error = {0};
+	const struct unanswered_focus focus = unanswered_focus_of(run, &options->test);
+	struct options kept = *options;
+	const bool is_focused = unanswered_focus_apply(&focus, &kept);
 	char failure[FAILURE_MAX];
 
 	failure_of_run(failure, run);
@@ -156,9 +162,9 @@ add_failure(struct answer_writer *a, const struct run *run, const struct options
 	answer_text(a, "found", report_title(&a->arena, run, &options->test));
 	preview(a);
 	status_set(STATUS_STEP, "shrinking a run that fails");
-	if (failure[0] != '\0' && shrink(&shrunk, options, NULL, NULL, limits, &error) && !shrunk.gave_up &&
-	    shrunk.failure[0] != '\0') {
-		add_shrunk_run(a, &shrunk, &options->test);
+	if ((failure[0] != '\0' || is_focused) && shrink(&shrunk, &kept, NULL, NULL, limits, &error) &&
+	    !shrunk.gave_up && shrunk.failure[0] != '\0') {
+		add_shrunk_run(a, &shrunk, &kept.test, unanswered_focus_words(&a->arena, &focus));
 	} else {
 		add_whole_run(a, options);
 		failure_answer(a, run, &options->test, (struct report_context){0});
@@ -255,7 +261,8 @@ mark(struct answer_writer *a, const struct challenge_test *test, bool shows_cost
 		if (glomers_lacks_verdict(test, &ended)) /* the page has no flag that raises the limit */
 			add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
 		else
-			add_result(a, "failed", arena_printf(&a->arena, "it %s", glomers_verdict_words(test, &ended)));
+			add_result(a, "failed",
+			    arena_printf(&a->arena, "it %s", glomers_verdict_words(&a->arena, test, &ended)));
 		add_failure(a, &run, options);
 	} else {
 		if (glomers_first_missed(test->run, run.results) != NULL)

@@ -3,7 +3,7 @@
  *
  *	run                     shown_run.c
  *	choose the steps        present_plan.c
- *	shrink, experiment      present_shrink.c
+ *	shrink, experiment      present_shrink.c, present_unanswered.c
  *	observe, render         present_render.c
  *	print                   present.c
  *	look for unset memory   present_valgrind.c
@@ -19,6 +19,7 @@
 #include "harness/report/report.h"
 #include "harness/report/tried.h"
 #include "harness/shrink/shrink.h"
+#include "harness/shrink/unanswered_focus.h"
 #include "harness/swarm/swarm.h"
 
 enum shown_origin {
@@ -60,6 +61,10 @@ struct shown_run {
 	struct report_context context; /* the cause and the scenario of the whole run */
 	struct screen whole;           /* its explanation for the report */
 	bool is_explained;             /* `whole` has been made, although it may be empty */
+
+	struct unanswered_focus focus; /* of the run, or of what shrinking has left of it */
+	struct options focused;        /* the options with which it is shrunk then */
+	int focused_status;            /* the exit status that it had before; 0: it was not shrunk with these options */
 
 	struct shrunk shrunk;
 	const char *path;    /* the file of the shrunk scenario; NULL: it gets none */

@@ -23,6 +23,12 @@ void present_set_deadline(const struct options *);
  */
 bool present_shrunk(struct shown_run *);
 
+/*
+ * Calls shrink() for `shrunk`. If requests without a reply explain the failure, be it only in what is left of the run,
+ * it shrinks to one such request (unanswered_focus.h).
+ */
+bool present_call_shrinker(struct shown_run *, struct shrink_limits, struct buffer *error);
+
 enum rendered {
 	RENDERED_NOTHING,
 	RENDERED_PLAIN,  /* the screen of a run that has no pages */

@@ -67,6 +67,12 @@ has_signature(const struct run *run)
 	return failure[0] != '\0';
 }
 
+static bool
+is_focused(const struct shown_run *shown)
+{
+	return shown->focus.kind != FOCUS_NONE;
+}
+
 /* Returns whether a run has come to its end, and has failed because of its nodes. */
 static bool
 is_shrinkable(const struct run *run)
@@ -75,14 +81,17 @@ is_shrinkable(const struct run *run)
 	       interrupt_signal() == 0;
 }
 
-/* Unasked, a single run is shrunk only if it breaks a promise or has an error in C, and with a small budget. */
+/*
+ * Unasked, a single run is shrunk only if it breaks a promise, lacks a reply or has an error in C, and with a small
+ * budget.
+ */
 static void
 plan_single(struct shown_run *shown, const struct options *o, const struct run *run)
 {
 	shown->shrinks &= is_shrinkable(run) && run->mishap.ending.kind != ENDING_NO_NODE &&
-			  (wants_scenario(o) || run->mishap.ending.is_error_in_c ||
+			  (wants_scenario(o) || run->mishap.ending.is_error_in_c || is_focused(shown) ||
 			      run_exit_status(run) == verdict_exit_status(VERDICT_INVALID));
-	shown->is_deferred = shown->shrinks && has_signature(run);
+	shown->is_deferred = shown->shrinks && (has_signature(run) || is_focused(shown));
 	shown->has_source = present_has_source(o);
 	if (!o->minimise && !o->minimise_s_given)
 		shown->budget_s = UNASKED_S;
@@ -108,12 +117,15 @@ present_plan(struct shown_run *shown)
 	shown->shrinks = present_may_shrink(shown);
 	shown->is_asked = wants_scenario(o) || o->sweep || o->explore.wanted;
 	shown->budget_s = o->minimise_s;
+	if (shown->has_run && shown->shrinks)
+		shown->focus = unanswered_focus_of(&shown->run, &shown->options->test);
 	if (shown->origin == SHOWN_SINGLE)
 		plan_single(shown, o, &shown->run);
 	else if (shown->origin == SHOWN_REPLAY)
 		plan_replay(shown, o, &shown->run);
 	else
-		shown->is_deferred = shown->shrinks && shown->has_run && has_signature(&shown->run);
+		shown->is_deferred =
+		    shown->shrinks && shown->has_run && (has_signature(&shown->run) || is_focused(shown));
 }
 
 /* ---- the time ---------------------------------------------------------------------- */

@@ -189,6 +189,8 @@ present_render_shrunk(struct shown_run *shown, struct report_context context)
 		rendered = render_in_child(shown, with_default_store(test), &context);
 	if (rendered == RENDERED_NOTHING)
 		rendered = render_in_child(shown, *test, &context);
+	if (shown->focused_status != 0) /* the shrunk run has a flag that the user's has not */
+		shown->heading = (struct heading){.status = shown->focused_status};
 	if (given->store != NULL) /* one that cannot be written has been reported with its run */
 		index_write(given->store, &ignored);
 	buffer_free(&ignored);

@@ -161,7 +161,6 @@ offer_shrinking(struct shown_run *shown)
 static bool
 try_shrinking(struct shown_run *shown, bool only_records)
 {
-	const struct recorded_run recorded = {.run = &shown->run, .lines = shown->recording};
 	const double deadline = ration_time(only_records ? 1 : SHRINK_SHARE);
 	struct shrink_limits limits = shrink_limits_of(shown->given);
 	struct shrunk *shrunk = &shown->shrunk;
@@ -172,8 +171,7 @@ try_shrinking(struct shown_run *shown, bool only_records)
 	limits.gives_up = !shown->is_asked;
 	limits.only_records = only_records;
 	status_set(STATUS_STEP, "shrinking the run");
-	is_recorded =
-	    shrink(shrunk, shown->options, shown->choices, recorded.lines != NULL ? &recorded : NULL, limits, &error);
+	is_recorded = present_call_shrinker(shown, limits, &error);
 	status_clear(STATUS_STEP);
 	budget_set_deadline(deadline);
 	if (shrunk->obstacle[0] != '\0')
@@ -191,10 +189,11 @@ try_shrinking(struct shown_run *shown, bool only_records)
 static const struct cause *
 find_cause(struct shown_run *shown)
 {
+	const struct options *original = shown->focused_status != 0 ? &shown->focused : shown->options;
 	const double deadline = ration_time(EXPERIMENT_SHARE);
-	const struct cause *cause = experiment_cause(&shown->arena, &shown->shrunk.scenario,
-	    shown->choices == NULL ? &shown->options->test : NULL, shown->shrunk.failure,
-	    interrupt_signal() != 0 ? 0 : shown->budget_s);
+	const struct cause *cause =
+	    experiment_cause(&shown->arena, &shown->shrunk.scenario, shown->choices == NULL ? &original->test : NULL,
+		shown->shrunk.failure, interrupt_signal() != 0 ? 0 : shown->budget_s);
 
 	budget_set_deadline(deadline);
 	keep_time_for_code(shown);
@@ -214,6 +213,8 @@ explain(struct shown_run *shown)
 
 	if (!shown->only_screen)
 		shrunk_print_sizes(shrunk);
+	if (shown->focused_status != 0)
+		screen_add(&footer, SCREEN_CAUSE, unanswered_focus_words(&shown->arena, &shown->focus));
 	shrunk_describe(shrunk, &footer);
 	screen_add(&footer, SCREEN_REPLAY, replay_command(shown));
 	screen_add(&footer, SCREEN_SHRINK, is_unfinished ? further_command(shown) : NULL);

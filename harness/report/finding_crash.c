@@ -6,6 +6,7 @@
 
 #include "common/runtime/host.h"
 #include "harness/cluster/checked_node.h"
+#include "harness/explain/finding_run.h"
 #include "harness/explain/traceback.h"
 #include "harness/explain/transcript.h"
 #include "harness/os/file_read.h"
@@ -142,6 +143,15 @@ tell_silence(struct finding *finding, const struct run *run)
 		finding->fact = "no-output";
 }
 
+/* The mishap quotes the body of the wrong answer. */
+static enum unanswered_way
+set_up_way(const struct finding *finding, const struct mishap *mishap)
+{
+	const char *at = mishap->how + strcspn(mishap->how, "{"), *error;
+
+	return unanswered_way_of_body(json_read(finding->arena, &at, at + strlen(at), &error));
+}
+
 static void
 tell_mishap(struct finding *finding, const struct run *run)
 {
@@ -157,6 +167,9 @@ tell_mishap(struct finding *finding, const struct run *run)
 		finding->seen = sentence(finding->arena, mishap->how, false);
 		break;
 	case ENDING_WRONG_ANSWER:
+		if (finding_of_unanswered_set_up(
+			finding, mishap->node, mishap->ending.request, set_up_way(finding, mishap)))
+			break;
 		finding_printf(finding, title, "%s gave a wrong answer to %s", mishap->node, mishap->ending.request);
 		finding_printf(
 		    finding, promised, "A node answers %s with %s_ok.", mishap->ending.request, mishap->ending.request);
@@ -304,15 +317,17 @@ find_error(struct arena *arena, const char *log)
 	return traceback;
 }
 
-/* Quotes what `find` recognises at the first node that has printed such a thing. */
+/* Quotes what `find` recognises at the node that has not replied, or else at the first one that has printed such. */
 static void
 add_survived(struct finding *finding, const struct run *run, const struct cluster_options *cluster, const char *what,
     struct traceback (*find)(struct arena *, const char *log))
 {
+	const char *suspect = finding->unanswered.node;
 	struct arena *arena = finding->arena;
 
-	for (int i = 0; finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++) {
-		const char *node = cluster->nodes[i];
+	for (int i = suspect != NULL ? -1 : 0;
+	     finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++) {
+		const char *node = i == -1 ? suspect : cluster->nodes[i];
 		const struct traceback found = find(arena, log_of(arena, &run->remarks, node));
 
 		if (!found.recognised || found.lines == NULL)

@@ -25,6 +25,11 @@ void report_print_verdict(const struct run *, const struct test_options *);
 void report_print_incidents(const struct run *);
 /* The verdict in a sentence. */
 const char *report_verdict(struct arena *, const struct run *);
+/*
+ * Begins an explanation that has only the finding of a failed run. An empty trace gets the run's messages, for which a
+ * simulation may be repeated. With NULL it does without them. The caller frees both.
+ */
+void report_find(struct explanation *, struct trace *, const struct run *, const struct test_options *);
 /* Returns the title of a failed run's finding, in the arena. It does without the messages, so it repeats no run. */
 const char *report_title(struct arena *, const struct run *, const struct test_options *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */

@@ -176,6 +176,13 @@ add_logs(struct explanation *e, const struct remarks *remarks)
 	}
 }
 
+/* Returns whether the node has sent messages for a request that it has not answered, and so may wait for others. */
+static bool
+may_be_slow(const struct finding_unanswered *u)
+{
+	return u->request != NULL && u->end_ns > u->request->ended_ns;
+}
+
 /* `logged` is the same run, with what its nodes have printed. */
 static void
 find_failure(struct explanation *e, const struct run *run, const struct run *logged, const struct test_options *options)
@@ -207,22 +214,35 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	else if (run->results != NULL && !finding_of_run(finding, &evidence))
 		finding_of_crash(finding, run);
 	/* Shrinking itself may set 1 ms, in place of the time in transit. */
-	if (finding->from_ns < finding->to_ns && finding->op_count > 0 && options->latency.mean_ms > 1)
+	if ((finding->from_ns < finding->to_ns || may_be_slow(&finding->unanswered)) && finding->op_count > 0 &&
+	    options->latency.mean_ms > 1)
 		finding->seen = words_join(&e->arena, finding->seen, " ",
 		    arena_printf(
 			&e->arena, "The test adds latency (--latency %lld).", (long long)options->latency.mean_ms));
 	finding_add_exception(finding, logged, &options->cluster);
 }
 
+void
+report_find(struct explanation *e, struct trace *trace, const struct run *run, const struct test_options *options)
+{
+	struct run again = {0};
+
+	if (trace != NULL) {
+		trace->limit = TRACE_MESSAGES_MAX;
+		read_messages(trace, &again, run, options);
+	}
+	explanation_begin(e, &run->history, trace != NULL ? trace : &(struct trace){0});
+	find_failure(e, run, run, options);
+	run_free(&again);
+}
+
 const char *
 report_title(struct arena *arena, const struct run *run, const struct test_options *options)
 {
-	const struct trace none = {0};
 	struct explanation e;
 	const char *title;
 
-	explanation_begin(&e, &run->history, &none);
-	find_failure(&e, run, run, options);
+	report_find(&e, NULL, run, options);
 	title = e.finding.title != NULL ? arena_printf(arena, "%s", e.finding.title) : report_verdict(arena, run);
 	explanation_free(&e);
 	return title;
@@ -459,6 +479,7 @@ report_explain_unsuccessful(const struct run *run, const struct test_options *op
 		 !finding_of_never(&e.finding, &evidence, evidence_has_failed))
 		finding_of_failed(
 		    &e.finding, &evidence, evidence_first_failure(&evidence, evidence_has_failed), "The first failure");
+	finding_prefer_unanswered(&e.finding, &evidence);
 	fill_screen(screen, &e, run, options, context, true);
 	explanation_free(&e);
 	trace_free(&trace);

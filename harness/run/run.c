@@ -343,6 +343,7 @@ on_print(void *arg, struct server *server, const char *line, size_t length)
 	struct test *test = arg;
 
 	node_warnings_take(&test->run->warnings, &test->run->history.arena, server_id(server), line, length);
+	first_error_take(&test->run->first_error, server_id(server), line, length);
 	if (!takes_remarks(test))
 		return;
 	keep_remark(test, REMARK_PRINT, server, line, length);
@@ -889,7 +890,11 @@ result_of_cut(const struct test *test)
 	const bool too_many = test->run->cut == CUT_MESSAGES;
 	const struct value *result =
 	    check_with(arena, check_failed(arena, "%s", test->why_cut), "too-many-messages?", value_bool(too_many));
+	const uint64_t operations = test->generator != NULL ? generator_progress(test->generator)->invoked : 0;
 
+	if (too_many && operations > 0)
+		result = check_with(arena, result, "msgs-per-op",
+		    value_int(arena, (int64_t)(test->run->net.servers.sent / operations)));
 	return too_many ? check_with(arena, result, "limit", value_int(arena, (int64_t)message_limit(test))) : result;
 }
 
@@ -1047,6 +1052,7 @@ void
 run_free(struct run *run)
 {
 	history_free(&run->history);
+	first_error_free(&run->first_error);
 	buffer_free(&run->report);
 	buffer_free(&run->store_path);
 	claims_free(&run->claims);

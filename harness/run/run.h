@@ -6,6 +6,7 @@
 #ifndef RUN_H
 #define RUN_H
 
+#include "first_error.h"
 #include "harness/check/check.h"
 #include "harness/cluster/claims.h"
 #include "harness/cluster/ending.h"
@@ -44,14 +45,15 @@ struct run {
 	const char *leak;     /* one line on data that an earlier run has left to this one; NULL: there is none */
 	int signal;           /* the signal that interrupted the run; 0: none */
 	struct buffer report; /* text for people: why the run crashed, and which nodes never answered */
-	struct node_warnings warnings; /* in the history's arena */
-	struct mishap mishap;          /* in the history's arena */
-	struct protocol protocol;      /* the nodes' violations of the protocol */
-	struct claims claims;          /* a broken one has ended the run: the results have nothing else */
-	const struct value *storm;     /* a message storm has ended the run: the same holds; NULL: none has */
-	enum run_cut cut;              /* the same again, and the verdict is unknown */
-	uint64_t late;                 /* replies to closed clients that were excused, since faults may stall nodes */
-	const char *in_flight;         /* a warning that a request to a service was in flight at the end, or NULL */
+	struct node_warnings warnings;  /* in the history's arena */
+	struct first_error first_error; /* on the stderr of any node */
+	struct mishap mishap;           /* in the history's arena */
+	struct protocol protocol;       /* the nodes' violations of the protocol */
+	struct claims claims;           /* a broken one has ended the run: the results have nothing else */
+	const struct value *storm;      /* a message storm has ended the run: the same holds; NULL: none has */
+	enum run_cut cut;               /* the same again, and the verdict is unknown */
+	uint64_t late;                  /* replies to closed clients that were excused, since faults may stall nodes */
+	const char *in_flight;          /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */

@@ -2,6 +2,7 @@
 #include "closing.h"
 
 #include <ctype.h>
+#include <err.h>
 #include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
@@ -16,6 +17,7 @@ static struct closing {
 	int window_start;          /* so many lines may scroll out of the window */
 	struct screen code, paths; /* of a screen whose beginning has been printed */
 	bool is_stored;            /* `eddy why` has that screen */
+	struct buffer warnings;    /* for stderr, below that code */
 
 	struct screen_verdict verdict; /* without a word: there is none */
 	const char *title, *next;
@@ -168,10 +170,14 @@ print_part(struct screen *screen)
 static void
 print_code(int following)
 {
-	const int used = safe_output_lines() - closing.window_start + 1 + following + PROMPT_LINES;
+	const int warnings = height_of(SCREEN_REPLAY, buffer_string(&closing.warnings));
+	const int used = safe_output_lines() - closing.window_start + 1 + warnings + following + PROMPT_LINES;
 
 	screen_fit(&closing.code, screen_window_height(stdout) - used, closing.is_stored, stdout);
 	print_part(&closing.code);
+	fflush(stdout);
+	fputs(buffer_string(&closing.warnings), stderr);
+	buffer_free(&closing.warnings);
 }
 
 void
@@ -217,6 +223,37 @@ void
 closing_show_whole(const struct screen *screen)
 {
 	show(screen, false);
+}
+
+/* ---- warnings ----------------------------------------------------------------------- */
+
+static bool
+has_waiting_code(void)
+{
+	return closing_is_open() && closing.code.lines.length > 0;
+}
+
+void
+closing_warn(const char *sentences)
+{
+	struct screen screen = {0};
+
+	if (!has_waiting_code()) {
+		warnx("%s", sentences);
+		return;
+	}
+	screen_add(&screen, SCREEN_SEEN, arena_printf(&closing.arena, "eddy: %s", sentences));
+	screen_write(&closing.warnings, &screen);
+	screen_free(&screen);
+}
+
+void
+closing_put_warnings(const char *lines)
+{
+	if (has_waiting_code())
+		buffer_append_string(&closing.warnings, lines);
+	else
+		fputs(lines, stderr);
 }
 
 /* ---- the end ------------------------------------------------------------------------ */

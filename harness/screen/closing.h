@@ -32,6 +32,10 @@ void closing_set_finding(const char *title, const char *next);
 /* Returns whether there is a next command. */
 bool closing_has_next(void);
 
+/* These print on stderr, but not into the middle of a screen: while code waits, so does their text. */
+void closing_warn(const char *sentences); /* as warnx(3) does */
+void closing_put_warnings(const char *lines);
+
 /* Prints lines that scripts expect at the very end. After a verdict they wait, and follow the next command. */
 void closing_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Prints all that has waited. */

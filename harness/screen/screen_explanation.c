@@ -131,6 +131,17 @@ extent_words(struct arena *arena, const struct explanation *e)
 	return extent;
 }
 
+/* For a request without a reply, the first line only adds the row to the title. */
+static const char *
+seen_below_title(const struct finding *finding)
+{
+	const char *seen = finding->seen;
+
+	if (finding->unanswered.way == UNANSWERED_NOT)
+		return seen;
+	return strchr(seen, '\n') != NULL ? strchr(seen, '\n') + 1 : NULL;
+}
+
 void
 screen_add_explanation(struct screen *screen, const struct explanation *e, const struct workload *workload)
 {
@@ -140,10 +151,10 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 
 	screen_add(screen, SCREEN_CAVEAT, e->caveat);
 	screen_add(screen, SCREEN_TITLE, e->finding.title);
-	screen_add(screen, SCREEN_SEEN, e->finding.seen);
+	screen_add(screen, SCREEN_SEEN, seen_below_title(&e->finding));
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
 	screen_add(screen, SCREEN_SUMMARY, e->finding.seen_says_all ? e->finding.seen : NULL);
-	if (e->finding.survived != NULL)
+	if (e->finding.survived != NULL && strstr(e->finding.title, e->finding.survived) == NULL)
 		screen_add(screen, SCREEN_GIST, words_join(&arena, e->finding.title, ", and ", e->finding.survived));
 	if (e->costs != NULL)
 		screen_add_costs(

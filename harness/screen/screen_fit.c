@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/source/code_listing.h"
 #include "screen.h"
 
 /* A function that is cut keeps at least so many lines on each side of the one that its step points at. */
@@ -29,6 +30,7 @@ struct fitting {
 	struct piece *pieces;
 	size_t piece_count;
 	bool is_stored;
+	bool has_mark[UCHAR_MAX + 1]; /* in the code of the screen that is being composed */
 };
 
 /* ---- the outline -------------------------------------------------------------------- */
@@ -85,11 +87,27 @@ has_code(const struct piece *p)
 
 /* ---- a screen with some of the pieces ------------------------------------------------- */
 
-static void
-add_lines(struct screen *to, const struct fitting *f, int start, int end)
+/* Returns the mark that a line explains, or 0. */
+static unsigned char
+explained_mark(const char *text)
 {
-	for (int i = start; i < end; i++)
-		screen_add_line(to, &f->lines[i]);
+	if (strncmp(text, CODE_LISTING_LEGEND, strlen(CODE_LISTING_LEGEND)) == 0)
+		return (unsigned char)text[strlen(CODE_LISTING_LEGEND)];
+	return strncmp(text, CODE_LISTING_DOT_LEGEND, strlen(CODE_LISTING_DOT_LEGEND)) == 0 ? '.' : 0;
+}
+
+/* It leaves out the legend of a mark that no line above has. */
+static void
+add_lines(struct screen *to, struct fitting *f, int start, int end)
+{
+	for (int i = start; i < end; i++) {
+		const char *text = f->lines[i].text, *bar = strchr(text, '|');
+
+		if (*text == ' ' && bar != NULL && bar >= text + 2)
+			f->has_mark[(unsigned char)bar[-2]] = true;
+		if (explained_mark(text) == 0 || f->has_mark[explained_mark(text)])
+			screen_add_line(to, &f->lines[i]);
+	}
 }
 
 /* A single line takes no more room than the note that it is missing. */
@@ -167,6 +185,7 @@ compose(struct fitting *f)
 	bool shows_code = false;
 	int next = 0;
 
+	memset(f->has_mark, 0, sizeof(f->has_mark));
 	screen_add_all(&screen, f->screen);
 	screen_remove(&screen, SCREEN_SOURCE);
 	for (struct piece *p = f->pieces; p < f->pieces + f->piece_count; p++) {

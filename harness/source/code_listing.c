@@ -180,7 +180,8 @@ write_lines(struct buffer *to, struct execution *x, const struct passage *p, str
 	}
 	piece->code_end = to->length;
 	if (has_callback)
-		buffer_printf(to, "The lines with %c are those of an inner function, and ran in another step of %s.\n",
+		buffer_printf(to,
+		    CODE_LISTING_LEGEND "%c are those of an inner function, and ran in another step of %s.\n",
 		    CALLBACK_MARK, trace_name(x->trace, p->episode->node));
 	return has_dot;
 }
@@ -323,7 +324,7 @@ code_listing_write(struct buffer *to, struct buffer *outline, struct execution *
 		piece.code = piece.anchor = to->length;
 		has_dot |= write_lines(to, x, p, &piece);
 		for (size_t k = 0; k < MIN(p->other_count, PASSAGE_OTHERS) && x->visit_count > 0; k++)
-			buffer_printf(to, "The lines with %c ran in another step: at %s %s.\n", other_marks[k],
+			buffer_printf(to, CODE_LISTING_LEGEND "%c ran in another step: at %s %s.\n", other_marks[k],
 			    trace_name(x->trace, p->others[k]->node), p->others[k]->occasion);
 		piece.end = to->length;
 		outline_passage(outline, x, p, i < needed ? "needed" : "function", to, piece);
@@ -338,7 +339,7 @@ code_listing_write(struct buffer *to, struct buffer *outline, struct execution *
 		    to, "A step was too long to watch it all, so lines without a star may have run, too.\n");
 	if (has_dot)
 		buffer_append_string(
-		    to, "A line with a dot has no code of its own, so eddy cannot tell whether it ran.\n");
+		    to, CODE_LISTING_DOT_LEGEND "has no code of its own, so eddy cannot tell whether it ran.\n");
 	write_numbers(outline, "note", to, piece_without_code(start, to->length));
 	buffer_append_string(outline, "\t\t\n");
 }

@@ -13,6 +13,10 @@
 
 #include "passage.h"
 
+/* A line that explains a mark begins with one of these. The mark follows the first. */
+#define CODE_LISTING_LEGEND     "The lines with "
+#define CODE_LISTING_DOT_LEGEND "A line with a dot "
+
 /*
  * Appends the passages to an empty buffer, each below a heading. `outline` gets a line for each piece of that text,
  *from which a screen chooses what fits. It has these fields, with tabs between them:

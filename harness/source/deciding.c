@@ -1,6 +1,8 @@
 /* Ranks the steps that bear on a failure, by the finding, the trail and the cause. */
 #include "deciding.h"
 
+#include "open_request.h"
+
 #define ROW_POINTS   4 /* that add_row() adds */
 #define NEWS_TYPES   3 /* that add_news() follows */
 #define OTHER_POINTS 32
@@ -90,6 +92,15 @@ deciding_unanswered(const struct explanation *e, int64_t *until_ns)
 		*until_ns = time_out != NULL ? time_out->time : INT64_MAX;
 		first = m;
 	}
+	if (first == NULL && e->finding.silent != NULL) {
+		const struct op *time_out =
+		    transcript_time_out(t, &t->rows[transcript_entry(t, e->finding.silent)->row]);
+
+		if (time_out == NULL) /* our runtime has given up, and that never waits */
+			return NULL;
+		*until_ns = time_out->time;
+		return e->finding.silent;
+	}
 	return first;
 }
 
@@ -132,6 +143,23 @@ add_accesses(struct choosing *c, struct deciding_point point)
 	c->adds_witnesses = false;
 }
 
+/* A timer may have been meant to answer a deferred request. */
+static void
+add_open_request(struct choosing *c, const struct finding_unanswered *u)
+{
+	const struct deciding_point arrival = {.kind = POINT_ARRIVAL,
+	    .message = u->request,
+	    .printed = c->e->finding.printed,
+	    .weight = WEIGHT_EXACT,
+	    .is_open = true};
+
+	insert(c, arrival);
+	if (u->cited != NULL)
+		add_row(c, transcript_entry(c->t, u->cited)->row, WEIGHT_TRAIL);
+	else if (u->way == UNANSWERED_DEFERRED && !is_passed_on(c->t->trace, u->request))
+		add(c, POINT_TIMER, u->request, WEIGHT_TRAIL);
+}
+
 static void
 add_exact(struct choosing *c)
 {
@@ -140,6 +168,10 @@ add_exact(struct choosing *c)
 	const struct trace_message *repeated = most_repeated(c->e);
 	const bool is_race = finding->printed != NULL && finding->fact != NULL && strcmp(finding->fact, "race") == 0;
 
+	if (finding->unanswered.request != NULL) {
+		add_open_request(c, &finding->unanswered);
+		return;
+	}
 	for (size_t i = finding->moment_count; i-- > 0;) {
 		const struct finding_moment *moment = &finding->moments[i];
 		const int node = moment->node != NULL ? trace_endpoint(c->t->trace, moment->node) : -1;
@@ -322,7 +354,7 @@ deciding_points(struct arena *arena, const struct explanation *e, size_t *count)
 	add_trail(&c, &e->trail);
 	if (e->cause != NULL)
 		add_parting(&c, &e->cause->parting);
-	if (answer != NULL && (e->trail.words == NULL || e->trail.was_kept))
+	if (answer != NULL && e->finding.unanswered.request == NULL && (e->trail.words == NULL || e->trail.was_kept))
 		add_writers(&c, answer);
 	c.adds_witnesses = true;
 	for (size_t i = e->slice.count; i-- > 0;)
@@ -340,7 +372,8 @@ deciding_episode(const struct episodes *all, struct deciding_point point)
 {
 	switch (point.kind) {
 	case POINT_ARRIVAL:
-		return episode_of_arrival(all, point.message);
+		return point.is_open ? open_request_episode(all, point.message, point.printed)
+				     : episode_of_arrival(all, point.message);
 	case POINT_SENDING:
 		return episode_of_sending(all, point.message);
 	case POINT_TIMER:

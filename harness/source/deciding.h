@@ -24,12 +24,16 @@ struct deciding_point {
 		WEIGHT_TRAIL, /* where the trail ends, or the run diverges from one that passes; what a stall repeats */
 		WEIGHT_EXACT, /* the failure is in this very step: a crash, a hang, a bad message, no reply */
 	} weight;
+	bool is_open;    /* the finding is that this request got no reply */
 	bool is_witness; /* it is an end of the finding, so the screen must show it */
 };
 
 /* Lists the points of an explanation in the arena, the heaviest first. */
 struct deciding_point *deciding_points(struct arena *, const struct explanation *, size_t *count);
-/* Returns the first witness that is a request without a reply in time, and when its client gave up. NULL: none is. */
+/*
+ * Returns the first witness that is a request without a reply in time, or else the request with which a node fell
+ * silent, and when its client gave up. NULL: there is none.
+ */
 const struct trace_message *deciding_unanswered(const struct explanation *, int64_t *until_ns);
 /* Returns POINT_ARRIVAL if a node has got the message, or else POINT_SENDING. */
 enum point_kind deciding_kind_of(const struct trace *, const struct trace_message *);

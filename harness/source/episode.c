@@ -187,11 +187,12 @@ anchor_at_any_wait(struct episode *e, struct execution *x)
 }
 
 /* A strand that begins after the arrival is the message's own, unless it answers another one. */
-struct episode
-episode_of_arrival(const struct episodes *all, const struct trace_message *m)
+static struct episode
+gather_arrival(const struct episodes *all, const struct trace_message *m, bool is_open)
 {
 	struct execution *x = all->execution;
-	const struct episode reply = episode_of_sending(all, transcript_entry(all->transcript, m)->reply);
+	const struct episode reply =
+	    episode_of_sending(all, is_open ? NULL : transcript_entry(all->transcript, m)->reply);
 	struct episode e = {
 	    .node = m->dest, .occasion = arena_printf(&x->arena, "after %s arrived", row_words(all, m))};
 	bool *taken = memory_zero(x->step_count + 1);
@@ -202,8 +203,8 @@ episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 		const bool is_own = request_of(all, strand) == m || (x->steps[strand->first_step].turn.after == m &&
 									!strand->is_lasting && strand->replies == 0);
 		const bool is_others = request_of(all, strand) != NULL && request_of(all, strand) != m;
-		const bool follows =
-		    x->steps[i].turn.after == m || (i <= reply.step && is_callback(all, &x->steps[i], taken));
+		const bool follows = x->steps[i].turn.after == m ||
+				     ((is_open || i <= reply.step) && is_callback(all, &x->steps[i], taken));
 
 		if (!is_own && (!follows || is_others))
 			continue;
@@ -224,6 +225,42 @@ episode_of_arrival(const struct episodes *all, const struct trace_message *m)
 	} else if (m == x->awaited && !e.is_stuck &&
 		   (e.anchor == NULL || e.anchor->is_routine || answers_another(all, &e))) {
 		anchor_at_any_wait(&e, x);
+	}
+	return e;
+}
+
+struct episode
+episode_of_arrival(const struct episodes *all, const struct trace_message *m)
+{
+	return gather_arrival(all, m, false);
+}
+
+/* Returns the first step of the strand that has read a message, if it has never gone on to another one. Otherwise 0. */
+static size_t
+last_reading(const struct execution *x, const struct trace_message *m)
+{
+	size_t first = 1;
+
+	while (first <= x->step_count && x->steps[first].turn.after != m)
+		first++;
+	for (size_t i = first; i <= x->step_count; i++)
+		if (x->steps[i].strand == x->steps[first].strand && x->steps[i].turn.after != NULL &&
+		    x->steps[i].turn.after != m)
+			return 0;
+	return first <= x->step_count ? first : 0;
+}
+
+/* If the strand that reads the input is stuck in the handler, the strands that it has started matter less. */
+struct episode
+episode_of_open_arrival(const struct episodes *all, const struct trace_message *m)
+{
+	struct execution *x = all->execution;
+	struct episode e = gather_arrival(all, m, true);
+	const size_t step = last_reading(x, m);
+
+	if (step != 0 && execution_wait(x->steps[step].strand) != NULL) {
+		anchor_at_wait(&e, x, x->steps[step].strand, execution_wait(x->steps[step].strand));
+		e.step = step;
 	}
 	return e;
 }
@@ -293,19 +330,36 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const c
 	return i > 0 ? episode_of_step(x, i) : (struct episode){0};
 }
 
-/* ---- data races ----------------------------------------------------------------------- */
+/* ---- reports of errors and data races ------------------------------------------------- */
 
-/* Returns whether a line of a report names a line of code, as in "main.go:16 +0x50". */
+/* Returns whether a line of a report names a line of code, as in "main.go:16 +0x50" or `"node.py", line 16`. */
 static bool
 names_line(const char *text, const struct code_line *line)
 {
 	const char *name = line->function->file->name;
 
-	for (const char *at = text; (at = strstr(at, name)) != NULL; at++)
-		if ((at == text || strchr("/ ", at[-1]) != NULL) && at[strlen(name)] == ':' &&
-		    strtol(at + strlen(name) + 1, NULL, 10) == line->number)
+	for (const char *at = text; (at = strstr(at, name)) != NULL; at++) {
+		const char *rest = at + strlen(name), *joint = *rest == ':' ? ":" : "\", line ";
+
+		if ((at == text || strchr("/ (\"\n", at[-1]) != NULL) && strncmp(rest, joint, strlen(joint)) == 0 &&
+		    strtol(rest + strlen(joint), NULL, 10) == line->number)
 			return true;
+	}
 	return false;
+}
+
+void
+episode_point_at_error(const struct execution *x, struct episode *e, const char *report)
+{
+	for (size_t i = e->count; i-- > 0;) {
+		if (!names_line(report, x->visits[e->visits[i]].line))
+			continue;
+		e->anchor = x->visits[e->visits[i]].line;
+		e->label = "is the line of the error above";
+		e->stack = NULL;
+		e->is_stuck = false;
+		return;
+	}
 }
 
 /* Returns the node's last step up to a time that has run the line which this text names. */

@@ -35,6 +35,8 @@ struct episode episode_of_sending(const struct episodes *, const struct trace_me
  * replied, that includes the callbacks of the requests that it has sent for it.
  */
 struct episode episode_of_arrival(const struct episodes *, const struct trace_message *);
+/* The same for a request that never got a reply, so that all those callbacks count. */
+struct episode episode_of_open_arrival(const struct episodes *, const struct trace_message *);
 /* Returns what its receiver ran next without a message. */
 struct episode episode_of_timer(const struct episodes *, const struct trace_message *);
 /*
@@ -48,6 +50,9 @@ struct episode episode_of_moment(const struct episodes *, int node, int64_t time
  * access is 1 or 2.
  */
 struct episode episode_of_race(const struct episodes *, int node, int64_t time_ns, const char *report, int access);
+
+/* Points an episode at the last of its lines that a node's report of an error names, if there is one. */
+void episode_point_at_error(const struct execution *, struct episode *, const char *report);
 
 struct episode_lines {
 	const struct code_line **items;

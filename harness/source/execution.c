@@ -99,6 +99,27 @@ execution_file(struct execution *x, const char *path)
 	return x->files = file;
 }
 
+static bool
+begins(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* Such a function has its head inside the attribute, which may have several lines. There is no code to read. */
+static bool
+is_derived(const struct code_file *file, int head)
+{
+	for (int number = MIN(head, file->count); number > 0; number--) {
+		const char *text = code_unindented(file->lines[number]);
+
+		if (begins(text, "#[derive"))
+			return number == head || strchr(text, ']') == NULL;
+		if (strpbrk(text, "({};") != NULL)
+			break;
+	}
+	return false;
+}
+
 struct code_line *
 execution_line(struct execution *x, const char *path, int64_t number, const char *name, int first)
 {
@@ -107,7 +128,7 @@ execution_line(struct execution *x, const char *path, int64_t number, const char
 	struct code_function *function = execution_object(x, key, sizeof(*function));
 	struct code_line *line;
 
-	if (number < 1 || number > file->count)
+	if (number < 1 || number > file->count || (function->file == NULL && is_derived(file, first)))
 		return NULL;
 	if (function->file == NULL)
 		*function =
@@ -140,12 +161,6 @@ code_indentation(const char *text)
 	for (; *text == ' ' || *text == '\t'; text++)
 		columns += *text == '\t' ? TAB_COLUMNS : 1;
 	return columns;
-}
-
-static bool
-begins(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 /* Returns whether an unindented line is empty, a comment or a directive. */
@@ -249,12 +264,6 @@ execution_is_codeless(const struct execution *x, const struct code_file *file, i
 }
 
 bool
-execution_is_generated(const struct code_line *line)
-{
-	return begins(code_unindented(line->function->file->lines[execution_head(line)]), "#[derive");
-}
-
-bool
 execution_is_plumbing(const struct code_line *line)
 {
 	return line->is_routine || line->function->is_helper;
@@ -315,6 +324,7 @@ execution_turn(struct execution *x, int node, struct code_turn turn)
 	turn.gaps = x->nodes[node].gaps;
 	x->nodes[node].gaps += !turn.is_watched;
 	x->nodes[node].turn = turn;
+	x->nodes[node].is_dispatching = false;
 }
 
 static struct code_step *
@@ -363,6 +373,8 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	x->visits[x->visit_count++] =
 	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL, depth};
 	step->end++;
+	if (x->nodes[strand->node].is_dispatching && step->handler == NULL)
+		step->handler = line->function;
 	number_map_add(&x->ran, key_of_run(strand->node, line), 0);
 	if (turn->after != NULL && trace_is_client(x->trace, turn->after->src) &&
 	    strcmp(turn->after->type, "init") != 0) {
@@ -375,6 +387,13 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 		step->turn.is_watched = turn->is_watched = false;
 		x->nodes[strand->node].gaps++;
 	}
+}
+
+void
+execution_defer(struct execution *x, struct strand *strand, const struct code_stack *stack)
+{
+	if (stack->count > 0 && current_step(x, strand)->deferral == NULL)
+		current_step(x, strand)->deferral = stack->frames[0];
 }
 
 void

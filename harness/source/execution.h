@@ -83,6 +83,10 @@ struct code_step {
 	struct strand *strand;
 	struct code_turn turn;
 	size_t first, end; /* among the visits */
+
+	/* Only on eddy's runtime; NULL: there is none. */
+	const struct code_function *handler; /* the first function that ran after the runtime had read a message */
+	const struct code_line *deferral;    /* the first line that called node_defer() */
 };
 
 struct code_sending {
@@ -104,6 +108,7 @@ struct code_node {
 	struct code_sending begun;   /* who wrote that */
 	size_t gaps;                 /* as in a turn, with the present one */
 	size_t state_step;           /* the number of its latest one (state_steps.h); 0: it has had none */
+	bool is_dispatching;         /* eddy's runtime has read a message in this turn */
 	size_t strays;               /* its lines that were no messages */
 	struct code_crash {
 		struct code_stack stack; /* empty: it has no frame of the user's */
@@ -126,6 +131,8 @@ struct execution {
 	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
 	bool is_stand_in;                    /* the program is the checked build of the one that has run */
+	bool needs_lines;                    /* the step that matters may send nothing, so stacks alone would miss it */
+	bool lacks_debugger;                 /* for the program's language */
 	bool watches_all;                    /* turns, up to the end of the replay */
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
@@ -145,7 +152,7 @@ void *execution_object(struct execution *, uint64_t key, size_t size);
 
 /* Returns a file. It has no lines if it cannot be read. */
 struct code_file *execution_file(struct execution *, const char *path);
-/* Returns a line, or NULL if its file cannot be read or is too short. */
+/* Returns a line, or NULL if its file cannot be read or is too short, or if a macro has derived its function. */
 struct code_line *execution_line(struct execution *, const char *path, int64_t number, const char *function, int first);
 /* Notes that a line has code of its own, so that eddy would see it run. Tell all such lines of a file, or none. */
 void execution_note_code(struct execution *, const char *path, int64_t number);
@@ -162,6 +169,8 @@ void execution_push(struct code_stack *, struct code_line *);
 void execution_turn(struct execution *, int node, struct code_turn);
 /* Notes that a strand runs a line. It copies `values`. The arguments are as in struct code_visit. */
 void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values, int64_t depth);
+/* Notes that a strand with this stack calls node_defer(). */
+void execution_defer(struct execution *, struct strand *, const struct code_stack *);
 /* Notes that a strand with this stack gets a fatal signal. A handler may turn it into another one, or survive it. */
 void execution_crash(struct execution *, struct strand *, const struct code_stack *);
 /* Notes that a strand with this stack ends its process. That is no news after a crash, or when main() has returned. */
@@ -194,8 +203,6 @@ int execution_head(const struct code_line *);
 int execution_end(const struct code_line *);
 /* Returns whether a line is routine, or a part of a helper. */
 bool execution_is_plumbing(const struct code_line *);
-/* Returns whether a macro has written its function, so that there is nothing to read. */
-bool execution_is_generated(const struct code_line *);
 /* Returns whether it has only brackets, or the head of its function. */
 bool execution_is_bare(const struct code_line *);
 /*

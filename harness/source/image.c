@@ -214,6 +214,7 @@ load(struct image *image, pid_t pid)
 	if ((image->hook = add_hook(image, "send_observed")) != 0) {
 		add_hook(image, "send_line"); /* a stop between two of the hook */
 		image->queue_hook = add_hook(image, "startup_queue_take");
+		image->defer_hook = add_hook(image, "node_defer");
 		image->turn_hook = add_hook(image, "node_turn");
 		image->receive_hook = add_hook(image, "node_receive");
 		image->free_hook = add_hook(image, "node_free");

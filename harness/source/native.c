@@ -188,7 +188,12 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		note_hook(image, t, node);
 	} else if (address == image->queue_hook) {
 		execution_queue(image->execution, node);
+	} else if (address == image->defer_hook) {
+		const struct code_stack stack = image_unwind(image, t, false);
+
+		execution_defer(image->execution, strand_of(image, t, node), &stack);
 	} else if (address == image->turn_hook || address == image->receive_hook) {
+		image->execution->nodes[node].is_dispatching = address == image->receive_hook;
 		image->uses_runtime = true;
 		n->is_checking = false;
 		c_watch_runtime(image, t, node, address == image->receive_hook);

@@ -38,6 +38,16 @@ is_distinctive(const struct execution *x, const struct code_line *line)
 	       (line->requests != x->requests || __builtin_popcountll(x->requests) < 2);
 }
 
+/* One function may handle all messages with the same lines. Then nothing tells it from plumbing. */
+static bool
+has_distinctive(const struct execution *x, const struct episode_lines *ran)
+{
+	for (size_t i = 0; i < ran->count; i++)
+		if (is_distinctive(x, ran->items[i]))
+			return true;
+	return false;
+}
+
 /* Every step runs the main loop. But it is the handler, too, if it does more for this step than to call one. */
 static bool
 is_shared(const struct execution *x, const struct episode_lines *ran, const struct code_function *f)
@@ -57,6 +67,12 @@ is_deep(const struct execution *x, const struct episode_lines *ran, const struct
 
 	return outer != NULL && (outer->caller != NULL || !is_shared(x, ran, outer->line->function) ||
 				    middle->line->function->is_routine);
+}
+
+static bool
+is_called_from_stack(const struct called *c)
+{
+	return c->caller != NULL && (c->caller->is_on_stack || is_called_from_stack(c->caller));
 }
 
 static struct passage
@@ -96,7 +112,8 @@ add_function(struct passages *step, struct passage new)
 
 /*
  * Returns the functions that a point has run, as yet without the point. An anchor that is not on the real stack is only
- * the last line that ran, perhaps in an encoder. Then the functions that init has not run come first.
+ * the last line that ran, perhaps in an encoder. Then the functions that init has not run come first. If it has run
+ * them all, those of the thread that sends come last.
  */
 static struct passages
 functions_of(struct execution *x, const struct episode *e, bool is_exact, bool is_first)
@@ -104,18 +121,20 @@ functions_of(struct execution *x, const struct episode *e, bool is_exact, bool i
 	const struct episode_lines ran = episode_lines(x, e);
 	const struct calls calls = calls_of(x, e);
 	const bool has_stack = episode_anchor_frame(e) != SIZE_MAX;
+	const bool lacks_handler = is_first && !has_distinctive(x, &ran);
 	struct passages step = {0}, routine = {0};
 
 	for (const struct called *c = calls.items; c < calls.items + calls.count; c++) {
 		const struct code_function *f = c->line->function;
 		const bool is_needed = c == calls.items && (is_first || is_exact || is_distinctive(x, c->line));
+		const bool is_last = f->is_routine && (!has_stack || (lacks_handler && is_called_from_stack(c)));
 		struct passage p = passage_of(c->line);
 
-		p.is_shared = !is_needed && !(e->is_stuck && c->is_on_stack) && is_shared(x, &ran, f);
+		p.is_shared = !is_needed && !(e->is_stuck && c->is_on_stack) && is_shared(x, &ran, f) &&
+			      (!lacks_handler || c->is_on_stack);
 		p.is_only_named = is_deep(x, &ran, c);
-		if (is_needed || (!f->is_copied && !execution_is_generated(c->line) &&
-				     (!p.is_shared || (is_first && c->is_on_stack))))
-			add_function(!has_stack && f->is_routine ? &routine : &step, p);
+		if (is_needed || (!f->is_copied && (!p.is_shared || (is_first && c->is_on_stack))))
+			add_function(is_last ? &routine : &step, p);
 	}
 	for (size_t i = 0; i < routine.count; i++)
 		add_function(&step, routine.items[i]);

@@ -122,7 +122,7 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	if (task != 0)
 		x->strand_word = "task";
 	probe_of(x, t->id)->jobs += task == 0 && strcmp(kind, "end") == 0;
-	if (strcmp(kind, "set") != 0 && strcmp(kind, "print") != 0)
+	if (strcmp(kind, "set") != 0 && strcmp(kind, "print") != 0 && strcmp(kind, "ran") != 0)
 		strand->stack = stack;
 	if (!x->nodes[node].turn.is_watched)
 		return;
@@ -185,9 +185,11 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 		probe_of(x, t->tracee->id)->readings = vclock_readings(t);
 	else if (strcmp(kind, "back") == 0)
 		vclock_set_readings(t, probe_of(x, t->tracee->id)->readings);
+	else if (strcmp(kind, "ask") == 0)
+		x->lacks_debugger = true;
 	else
 		note_event(x, t, node, event);
-	thread_answer(t, 0);
+	thread_answer(t, strcmp(kind, "ask") == 0 && x->needs_lines);
 	arena_free(&arena);
 }
 

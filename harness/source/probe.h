@@ -3,6 +3,8 @@
  * not exist: eddy answers the call, and the scheduler never sees it. Each write is one JSON array:
  *
  *	["line", TASK, STACK]        the first frame begins a line. The result 1 says to open the debugger there
+ *	["ran", TASK, STACK]         the same where no strand ever waits at a line, and there is no debugger
+ *	["ask"]                      the result 1 says that eddy needs "ran", however slow that is
  *	["set", TASK, STACK, TEXT]   the line of the first frame has changed these variables; "": unknown ones
  *	["at", TASK, STACK]          only the stack has changed; it is empty if it is unknown
  *	["end", TASK, []]            it has left the user's code, so its next job is another strand
@@ -36,7 +38,7 @@ void probe_forget(struct execution *, const struct thread *);
 void probe_prepare(struct execution *, struct thread *, int node);
 /* Returns whether a thread at STOP_CALL is calling eddy. */
 bool probe_is_calling(const struct thread *);
-/* Notes what such a call says, and answers it with 0. Only with `has_console` may it use eddy's terminal. */
+/* Notes what such a call says, and answers it. Only with `has_console` may it use eddy's terminal. */
 void probe_serve(struct execution *, struct thread *, int node, bool has_console);
 /* Notes that a thread writes these bytes to stdout, unless it has no probe, or that has told of them itself. */
 void probe_print(struct execution *, const struct thread *, const char *bytes, size_t length);

@@ -9,6 +9,7 @@
 
 #include "code_listing.h"
 #include "harness/cluster/compile/node_source.h"
+#include "harness/explain/finding_run.h"
 #include "harness/options/checked_options.h"
 #include "harness/os/file_read.h"
 #include "harness/os/status_line.h"
@@ -19,6 +20,7 @@
 #include "harness/source/state/state_rows.h"
 #include "harness/value/bisect.h"
 #include "image.h"
+#include "open_request.h"
 #include "row_code.h"
 #include "source_data.h"
 #include "source_replay.h"
@@ -248,8 +250,9 @@ finish_observing(struct source_replay *r)
 	if (!has_lines(p, map))
 		return;
 	source_data_put(map, &all);
+	open_request_put(map, x, &p->explanation->finding);
 	passages = passages_choose(&all, p->points, p->point_count);
-	if (passages.count > 0 && x->visit_count > 0)
+	if (passages.count > 0 && x->visit_count > 0 && !x->lacks_debugger)
 		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, passages.items[0].point));
 	code_listing_write(&listing, &outline, x, &passages);
 	value_put_string(&x->arena, map, "outline", value_string(&x->arena, words_take(&x->arena, &outline)));
@@ -432,6 +435,7 @@ source_attach(struct explanation *e, const struct value *source)
 	const struct value *senders = value_get(source, "senders");
 
 	e->source = source;
+	finding_name_handler(&e->finding, evidence_text(source, "handler"), evidence_text(source, "deferred-at"));
 	state_rows_attach(e, source);
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;

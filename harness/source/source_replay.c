@@ -291,6 +291,7 @@ observe(void)
 	x = &replay->execution;
 	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
 	x->is_stand_in = replay->is_stand_in;
+	x->needs_lines = replay->unanswered != NULL;
 	x->watches_all = replay->follower.watches_all;
 	observer = &watching;
 	replay->follower.tell = take_news;

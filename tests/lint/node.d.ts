@@ -3,6 +3,7 @@ declare const process: {
   argv: string[];
   exit(status: number): never;
   hrtime: { bigint(): bigint };
+  features: { inspector: boolean };
   env: Record<string, string | undefined>;
   on(event: "unhandledRejection", listener: (reason: unknown) => void): void;
   listenerCount(event: string): number;
@@ -21,7 +22,7 @@ declare module "fs" {
   function writeFileSync(descriptor: number, text: string): void;
   function readFileSync(path: string, options: { encoding: "utf8"; flag: string }): string;
   function readFileSync(path: string): Uint8Array;
-  function readSync(descriptor: number, room: Uint8Array, offset: number, length: number, position: null): number;
+  let readSync: (descriptor: number, room: Uint8Array, offset: number, length: number, position: null) => number;
   function mkdirSync(path: string, options: { recursive: boolean }): void;
   let writeSync: (descriptor: number, data: unknown) => number;
   function readdirSync(path: string): string[];
@@ -31,6 +32,14 @@ declare module "net" {
   class Socket {
     fd?: number;
     write(this: Socket, ...values: unknown[]): boolean;
+    push(this: Socket, ...values: unknown[]): boolean;
+  }
+}
+declare module "inspector" {
+  class Session {
+    connect(): void;
+    post(method: string, parameters?: object, answered?: (error: Error | null, answer: any) => void): void;
+    on(event: "Debugger.scriptParsed", listener: (event: { params: { url: string; scriptId: string } }) => void): void;
   }
 }
 declare module "module" {

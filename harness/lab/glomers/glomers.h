@@ -18,6 +18,7 @@
 
 #include "harness/check/ranks.h"
 #include "harness/lab/student/submission.h"
+#include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
 
 #define GLOMERS_PAGES "https://fly.io/dist-sys/"
@@ -137,8 +138,8 @@ bool glomers_is_beyond_repair(const struct value *results);
 bool glomers_has_too_many_messages(const struct glomers_run *);
 /* Returns whether it has, although the test has no bound on messages. */
 bool glomers_lacks_verdict(const struct challenge_test *, const struct glomers_run *);
-/* Returns how the run of a mark has ended, as words that follow "the test". */
-const char *glomers_verdict_words(const struct challenge_test *, const struct glomers_run *);
+/* Returns how the run of a mark has ended, as words that follow "the test". They may be in the arena. */
+const char *glomers_verdict_words(struct arena *, const struct challenge_test *, const struct glomers_run *);
 
 /* ---- glomers_findings.c ---- */
 
@@ -181,11 +182,11 @@ const struct value *glomers_ours_recall(const struct submission *, const struct 
 /* ---- glomers_explain.c ---- */
 
 /*
- * Prints why a valid run misses a bound of its case, or else why a node was ignored or clients timed out, and
- * returns whether any of that is so. Otherwise it explains the first failed operation if there are many, or else the
- * first error 13.
+ * Adds to an empty screen why a valid run misses a bound of its case, or else why a node was ignored or clients timed
+ * out, and returns whether any of that is so. Otherwise it explains the first failed operation if there are many, or
+ * else the first error 13.
  */
-bool glomers_explain(struct arena *, const struct test_case *, const struct glomers_run *);
+bool glomers_explain(struct arena *, const struct test_case *, const struct glomers_run *, struct screen *);
 
 /* ---- glomers_costs.c ---- */
 

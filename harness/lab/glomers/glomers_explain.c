@@ -14,7 +14,6 @@
 #include "harness/run/machine_stalls.h"
 #include "harness/run/store/output_file.h"
 #include "harness/scenario/stored_test.h"
-#include "harness/screen/closing.h"
 #include "harness/source/source.h"
 
 #define FEW_OK 0.75 /* of the operations */
@@ -85,14 +84,13 @@ keep_screen(struct screen *screen, struct explanation *e, const char *folder)
 }
 
 bool
-glomers_explain(struct arena *arena, const struct test_case *c, const struct glomers_run *run)
+glomers_explain(struct arena *arena, const struct test_case *c, const struct glomers_run *run, struct screen *screen)
 {
 	const struct figure *missed = glomers_first_missed(c, run->results);
 	const bool is_silent = has_silent_node(arena, run->results);
 	const bool fails_often = fails_often_in(run->results);
 	const char *latest = folder_path(arena, run->folder, "latest");
 	struct stored_run stored = {0};
-	struct screen screen = {0};
 	struct buffer error = {0};
 	struct explanation e;
 	bool is_read, told;
@@ -106,7 +104,7 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 
 		finding_printf(&e.finding, title, "The run is valid, but it misses a bound. %c%s.",
 		    toupper((unsigned char)*words), words + 1);
-		screen_add(&screen, SCREEN_GIST, arena_printf(arena, "The run misses a bound: %s", words));
+		screen_add(screen, SCREEN_GIST, arena_printf(arena, "The run misses a bound: %s", words));
 	}
 	if (is_read) {
 		const struct evidence evidence = stored_run_evidence(&stored);
@@ -118,15 +116,11 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 		if (missed != NULL || is_silent || fails_often)
 			e.caveat = machine_stalls_words(arena, machine_stalls_read(latest));
 		explanation_finish(&e);
-		add_source(&screen, &e, &stored, missed != NULL || is_silent ? latest : NULL);
-		screen_add_explanation(&screen, &e, stored.workload);
+		add_source(screen, &e, &stored, missed != NULL || is_silent ? latest : NULL);
+		screen_add_explanation(screen, &e, stored.workload);
 		if (missed != NULL || is_silent)
-			keep_screen(&screen, &e, latest);
-		putchar('\n');
-		closing_show(&screen);
-		closing_go_on();
+			keep_screen(screen, &e, latest);
 	}
-	screen_free(&screen);
 	explanation_free(&e);
 	stored_run_free(&stored);
 	buffer_free(&error);

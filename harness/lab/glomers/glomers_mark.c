@@ -86,7 +86,7 @@ static const char *
 outcome_words(struct arena *arena, const struct challenge_test *trial, const struct glomers_run *run)
 {
 	return arena_printf(arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "",
-	    glomers_verdict_words(trial, run));
+	    glomers_verdict_words(arena, trial, run));
 }
 
 /* Fills in all runs that the simulation can give. */
@@ -169,6 +169,17 @@ print_failure(const struct marking *m, const struct glomers_run *run)
 		return;
 	fputs(run->output, stdout);
 	closing_set_finding(submission_screen_title(s, run->folder), run->again);
+}
+
+/* The screen of a run with too many messages does not know the challenge's bound, so the last lines must tell it. */
+static void
+print_failed_mark(const struct marking *m, const struct mark *mark)
+{
+	const struct glomers_run *last = &mark->runs[mark->count - 1];
+
+	print_failure(m, last);
+	if (glomers_has_too_many_messages(last) && !mark->lacks_verdict)
+		closing_set_finding(mark->why, NULL);
 }
 
 static const char *
@@ -334,19 +345,19 @@ weigh_race(const struct marking *m, const struct challenge *challenge, const str
 }
 
 /*
- * Does the further tests, each with all jobs, and explains the gravest failure. If the challenge's own run
- * `is_explained`, only one of the first rank can be graver. Returns the folder of that search, or NULL.
+ * Does the further tests, each with all jobs. Returns the search with the gravest failure, which has no folder if there
+ * is none. If the challenge's own run `is_explained`, only one of the first rank can be graver.
  */
-static const char *
+static struct glomers_run
 search(const struct marking *m, const struct challenge *challenge, const struct mark *mark, bool is_explained)
 {
 	struct searching s = {.listed = findings_of(m->arena, mark)};
 
 	if (s.listed.count > 0 && s.listed.items[0].gravity == GRAVITY_CUT_OFF) /* nothing is graver */
-		return NULL;
+		return s.shown;
 	if (mark->runs[mark->count - 1].not_simulated != NULL) {
 		puts("\nThere are no further tests, since they need the simulation.");
-		return NULL;
+		return s.shown;
 	}
 	if (m->is_checked)
 		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
@@ -357,15 +368,19 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 			break;
 	if (s.race.folder != NULL)
 		weigh_race(m, challenge, mark, &s);
-	if (s.shown.folder == NULL || (is_explained && s.gravity > GRAVITY_FAILURE))
-		return NULL;
+	return is_explained && s.gravity > GRAVITY_FAILURE ? (struct glomers_run){0} : s.shown;
+}
+
+static void
+print_further_failure(const struct marking *m, const struct challenge *challenge, const struct glomers_run *run)
+{
+	closing_go_on();
 	closing_begin_window();
-	print_failure(m, &s.shown);
+	print_failure(m, run);
 	close_as_passed(m, challenge, ", but a further test has failed");
 	if (screen_window_height(stdout) == 0) /* for scripts */
 		closing_printf(
 		    "Challenge %s is passed, but a further test has found the failure above.\n", challenge->name);
-	return s.shown.folder;
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
@@ -465,6 +480,11 @@ print_figures(
 	if (mark->why == NULL && mark->runs[0].not_simulated == NULL)
 		puts("  Yours was simulated, too: computing takes no time, and threads hardly race. For real time add "
 		     "--real.");
+}
+
+static void
+print_paths(const struct challenge *challenge, const struct mark *mark)
+{
 	printf("\nDiagram  %s/latest/report.html", mark->runs[0].folder);
 	if (mark->why == NULL)
 		printf(" is written on request: %s", mark->runs[0].again);
@@ -474,6 +494,58 @@ print_figures(
 		    mark->runs[0].folder);
 }
 
+/* Prints a screen of glomers_explain(), unless it is empty, and frees it. */
+static void
+print_explanation(struct screen *screen)
+{
+	if (screen_has(screen, SCREEN_TITLE)) {
+		closing_go_on();
+		putchar('\n');
+		closing_show(screen);
+	}
+	screen_free(screen);
+}
+
+/*
+ * Prints the rest for a challenge whose runs are all valid. A terminal shows the end of the output. So there the
+ * explanation of a missed bound or a silent node comes behind the figures and the further tests.
+ */
+static void
+print_valid(
+    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const struct value *ours)
+{
+	const char *explained = NULL; /* the folder of that run */
+	struct glomers_run further = {0};
+	struct screen screen = {0};
+
+	for (int i = mark->count; i-- > 0 && explained == NULL;) {
+		if (glomers_explain(m->arena, challenge->marks[i].run, &mark->runs[i], &screen))
+			explained = mark->runs[i].folder;
+		if (explained == NULL || screen_window_height(stdout) == 0)
+			print_explanation(&screen);
+	}
+	closing_go_on();
+	fflush(stdout);
+	if (mark->why == NULL)
+		glomers_costs(m->arena, challenge, &mark->runs[0]);
+	print_figures(m, challenge, mark, ours);
+	if (!screen_has(&screen, SCREEN_NEXT)) /* that leads to the diagram, too */
+		print_paths(challenge, mark);
+	if (mark->why == NULL && m->entrant->search_s > 0)
+		further = search(m, challenge, mark, explained != NULL);
+	if (screen_has(&screen, SCREEN_TITLE))
+		closing_begin_window();
+	print_explanation(&screen);
+	if (explained != NULL && mark->why == NULL)
+		close_as_passed(m, challenge, ", with a warning");
+	if (further.folder != NULL) {
+		print_further_failure(m, challenge, &further);
+		explained = further.folder;
+	}
+	if (mark->why == NULL)
+		trim(m, challenge, explained != NULL ? explained : mark->runs[0].hung);
+}
+
 static bool
 mark_one(struct marking *m, const struct challenge *challenge)
 {
@@ -481,8 +553,7 @@ mark_one(struct marking *m, const struct challenge *challenge)
 	    glomers_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
 	const struct mark mark = mark_challenge(m, challenge, ours == NULL);
 	const struct glomers_run *last = &mark.runs[mark.count - 1];
-	const char *found, *further;
-	bool explained = false;
+	const char *found;
 
 	print_verdict(m, challenge, &mark);
 	if (last->timed_out || glomers_has_too_many_messages(last))
@@ -505,23 +576,11 @@ mark_one(struct marking *m, const struct challenge *challenge)
 			close_as_passed(m, challenge, " in real time, but not in the simulation");
 	}
 	if (!mark.valid) {
-		print_failure(m, last);
+		print_failed_mark(m, &mark);
 		print_lesser(m, &mark);
 		return false;
 	}
-	for (int i = mark.count; i-- > 0 && !explained;)
-		if ((explained = glomers_explain(m->arena, challenge->marks[i].run, &mark.runs[i])))
-			found = mark.runs[i].folder;
-	if (explained && mark.why == NULL)
-		close_as_passed(m, challenge, ", with a warning");
-	fflush(stdout);
-	if (mark.why == NULL)
-		glomers_costs(m->arena, challenge, &mark.runs[0]);
-	print_figures(m, challenge, &mark, ours);
-	if (mark.why == NULL && m->entrant->search_s > 0 && (further = search(m, challenge, &mark, explained)) != NULL)
-		found = further;
-	if (mark.why == NULL)
-		trim(m, challenge, found != NULL ? found : mark.runs[0].hung);
+	print_valid(m, challenge, &mark, ours);
 	return mark.why == NULL;
 }
 
@@ -546,7 +605,7 @@ print_one_of_several(
 	if (error_in_c != NULL)
 		c_review_print(m->entrant->submission, error_in_c);
 	else
-		print_failure(m, &mark->runs[mark->count - 1]);
+		print_failed_mark(m, mark);
 }
 
 /* A test that is not valid ends the challenges of its workload. A missed bound does not: the next has other bounds. */
@@ -751,7 +810,7 @@ glomers_mark(const struct entrant *e, const char *stage)
 		printf("\n%s", m.warnings);
 	fflush(stdout);
 	if (advice != NULL)
-		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
+		closing_warn(arena_printf(m.arena, CHECKED_OPTIONS_UNCHECKED "%s", advice));
 	for (int i = 0; passed && stage == NULL && i < glomers->count; i++)
 		if (m.locked[i])
 			glomers_trim(

@@ -52,8 +52,23 @@ glomers_lacks_verdict(const struct challenge_test *trial, const struct glomers_r
 	return glomers_has_too_many_messages(run) && !glomers_has_flag(trial->run, "--message-limit");
 }
 
+/* The figure is that of the operations up to the limit. */
+static const char *
+excess_words(struct arena *arena, const struct test_case *c, const struct value *results)
+{
+	const struct value *figure = value_get(value_get(results, "budget"), "msgs-per-op");
+	const char *words = "had far more messages than the bound allows";
+
+	for (size_t i = 0; figure != NULL && figure->type == VALUE_INT && i < c->figure_count; i++)
+		if (strcmp(c->figures[i].name, GLOMERS_MESSAGES) == 0)
+			return arena_printf(arena,
+			    "%s: about %lld between servers per operation, against a bound of %g", words,
+			    (long long)figure->integer, c->figures[i].bound);
+	return words;
+}
+
 const char *
-glomers_verdict_words(const struct challenge_test *trial, const struct glomers_run *run)
+glomers_verdict_words(struct arena *arena, const struct challenge_test *trial, const struct glomers_run *run)
 {
 	if (run->timed_out)
 		return "did not end in time (--stage-limit)";
@@ -62,6 +77,6 @@ glomers_verdict_words(const struct challenge_test *trial, const struct glomers_r
 	if (glomers_lacks_verdict(trial, run))
 		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
 	if (glomers_has_too_many_messages(run))
-		return "had far more messages than the bound allows";
+		return excess_words(arena, trial->run, run->results);
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
 }

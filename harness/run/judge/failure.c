@@ -14,6 +14,7 @@
 #include "harness/explain/signature.h"
 #include "harness/network/invariants.h"
 #include "harness/run/workload/workload.h"
+#include "no_reply.h"
 
 #define CAUSE_WORDS 8      /* how many words of an error message are compared */
 #define CAUSE_ENDS  ":,;(" /* characters that end the cause in an error message */
@@ -359,6 +360,10 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	if (run->crashed && run->leak == NULL && run->mishap.ending.kind != ENDING_NONE)
 		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
+		return;
+	for (size_t i = 0; i < evidence_length(no_reply_signature(run)); i++)
+		failure_add(failure, evidence_name(evidence_item(no_reply_signature(run), i)), "");
+	if (evidence_length(no_reply_signature(run)) > 0) /* the user has asked for this one */
 		return;
 	if (run->protocol.choice.fail_on != NULL && run->protocol.errors > 0) { /* the user has asked for this one */
 		add_protocol(failure, run);

@@ -279,7 +279,7 @@ inspection_learn(struct generator *g, const struct worker *worker, const struct 
 	if (op->type == OP_OK)
 		return;
 	in->silent = op->node;
-	in->unanswered = op->index;
+	in->unanswered = g->history->ops[g->history->count - 1].index; /* only the recorded copy has one */
 	if (op->type != OP_FAIL || op->timed_out || in->review.error_count == 0 || in->due < in->deadline)
 		in->next[worker->node] = in->asked;
 }

@@ -11,6 +11,7 @@
 #include "harness/run/workload/workload.h"
 #include "inspection.h"
 #include "judge.h"
+#include "no_reply.h"
 
 bool
 judge_may_stall(const struct test_options *options)
@@ -363,6 +364,7 @@ note_silence(struct run *run, const struct test_options *test)
 
 	if (silence == NULL)
 		return;
+	silence = words_join(arena, silence, ", and ", first_error_words(arena, &run->first_error));
 	replace_workload_result(run,
 	    check_with(arena, check_warn_first(arena, value_get(run->results, "workload"), RANKS_UNANSWERED, silence),
 		SILENCE_KEY, value_int(arena, first->index)));
@@ -388,6 +390,7 @@ void
 judge_further(struct run *run, const struct test_options *test, struct inspection *in)
 {
 	const char *chosen = test->check.choice.fail_on;
+	const struct check_options options = judge_options(test);
 	const bool was_behind =
 	    in->doubt != DOUBT_NONE || (in->has_failed && in->rounds > 0 && run->workload->generator.final.limit_s > 0);
 	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && was_behind && in->review.error_count == 0;
@@ -413,6 +416,7 @@ judge_further(struct run *run, const struct test_options *test, struct inspectio
 	if (run->verdict != VERDICT_INVALID)
 		replace_workload_result(
 		    run, rules_fail_on_warning(&run->history.arena, value_get(run->results, "workload"), chosen));
+	replace_workload_result(run, no_reply_judge(run, &options));
 }
 
 void

@@ -4,7 +4,7 @@
 
 #define PROBE "probe.cjs"
 
-extern const char javascript_probe_js[];
+extern const char javascript_lines_js[], javascript_probe_js[];
 
 static const char *
 load_probe(struct arena *arena, const char *folder, const char *old)
@@ -14,6 +14,6 @@ load_probe(struct arena *arena, const char *folder, const char *old)
 }
 
 const struct source_language javascript_language = {.interpreter = "*/bin/node*",
-    .probe = {{PROBE, javascript_probe_js}},
+    .probe = {{PROBE, javascript_probe_js}, {"lines.cjs", javascript_lines_js}},
     .variable = "NODE_OPTIONS",
     .load_probe = load_probe};

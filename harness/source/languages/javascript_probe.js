@@ -1,4 +1,4 @@
-// Tells eddy the stack at each write to stdout (harness/source/probe.h).
+// Tells eddy the stack at each write to stdout, and if it asks for them the lines that run (harness/source/probe.h).
 "use strict";
 
 const fs = require("fs");
@@ -7,6 +7,11 @@ const EDDY = 0x7edd0000;
 const FRAMES = 40;
 const FRAME = /^ +at (?:async )?(?:(.*?) \()?(?:file:\/\/)?(\/.*):(\d+):\d+\)?$/;
 const writeSync = fs.writeSync;
+
+/** @param {string} path or a URL */
+function isOwn(path) {
+  return /^(file:)?\//.test(path) && !path.includes(`${__dirname}/`) && !path.includes("/node_modules/");
+}
 
 /**
  * Returns the user's frames. It reads the text of a stack, since only that follows TypeScript's source maps.
@@ -19,7 +24,7 @@ function frames() {
   Error.stackTraceLimit = limit;
   return lines.flatMap((line) => {
     const [, name, path, number] = FRAME.exec(line) || [];
-    if (!path || path === __filename || path.includes("/node_modules/")) return [];
+    if (!path || !isOwn(path) || line.includes("(eval at ")) return [];
     return [[line.includes("file://") ? decodeURI(path) : path, Number(number), name || "<anonymous>", 0]];
   });
 }
@@ -41,3 +46,21 @@ socket.write = function (/** @type {unknown[]} */ ...args) {
   if (this.fd === 1) tell(args[0]);
   return write.apply(this, args);
 };
+
+function tellLine() {
+  writeSync(EDDY, JSON.stringify(["ran", 0, frames()]));
+}
+
+if (writeSync(EDDY, '["ask"]') === 1 && process.features.inspector) {
+  const noteInput = require(`${__dirname}/lines.cjs`).watchLines(isOwn, tellLine);
+  const { push } = socket;
+  const { readSync } = fs;
+  socket.push = function (/** @type {unknown[]} */ ...args) {
+    noteInput();
+    return push.apply(this, args);
+  };
+  fs.readSync = (...args) => {
+    noteInput();
+    return readSync(...args);
+  };
+}

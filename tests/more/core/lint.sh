@@ -92,14 +92,15 @@ each js node --check
 if command -v go >/dev/null; then
 	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
 	for files in "$scratch/*.go" tests/vtime/set.go tests/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
-		tests/labs/glomers/node.go tests/races/ids.go tests/source/echo.go tests/source/later.go; do
+		tests/labs/glomers/node.go tests/races/ids.go tests/source/echo.go tests/source/later.go \
+		tests/unanswered/forgets.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
 	done
 	cp -R workloads/lab-kit/go "$scratch/kit"
 	mkdir "$scratch/kit/solution"
 	cp tests/labs/helpers/node.go "$scratch/kit/solution"
 	check "go vet of the labs' helper" env -C "$scratch/kit" GOCACHE="$scratch/cache" go vet ./...
-	check 'gofmt' test -z "$(gofmt -l examples/libraries workloads tests/labs tests/races tests/source 2>&1)"
+	check 'gofmt' test -z "$(gofmt -l examples/libraries workloads tests/labs tests/races tests/source tests/unanswered 2>&1)"
 else
 	echo 'skipped the lint of .go: no go'
 fi

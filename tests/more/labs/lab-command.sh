@@ -47,7 +47,7 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
 answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
-answer 1 node.py 'an echo at n0 timed out' 'import helper' 'helper.run({"echo": print})'
+answer 1 node.py 'n0 never replied to an echo' 'import helper' 'helper.run({"echo": print})'
 answer 1 node.py 'malformed reply: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py 'used a service' 'import helper as h' \
 	'h.run({"echo": lambda s, b: h.reply(s, b, {**b, "type": "echo_ok"}), "ts_ok": print},' \

@@ -52,8 +52,7 @@ check 'a failure keeps its messages' test -s eddy-results/glomers/3c-test/latest
 check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
-check 'the first of many is explained' says 0 '^The first time-out without a fault: a broadcast at n0 timed out' \
-	in_python 3a tires
+check 'the first of many is explained' says 0 '^n0 never replied to a broadcast' in_python 3a tires
 check 'and the first of many errors' says 0 '^Many operations failed, such as this one: ' in_python 3a refuses
 check 'so is the first error 13' says 0 '^> .* error .code: 13, text: .oops' in_python 3a throws
 check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies

@@ -193,6 +193,12 @@ def test_an_exception_has_its_line():
         names_line(statement, "failed", words)
 
 
+def test_a_request_without_a_reply_is_shrunk():
+    said = outcome(echo_with("return;"))
+    contains(said["scenario"], "--fail-on no-reply")
+    equal((said["result"], said["title"], len(said["rows"])), ("failed", "n0 never replied to an echo", 1))
+
+
 def test_a_failure_has_the_warnings_of_the_helper():
     for statement, words in (
         ("helper.reply(src, body, { echo: helper.sleep(1) });", '"echo" is a promise'),

@@ -112,7 +112,7 @@ explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'finding: 
 check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
 explains kafka polls-late '' 'finding: polls passed over it' 'msg: 1} send_ok {offset: 0}' \
 	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2]]}}' '!timed out'
-explains broadcast final-read-hangs '--node-count 2' 'finding: The final read failed: a read at n1 timed out' \
+explains broadcast final-read-hangs '--node-count 2' 'finding: n1 never replied to a read' \
 	'n1 read no reply in 5.0 s' '!is missing at'
 
 # ---- a reply of the wrong form comes first
@@ -140,8 +140,8 @@ explains lin-kv right '--concurrency 2n --rate 5' 'finding: The run was too shor
 	'to: 4} error {code: 20' 'output: Invalid: the run was too short' '!promise was broken'
 explains txn-rw-register right '--rate 1 --time-limit 1' 'finding: no transaction depends on another one' 'n0 txn {' \
 	'output: Invalid: the run was too short'
-explains kafka no-handler '--time-limit 12' 'finding: No poll ever succeeded' "$whole" \
-	'n0 poll {offsets: {}} no reply in 5.0 s' '!n0 ->' '!too short' '!o transaction depends'
+explains kafka no-handler '--time-limit 12' 'finding: n0 never replied to a send' "$whole" \
+	'output: no poll ever succeeded' 'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' '!o transaction depends'
 explains txn-rw-register alone '--node-count 2 --rate 50' 'finding: stale read' \
 	'finding: This violates strict serializable.' "$whole" 'n0 txn {txn: [["w",9,1],' 'n1 txn' \
 	'txn_ok {txn: [["w",8,3],["r",9,null]]}' '!n0 -> n1'
@@ -155,13 +155,14 @@ contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability 
 explains g-counter same-cas-again "$contended" 'finding: Message storm' \
 	'n1 -> lin-kv cas {key: "sum", from: 0, to: 4,' 'error {code: 22, text: "current value 1 is not 0"}' \
 	'157 times' '!the same but for'
-explains g-counter drops-error "$contended" 'finding: an add at n1 timed out' 'n1 add {delta: 4} no reply' \
+explains g-counter drops-error "$contended" 'finding: n1 never replied to an add' 'n1 add {delta: 4} no reply' \
 	'n1 -> lin-kv cas' 'error {code: 22'
 explains g-counter never-creates '--latency 20' 'finding: Message storm' \
 	'create_if_not_exists: false} error {code: 20' '78 times'
 explains broadcast holds-lock \
 	'--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2 --minimise-budget 0' \
-	'finding: A node fails the liveness check' 'n1 -> n0 news {message: 4} no reply' \
+	'finding: a node fails the liveness check' 'finding.unanswered.open.type = "news"' \
+	'n1 -> n0 news {message: 4} no reply' \
 	'n0 -> n1 news {message: 3} no reply' '!recover'
 partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
 explains broadcast waits-for-peers "$partitions --availability total" 'finding: a broadcast at n0 timed out' \
@@ -770,8 +771,8 @@ explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latenc
 	'n1 read read_ok {value: 8}'
 explains g-counter gossips-once '--node-count 2' 'finding: returned 0 instead of 3' "$whole" \
 	'n0 add {delta: 3} add_ok' '!n0 -> n1'
-explains g-counter never-hears "$partitions --time-limit 1" 'finding: No read ever succeeded' 'n1 read no reply' \
-	'n1 -> lin-kv read {key: "sum"} error {code: 20'
+explains g-counter never-hears "$partitions --time-limit 1" 'finding: n0 never replied to a read' \
+	'n0 read no reply' 'n0 -> lin-kv read {key: "sum"} error {code: 20'
 explains broadcast sends-to-itself '--node-count 2' 'finding: Value 5 was acknowledged, but is missing at n0' \
 	'n1 -> n1 news {message: 5}'
 explains kafka renumbers '--rate 100 --key-count 1' 'finding: was reported at two offsets' \
@@ -785,8 +786,8 @@ explains unique-ids overflows '--node-count 1 --minimise-budget 0' \
 	'finding: was given out more than once' 'generate_ok {id: 3}' 'generate_ok {id: 0}' 'generate_ok {id: 1}'
 explains broadcast sends-nothing '--node-count 2' 'finding: Value 5 was acknowledged, but is missing at n0' \
 	'n1 -> n0 empty' '!empty {'
-explains txn-rw-register swallows '--availability total' 'finding: a txn at n0 timed out' 'no reply in 5.0 s' \
-	'failed to handle message: 7'
+explains txn-rw-register swallows '--availability total' 'finding: n0 never replied to a txn' \
+	'no reply in 5.0 s' 'failed to handle message: 7'
 explains kafka alone '--node-count 2 --rate 50' 'finding: both have offset 0' "$whole" \
 	'n1 send {key: "8", msg: 1} send_ok {offset: 0}' 'n0 send {key: "8", msg: 2} send_ok {offset: 0}' '!n0 ->' \
 	'!n1 ->'

@@ -50,10 +50,10 @@ check 'and passes over the others' weak --strict --graver-than unreplicated-writ
 check 'an unknown kind is refused' says 254 'expected one of .*unreplicated-write' weak --fail-on zero
 
 copy txn-rw-register "$reads_zero" 's/s->clock\+\+;/if (s->clock++ > 5) return;/'
-check 'a wrong read is not the reason for a hang' says 1 '^Too few operations succeeded' weak --as-maelstrom --availability total
+check 'a wrong read is not the reason for a hang' says 1 '^n. never replied to a txn' weak --as-maelstrom --availability total
 check 'so it is not explained' lacks '^n. answered a read'
-check 'nor is it if both fail the run' says 1 'still availability' weak --strict --availability total
-check 'then the hang is explained' has_line '^Too few operations succeeded'
+check 'nor is it if both fail the run' says 1 'still workload:no-reply-from-handler:txn' weak --strict --availability total
+check 'then the hang is explained' has_line '^n. never replied to a txn'
 
 copy g-counter 's/^\tnode_reply_type\(n, m, "add_ok"\);/& node_send(n, "nobody", json_pack("{s:s}", "type", "x"));/'
 for flag in --fail-on --graver-than; do

@@ -1,0 +1,28 @@
+# shellcheck shell=sh disable=SC2154 # variables of tests/lib.sh and tests/source/lib.sh
+#
+# What the tests of requests without a reply share. They work in $scratch, on copies of these programs.
+
+. tests/source/lib.sh
+cp "$root"/tests/unanswered/*.* .
+mkdir bin && ln -s "$eddy" bin/eddy # the length of its path must not break the lines
+export NO_COLOR=1 TERM=xterm PATH="$scratch/bin:$PATH"
+
+in_window() { python3 "$root/tests/terminal.py" 120x50 eddy "$@"; }
+
+# shows STATUS WORDS...: runs eddy in a window of 120 by 50, which must have room for all that it prints, and a prompt.
+shows() {
+	shows_status=$1
+	shift
+	rm -rf store
+	says "$shows_status" '^Next: ' in_window "$@" && cp "$said" shown || return
+	[ "$(grep -c -v '^eddy: ' shown)" -lt 50 ] || { cat shown && return 1; }
+}
+
+# explained CLAIM...: checks the explanation of the failure that was shown last.
+explained() {
+	folder=$(eddy why | sed -n 's,^Diagram  *\(.*\)/report.html$,\1,p')
+	python3 "$root/tests/more/verdicts/explained.py" "$folder/explanation.json" shown "$@" || { cat shown && return 1; }
+}
+
+# has_signature SIGNATURE: that of the scenario which the last simulation has saved.
+has_signature() { head -n 1 store/scenario-* | grep -x "# $1" || { cat store/scenario-* && return 1; }; }
