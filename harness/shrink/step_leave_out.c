@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ddmin.h"
+#include "harness/run/judge/no_reply.h"
 #include "harness/run/workload/workload.h"
 #include "memory.h"
 #include "shrink_steps.h"
@@ -245,8 +246,10 @@ bool
 shrinker_shrink_nodes(struct shrinker *m)
 {
 	const int *count = &m->now.parts.options.test.cluster.node_count;
-	const int least =
-	    failure_has(m->attempts.wanted, "liveness") || failure_has(m->attempts.wanted, "availability") ? 2 : 1;
+	const char *wanted = m->attempts.wanted;
+	const bool is_stall = failure_has(wanted, "liveness") || failure_has(wanted, "availability") ||
+			      failure_has(wanted, NO_REPLY_SIGNATURE);
+	const int least = is_stall ? 2 : 1;
 	bool any = false;
 
 	for (int node = *count - 1; node >= 0 && *count > least; node--)
