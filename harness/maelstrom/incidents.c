@@ -294,6 +294,7 @@ read_stderr(struct maelstrom_run *m, struct arena *arena, const char *node)
 		if (text.bytes[i] != '\n')
 			continue;
 		crash_report_take(&report, text.bytes + start, i - start);
+		first_error_take(&m->run.first_error, node, text.bytes + start, i - start);
 		remarks_add(
 		    &m->run.remarks, REMARK_PRINT, (struct remark_origin){.node = node}, text.bytes + start, i - start);
 		start = i + 1;

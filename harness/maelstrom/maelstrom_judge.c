@@ -1,6 +1,7 @@
 /* Judges a run of Maelstrom as `eddy test --as-maelstrom` would, but without asking the nodes anything more. */
 #include "harness/check/silence.h"
 #include "harness/check/unfinished_run.h"
+#include "harness/explain/words.h"
 #include "harness/run/judge/evasion.h"
 #include "harness/run/judge/judge.h"
 #include "harness/run/workload/workload.h"
@@ -50,7 +51,8 @@ maelstrom_run_complete(struct maelstrom_run *m, const struct value *results, boo
 		workload = with_violation(arena, workload, &protocol->entries[i]);
 	silence = silence_warning(arena, &m->run.history, &check, m->options.test.cluster.nodes, &unanswered);
 	if (silence != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed && m->log.cutoff_count == 0)
-		workload = check_warn(arena, workload, silence);
+		workload = check_warn(arena, workload,
+		    words_join(arena, silence, ", and ", first_error_words(arena, &m->run.first_error)));
 	results = check_with(arena, results, "workload", workload);
 	if (protocol->entry_count > 0)
 		results = check_with(
