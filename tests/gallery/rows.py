@@ -64,6 +64,10 @@ def words(text):
     return set(re.findall(r"-?\w+", text))
 
 
+def is_deadline(reply):
+    return reply.type == "error" and reply.body["code"] == 0 and reply.body["text"].startswith("no answer within ")
+
+
 class Explanation:
     def __init__(self, screen, data, run):
         self.screen, self.data, self.run = screen, data, run
@@ -141,7 +145,8 @@ class Explanation:
         if "inspection" in notes:
             assert op.get("inspection?") or op.get("survivors?"), "the note 'inspection' is false"
             notes.remove("inspection")
-        for note in self.due_notes(group):
+        is_given_up = first.reply and row.get("outcome") == "no reply"
+        for note in self.due_notes(group, is_given_up):
             assert note in notes, f"the note '{note}' is missing"
             notes.remove(note)
         if "repeats" in row:
@@ -152,7 +157,7 @@ class Explanation:
     def is_outcome(self, text, group, op, end):
         m = group[0]
         if m.reply:
-            return shows(text, m.reply)
+            return shows(text, m.reply) or (text == "no reply" and is_deadline(m.reply))
         if not m.arrivals:
             return text == (f"lost ({m.dropped})" if m.dropped else "still in flight")
         if text == "no direct reply":
@@ -175,11 +180,11 @@ class Explanation:
             return said[1] in (f"{waited:.0f}", f"{waited:.1f}")
         return text == "no reply" or (text == "no reply to its msg_id" and back)
 
-    def due_notes(self, group):
-        """Returns the notes that a row must have."""
-        m, reply = group[0], group[0].reply
+    def due_notes(self, group, is_given_up):
+        """Returns the notes that a row must have. One that `is_given_up` has only the runtime's error as its reply."""
+        m, reply = group[0], None if is_given_up else group[0].reply
         notes = {"forged": m.why == "lie", "timer": m.cause == "timer" and m.why != "lie"}
-        for prefix, messages in ("", group), ("reply ", [one.reply for one in group]):
+        for prefix, messages in ("", group), ("reply ", [reply and one.reply for one in group]):
             if messages[0] and len(messages[0].arrivals) > 1:
                 last = self.run.times[max(one.arrivals[-1] for one in messages)]
                 notes[f"{prefix}arrives {len(messages[0].arrivals)} times, last at {seconds(last)}"] = True
@@ -202,6 +207,9 @@ class Explanation:
             asked = [one for one in self.run.messages.values() if is_client(one.src) and one.dest == m.src and
                      one.arrivals and self.run.times[one.arrivals[0]] < (float(said[1][:-2]) - 0.001) * 1e9] if said[1] else []
             return not asked or (asked[-1].type == "init" and float(said[1][:-2]) <= round(m.time / 1e9, 3))
+        if said := re.fullmatch(r"the runtime's error 0 follows after ([\d.]+) (m?s)", note):
+            waited = (m.reply.time - self.run.times[m.arrivals[0]]) / (1e9 if said[2] == "s" else 1e6)
+            return is_deadline(m.reply) and said[1] in (f"{waited:.0f}", f"{waited:.1f}")
         if said := re.fullmatch(r"replaces (.*), which (\S+) wrote", note):
             value, writer = self.stored_before(m)
             return shows(said[1], value) and said[2] == writer != m.src and value != m.body.get("value")
@@ -272,6 +280,10 @@ class Explanation:
         seen = finding.get("seen", "")
         assert (unwrapped(f"{finding['title']} {seen}") in self.screen.finding or
                 unwrapped(seen) == self.screen.finding), "the finding is not as in JSON"
+        for node, number in re.findall(r"(\S+) answers nothing from row (\d+) on", seen):
+            request = self.requests(number)[0]
+            later = [m for m in run.messages.values() if m.src == node and m.place > request.arrivals[0]]
+            assert request.dest == node and all("in_reply_to" not in m.body or is_deadline(m) for m in later), "it answers"
         marked = {row.get("operation") for row in self.rows.values() if row["witness"]}
         for index in finding["witnesses"]:
             op = run.starts.get(index, run.history[index])
