@@ -196,7 +196,8 @@ def test_an_exception_has_its_line():
 def test_a_request_without_a_reply_is_shrunk():
     said = outcome(echo_with("return;"))
     contains(said["scenario"], "--fail-on no-reply")
-    equal((said["result"], said["title"], len(said["rows"])), ("failed", "n0 never replied to an echo", 1))
+    contains(said["title"], "n0 never replied to an echo (row 1)")
+    equal((said["result"], len(said["rows"])), ("failed", 1))
 
 
 def test_a_failure_has_the_warnings_of_the_helper():
