@@ -303,6 +303,7 @@ observe(void)
 	x = &replay->execution;
 	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
 	x->is_stand_in = replay->is_stand_in;
+	x->needs_lines = replay->unanswered != NULL;
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

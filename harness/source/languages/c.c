@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "copied_header.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/os/home.h"
 
@@ -66,7 +67,7 @@ is_library(const struct image *image, const char *path)
 	for (const char *const *file = library_files; *file != NULL; file++)
 		if (fnmatch(*file, rest, 0) == 0)
 			return true;
-	return false;
+	return copied_header_is_library(image->execution, path, c->program);
 }
 
 static bool
