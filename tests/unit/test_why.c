@@ -19,7 +19,7 @@ static const struct {
 } planted[] = {
     {"-w broadcast --node broken:broadcast-forgetful --node-count 3 --rate 30 --time-limit 3",
 	"Value 7 was acknowledged, but is missing at n2|n0 broadcast {message: 7} broadcast_ok|places: [7], entries: "
-	"[8]}"},
+	"[8], log: ["},
     {"-w broadcast --node broken:broadcast-once --node-count 5 --rate 40 --time-limit 8 --nemesis partition "
      "--nemesis-interval 1",
 	"missing at n0|n3 -> n0,n4 pass {message: 0} lost (partition)|17.999 s c14 -> n0 read read_ok {messages: [1,"},
@@ -33,7 +33,7 @@ static const struct {
 	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 at 1.406 s|share {post: 46}|reaches n2 at "
 	"1.396 s"},
     {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 --consistency-models prefix",
-	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]]} (caused by row 7; arrives at"},
+	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]], log: [|]} (caused by row 7; arrives at"},
     {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4",
 	"The final read at n1 still has it|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
     {"-w or-set --node broken:g-set-once --time-limit 10 --nemesis partition --nemesis-interval 2",
