@@ -36,7 +36,8 @@ class Screen:
         extents = list(re.finditer(EXTENT, output, re.M))
         assert extents, "there is no transcript"
         table, _, rest = output[extents[-1].end():].partition("\n\n")
-        self.finding = unwrapped(output[:extents[-1].start()].rstrip().rpartition("\n\n")[2])
+        above = output[:extents[-1].start()].rpartition("\n\n")[0]  # notes on variables may precede the extent
+        self.finding = unwrapped(above.rpartition("\n\n")[2])
         self.extent = unwrapped(extents[-1][0])
         self.rows = [Row(mark == ">", int(number or 0), time, unwrapped(PLACE.sub("", text)),
                          "".join(PLACE.findall(text)))
