@@ -2,3 +2,5 @@
 /^ {18}[^ ]/,/^( {0,17}[^ ]|$)/{
 /^ {18}/d
 }
+# The note on those that change in most steps.
+/^Only --transcript follows /d
