@@ -11,7 +11,7 @@
  * they have told it. So a part that lacks outdated entries carries a summary, for which its receiver takes over the
  * responsibility.
  *
- *	"everywhere"	all nodes have the sender's log before this place
+ *	"all"		all nodes have the sender's log before this place
  *	"summary"	what the program's summarise() has returned
  */
 #include <sys/param.h>
@@ -141,7 +141,7 @@ void
 forget_add_everywhere(struct node *n, json_t *body)
 {
 	if (forgetting_of(n) != NULL && node_count(n) > 2) /* two nodes keep no copies */
-		json_object_set_new_nocheck(body, "everywhere", json_integer(replication_of(n)->log->start));
+		json_object_set_new_nocheck(body, "all", json_integer(replication_of(n)->log->start));
 }
 
 void
@@ -150,7 +150,7 @@ forget_take_everywhere(struct node *n, int peer, const json_t *body)
 	struct entry_log *copy = link_of(n, peer)->copy;
 
 	if (forgetting_of(n) != NULL && copy != NULL)
-		entry_log_drop_before(copy, json_integer_value(json_object_get(body, "everywhere")));
+		entry_log_drop_before(copy, json_integer_value(json_object_get(body, "all")));
 }
 
 bool

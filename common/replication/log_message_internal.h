@@ -10,7 +10,7 @@
  *	"heartbeat"	true: the link was idle
  *	"has", "within"			between two spokes: see prefixes.c
  *	"feed"				between two spokes: see feeder.c
- *	"everywhere", "summary"		from a log that forgets: see forget.c
+ *	"all", "summary"		from a log that forgets: see forget.c
  *
  * Places mean something in one incarnation only. Of several acknowledgements the farthest counts, in whatever order
  * they arrive.
