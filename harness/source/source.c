@@ -20,6 +20,7 @@
 #include "harness/source/state/state_rows.h"
 #include "harness/value/bisect.h"
 #include "image.h"
+#include "memory.h"
 #include "open_request.h"
 #include "row_code.h"
 #include "source_data.h"
