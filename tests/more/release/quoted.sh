@@ -91,10 +91,11 @@ can_make() { # COMMAND
 
 # ---- all of them ------------------------------------------------------------
 
-# runs_here PAGE COMMAND
+# runs_here PAGE COMMAND. Those for a project's adapter run in tests/more/languages/adapters.sh.
 runs_here() {
 	[[ $1 == *.c ]] ||
-		[[ $tested_elsewhere != *" $1 "* && ! ${2%%#*} =~ \ [A-Z]{3,}([\ .]|$) && $2 != 'eddy lab'* ]]
+		[[ $tested_elsewhere != *" $1 "* && ! ${2%%#*} =~ \ [A-Z]{3,}([\ .]|$) && $2 != 'eddy lab'* &&
+			! $2 =~ \./adapter|ADAPTER_MODE ]]
 }
 
 # as_page NODE.c: prints the blocks of its first comment as Markdown.
