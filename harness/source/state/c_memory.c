@@ -8,13 +8,14 @@
 #include "harness/value/digest.h"
 
 /* glibc keeps the size of a chunk in the word before its block, with flags in the lowest bits. */
-#define WORD            8
-#define CHUNK_ALIGNMENT 16
-#define CHUNK_MIN       32
-#define CHUNK_MAX       ((uint64_t)1 << 36)
-#define FOLLOWS_USED    1
-#define IS_MAPPED       2
-#define FLAGS           7
+#define WORD              8
+#define CHUNK_ALIGNMENT   16
+#define MEMBER_OFFSET_MAX 512 /* so far eddy looks for the beginning of a block that a pointer leads into */
+#define CHUNK_MIN         32
+#define CHUNK_MAX         ((uint64_t)1 << 36)
+#define FOLLOWS_USED      1
+#define IS_MAPPED         2
+#define FLAGS             7
 
 /* The sanitizer has one byte for each word. It says how much of that is in use, or why nothing is. */
 #ifdef __aarch64__
@@ -217,6 +218,16 @@ c_memory_block(struct c_memory *m, uint64_t address)
 	return begins_block(m, address) ? sanitized_block(m, address) : (struct c_block){.kind = BLOCK_UNKNOWN};
 }
 
+/* The program's own number may look like the size of a chunk. Then the real block begins before it. */
+static bool
+may_be_inside(struct c_memory *m, uint64_t address)
+{
+	for (uint64_t back = CHUNK_ALIGNMENT; back <= MEMBER_OFFSET_MAX; back += CHUNK_ALIGNMENT)
+		if (rounded_size(m, address - back) > back)
+			return true;
+	return false;
+}
+
 struct c_block
 c_memory_block_around(struct c_memory *m, uint64_t address)
 {
@@ -224,6 +235,8 @@ c_memory_block_around(struct c_memory *m, uint64_t address)
 	const uint64_t word = address / WORD, reach = MIN(word, C_MEMORY_BYTES_MAX / WORD);
 	uint64_t start;
 
+	if (block.kind == BLOCK_ROUNDED && may_be_inside(m, address))
+		return (struct c_block){.kind = BLOCK_UNKNOWN};
 	if (block.kind != BLOCK_UNKNOWN || shadow_of(m, address) == -1)
 		return block;
 	start = WORD * (word - reach + c_memory_without(m, 0, word - reach + SHADOW_OFFSET, reach));

@@ -27,4 +27,5 @@ for compiler in gcc clang; do
 	done
 done
 agrees cc python
+check 'a number that looks like the size of a block' tests/oracle/oracle.py "$build/bin/eddy" binary 5583..5583
 finish
