@@ -122,7 +122,7 @@ is_of_name(char c)
 	return isalnum((unsigned char)c) || c == '_';
 }
 
-/* In a text a name is a whole word. Go and Rust put the strings of a binary side by side. */
+/* In a text a name is a whole word. Go and Rust put the strings of a binary side by side, but hardly any ends in _. */
 static bool
 is_named_at(const struct contents *file, const char *at, const char *name)
 {
@@ -131,7 +131,7 @@ is_named_at(const struct contents *file, const char *at, const char *name)
 	if (length > (size_t)(file->end - at) || memcmp(at, name, length) != 0)
 		return false;
 	if (!file->is_text)
-		return length >= BINARY_LEAST;
+		return length >= BINARY_LEAST && (at == file->begin || at[-1] != '_');
 	return (at == file->begin || !is_of_name(at[-1])) && (at + length == file->end || !is_of_name(at[length]));
 }
 

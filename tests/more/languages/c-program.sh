@@ -37,7 +37,7 @@ check 'so nothing is checked' lacks 'was checked'
 check 'and --checked is refused' says 254 'build it again' simulate ./node --checked
 rm other.c
 check 'a source is gone' says 0 'other.c is gone' simulate ./node
-check 'our own binary needs no compiler' says 0 '^Valid' env PATH= "$eddy" sim echo "${eddy%/*}/echo"
+check 'our own binary needs no compiler' says 0 '^Valid' env PATH= LIBRARY_PATH=/lib "$eddy" sim echo "${eddy%/*}/echo"
 check 'and gets no note' lacks '^eddy: [^[]'
 check '--checked says that it cannot check it' says 0 'checked has no effect' simulate "${eddy%/*}/echo" --checked
 
