@@ -368,7 +368,9 @@ search(const struct marking *m, const struct challenge *challenge, const struct 
 			break;
 	if (s.race.folder != NULL)
 		weigh_race(m, challenge, mark, &s);
-	return is_explained && s.gravity > GRAVITY_FAILURE ? (struct glomers_run){0} : s.shown;
+	if (is_explained && s.gravity > GRAVITY_FAILURE)
+		return (struct glomers_run){0};
+	return s.shown;
 }
 
 static void
