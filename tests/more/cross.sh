@@ -1,1 +1,0 @@
-ports/cross.sh
