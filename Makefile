@@ -95,8 +95,8 @@ nodes	  := $(basename $(sort $(notdir $(nodes_c))))
 algorithms_c := $(filter-out $(wildcard $(topics:%=%/*.c)),$(wildcard nodes/*/*.c $(topics:%=%/*/*.c)))
 broken	  := $(patsubst tests/broken/%.c,%,$(wildcard tests/broken/*.c))
 workloads := $(patsubst workloads/%/workload.c,%,$(wildcard workloads/*/workload.c))
-labs	  := $(patsubst tests/labs/%/node.c,%,$(wildcard tests/labs/*/node.c))
-fuzzers	  := $(patsubst tests/fuzz/%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
+labs	  := $(patsubst tests/programs/labs/%/node.c,%,$(wildcard tests/programs/labs/*/node.c))
+fuzzers	  := $(patsubst tests/tools/fuzz/%.c,%,$(wildcard tests/tools/fuzz/fuzz_*.c))
 benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 # The nodes that you have added or changed. eddy treats them like any source of yours.
 edited	  := $(filter %.c,$(shell cksum $(nodes_c) tests/broken/*.c | grep -v -x -F -f harness/make/shipped))
@@ -110,7 +110,7 @@ nodes_o	  := $(call object,$(nodes_c) $(wildcard tests/broken/*.c))
 harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c), \
 		$(wildcard harness/*/*.c harness/*/*/*.c harness/*/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
-harness_o += $(call object,$(labs:%=tests/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
+harness_o += $(call object,$(labs:%=tests/programs/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
 harness_o += $(patsubst %,$(BUILD)/gen/%.o,gdb_jansson_py python_loader_py python_probe_py python_state_py \
 	javascript_lines_js javascript_probe_js play_html)
 
@@ -242,7 +242,7 @@ $(nodes_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(precompiled)
 	$(build_node)
 
 # The reference of a lab is written like a student's node.c.
-$(BUILD)/obj/tests/labs/%.o $(BUILD)/fuzz/obj/tests/labs/%.o: \
+$(BUILD)/obj/tests/programs/labs/%.o $(BUILD)/fuzz/obj/tests/programs/labs/%.o: \
 	override CPPFLAGS += -Dnode_program=lab_$(call symbol,$(@D))
 
 .SECONDARY: $(patsubst %,$(BUILD)/gen/page_%.c,css html js) $(nodes:%=$(BUILD)/main/nodes/%.o) $(broken:%=$(BUILD)/main/broken/%.o)
@@ -331,7 +331,7 @@ $(BUILD)/test-deps: harness/make/deps.sh
 
 # Tests keep their objects, so a change of the libraries only links them again.
 unit_o	 := $(call object,$(wildcard tests/unit/*.c))
-replay_o := $(call object,$(wildcard tests/fuzz/*.c))
+replay_o := $(call object,$(wildcard tests/tools/fuzz/*.c))
 compile_test = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
 link_test    = $(CC) $(CFLAGS) $(test_linker) $(LDFLAGS) -o $@ $^ $(pkg_libs)
 
@@ -347,7 +347,7 @@ $(BUILD)/unit/%: $(BUILD)/obj/tests/unit/%.o $(BUILD)/libharness.a $(BUILD)/libc
 $(replay_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk
 	$(mkdir)
 	$(call say,CC,$<)$(compile_test)
-$(BUILD)/replay/%: $(BUILD)/obj/tests/fuzz/%.o $(BUILD)/obj/tests/fuzz/replay.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+$(BUILD)/replay/%: $(BUILD)/obj/tests/tools/fuzz/%.o $(BUILD)/obj/tests/tools/fuzz/replay.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
 	$(call say,LD,$@)$(link_test)
 
@@ -364,7 +364,7 @@ $(BUILD)/fuzz/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer-no-link,address,undefined -MMD -MP -c -o $@ $<
 $(BUILD)/fuzz/all.a: $(fuzz_o)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $^
-$(BUILD)/fuzz/%: tests/fuzz/%.c $(BUILD)/fuzz/all.a
+$(BUILD)/fuzz/%: tests/tools/fuzz/%.c $(BUILD)/fuzz/all.a
 	$(call say,CC,$<)$(fuzz_cc) -fsanitize=fuzzer,address,undefined $(test_linker) -MMD -MP -o $@ $< \
 	    $(BUILD)/fuzz/all.a $(pkg_libs)
 
@@ -382,13 +382,13 @@ programs_for = programs=$$(BUILD=$(BUILD) $(1) --programs) && $(MAKE) --no-print
 
 ## runs the quick tests; ONLY='PART...' runs some, here and in test-more, sanitize, soak and tidy
 test: all $(BUILD)/test-deps
-	+@$(call programs_for,tests/run.sh)
-	@BUILD=$(BUILD) tests/run.sh
+	+@$(call programs_for,tests/scripts/run.sh)
+	@BUILD=$(BUILD) tests/scripts/run.sh
 
 ## runs the tests that take longer, or need further packages or other languages
 test-more: all $(BUILD)/test-deps
-	+@$(call programs_for,tests/run.sh more)
-	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/run.sh more
+	+@$(call programs_for,tests/scripts/run.sh more)
+	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/scripts/run.sh more
 
 with_sanitizers = $(MAKE) BUILD=$(BUILD)/sanitize SAVINGS=yes \
 	CFLAGS='-O1 $(DEBUG_INFO) -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=undefined'
@@ -406,14 +406,14 @@ $(BUILD)/sanitize/broken/%: FORCE
 valgrind:
 	@./run.sh --deps valgrind >&2
 	@$(MAKE) BUILD=$(BUILD)/valgrind STATIC=no all
-	@BUILD=$(BUILD)/valgrind tests/valgrind/valgrind.sh
+	@BUILD=$(BUILD)/valgrind tests/scripts/valgrind/valgrind.sh
 
 ## runs the long tests, and continues where they stopped
 soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memory $(BUILD)/unit/test_out_of_memory \
 	$(BUILD)/unit/more_first_command
-	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/soak/soak.sh
+	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/scripts/soak/soak.sh
 
-# How tests/gallery/patches.sh builds an eddy with a planted bug. It optimises no more than for the right node.
+# How tests/tools/gallery/patches.sh builds an eddy with a planted bug. It optimises no more than for the right node.
 patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(if $(savings),-O1) $(LDFLAGS)' \
 	LIBRARIES='$(test_linker) $(pkg_libs)'
 
@@ -422,20 +422,20 @@ patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(if $(sa
 ## checks that eddy finds each planted bug
 gallery: all
 	@./run.sh --deps gallery >&2
-	@BUILD=$(BUILD) $(patching) tests/gallery/gallery.sh \
+	@BUILD=$(BUILD) $(patching) tests/tools/gallery/gallery.sh \
 	    $(if $(RUN),--run $(RUN) $(FLAGS),$(if $(TABLE),--table,$(if $(BRIEF),--brief)) $(NAME))
 
 # ONLY='PART...', or NAME='one another' for planted bugs, chooses some of it.
 ## regenerates all that a change has outdated; read the difference
 renew: all $(BUILD)/unit/test_raft_scenarios
 	@./run.sh --deps gallery >&2
-	@BUILD=$(BUILD) $(patching) tests/renew.sh $(NAME)
+	@BUILD=$(BUILD) $(patching) tests/tools/renew.sh $(NAME)
 
 # TLA2TOOLS names TLC. SEEDS=n for so many runs of each node.
 ## checks the specifications in TLA+, and runs of their nodes
 specs: all
 	@./run.sh --deps gallery >&2
-	@BUILD=$(BUILD) $(patching) tests/specs/specs.sh
+	@BUILD=$(BUILD) $(patching) tests/scripts/specs/specs.sh
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
 coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(nodes_c) $(algorithms_c) \
@@ -447,11 +447,11 @@ $(BUILD)/coverage/eddy: $(BUILD)/obj/harness/main.o $(coverage_o) $(BUILD)/libha
 	$(call say,LD,$@)$(link) --coverage
 ## lists the lines of nodes and algorithms that swarms never run
 coverage: all $(BUILD)/coverage/eddy
-	@BUILD=$(BUILD) tests/coverage/coverage.sh $(coverage_o)
+	@BUILD=$(BUILD) tests/tools/coverage/coverage.sh $(coverage_o)
 
 ## overloads eddy, and checks that nothing is lost unnoticed
 load: all
-	@BUILD=$(BUILD) tests/load/load.sh
+	@BUILD=$(BUILD) tests/scripts/load/load.sh
 
 ## measures speed and memory, and fails if a limit is missed; PARTS='...' runs some parts
 bench: all $(benches:%=$(BUILD)/bench/%)
@@ -475,18 +475,18 @@ arm64:
 
 ## tests the tracer on arm64, in an emulated machine
 test-arm: all
-	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/arm/traced.sh
+	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/scripts/arm/traced.sh
 
 ## checks that all programs compile and link for macOS
 check-macos:
-	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/more/ports/cross.sh aarch64-macos x86_64-macos
+	@BUILD=$(BUILD) MAKE='$(MAKE)' tests/scripts/more/ports/cross.sh aarch64-macos x86_64-macos
 
 # ---- upkeep --------------------------------------------------------------------
 
 ## runs the linters and the project's own rules
 tidy: all
 	@./run.sh --deps tidy >&2
-	@BUILD=$(BUILD) CC='$(CC)' TIDY_FLAGS='$(CPPFLAGS) $(pkg_cflags)' tests/lint/tidy.sh
+	@BUILD=$(BUILD) CC='$(CC)' TIDY_FLAGS='$(CPPFLAGS) $(pkg_cflags)' tests/tools/lint/tidy.sh
 
 ## renews only Raft's expected traces
 rewrite: all $(BUILD)/unit/test_raft_scenarios

@@ -93,8 +93,8 @@ jobs:
       - run: git archive HEAD | docker build -t eddy -f .devcontainer/Dockerfile -
       - name: Simulate a node in Go and one in Python
         run: |
-          docker run --rm -v "$PWD:/src" eddy sim -w broadcast --bin tests/labs/glomers/node.go -- broadcast
-          docker run --rm -v "$PWD:/src" eddy sim -w broadcast --bin tests/vtime/broadcast.py
+          docker run --rm -v "$PWD:/src" eddy sim -w broadcast --bin tests/programs/labs/glomers/node.go -- broadcast
+          docker run --rm -v "$PWD:/src" eddy sim -w broadcast --bin tests/programs/vtime/broadcast.py
       - run: docker save eddy | gzip >"eddy-image-$(uname -m).tar.gz"
         shell: bash
       - uses: actions/upload-artifact@v7

@@ -5,7 +5,7 @@
  * other: each incarnation gets new namespaces, and a new /tmp, /proc and /dev/pts.
  *
  * Python programs continue in a forked interpreter instead, so sandbox.py takes the same steps for them.
- * tests/more/labs/sandbox.sh holds both servers to the same guarantees.
+ * tests/scripts/more/labs/sandbox.sh holds both servers to the same guarantees.
  */
 #ifndef SANDBOX_SERVER_H
 #define SANDBOX_SERVER_H

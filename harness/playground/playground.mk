@@ -26,7 +26,7 @@ shown_c		:= $(sort $(nodes_c) $(algorithms_c) \
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
 wasm_own_o	:= $(call for_wasm,$(call object,$(wildcard harness/playground/*.c) $(editor_c)))
 wasm_nodes_o	:= $(call for_wasm,$(filter-out $(BUILD)/obj/common/checked/%,$(common_o)) $(nodes_o) \
-	$(call object,$(tutorial_c) $(labs:%=tests/labs/%/node.c)))
+	$(call object,$(tutorial_c) $(labs:%=tests/programs/labs/%/node.c)))
 wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BUILD)/gen/version.o \
 	$(call object,$(wildcard harness/os/portable/*.c)))
 wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm_harness_o))) $(wasm_libraries:.c=.o)
@@ -36,7 +36,7 @@ wasm_flags = -std=c11 $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. $(public:%=-I%
 	-include harness/playground/libc.h -include compat.h -ffp-contract=off
 wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$*),-O2,-Os) -MMD -MP -c -o $@ $<
 
-$(wasm)/obj/tests/labs/%.o: wasm_flags += -Dnode_program=lab_$(call symbol,$(@D))
+$(wasm)/obj/tests/programs/labs/%.o: wasm_flags += -Dnode_program=lab_$(call symbol,$(@D))
 $(toolchain_users:%=$(wasm)/%): $(BUILD)/gen/toolchain.h
 $(wasm)/obj/%.o: %.c $(wasm)/config.mk
 	$(mkdir)

@@ -12,7 +12,7 @@ to_job='JSON.stringify({ head: fs.readFileSync(0, "utf8"), request: "judge" })'
 
 "$eddy" sim $node --rate 50 --time-limit 3 --latency 10 --record "$folder/tasks.scenario" >"$folder/tasks.native"
 native=$(sed -n 's/^hash \([0-9a-f]*\).*/\1/p' "$folder/tasks.native")
-found=$("$nodejs" -p "$to_job" <"$folder/tasks.scenario" | timeout $hang_s "$nodejs" tests/more/pages/wasm.js "$folder" |
+found=$("$nodejs" -p "$to_job" <"$folder/tasks.scenario" | timeout $hang_s "$nodejs" tests/scripts/more/pages/wasm.js "$folder" |
 	tee "$folder/tasks.answer" | sed -n 's/.*\\"hash\\":\\"\([0-9a-f]*\).*/\1/p')
 
 if [ "${found:-none}" != "$native" ]; then

@@ -19,7 +19,7 @@
  * Assumes: the wall clocks agree, and every message arrives within the round in which it was sent.
  * At most f nodes crash, and they never come back. None crashes in the first 2 s, in which the
  * runtime may hold messages back (NODE_STARTUP_MS). Of eddy's random faults, only duplicates keep to
- * all that. So tests/more/nodes/floodset.sh goes through the ways in which two of four nodes can crash.
+ * all that. So tests/scripts/more/nodes/floodset.sh goes through the ways in which two of four nodes can crash.
  *
  * The lesson: f rounds are too few for f crashes. In each round, the only node that knows of the 0
  * passes it to one more node and dies. A third round spreads it to all:
@@ -264,7 +264,7 @@ static const struct option_spec options[] = {
 
 static const struct node_about about = {
     .workload = "consensus",
-    /* The swarm's kills restart nodes, and may hit all of them. tests/more/nodes/floodset.sh tries crashes instead. */
+    /* The swarm's kills restart nodes, and may hit all of them. The script named above tries crashes instead. */
     .faults = "duplicate",
     .always = true,
     .reach = {.latency_ms = 250, .random_ms = 10, .because = "every message must arrive within its round of 300 ms"},

@@ -30,7 +30,7 @@
  * script runs `eddy sim` with and without each technique, and prints the latencies in ms and the
  * messages for 100 requests:
  *
- *	$ tests/more/nodes/balancer.sh --table
+ *	$ tests/scripts/more/nodes/balancer.sh --table
  *	technique    median   p99  messages
  *	neither           2   166       161
  *	two-choices       2   109       163

@@ -11,9 +11,9 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
-. tests/emscripten.sh
+. tests/scripts/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
 parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source class sandbox messages"
@@ -260,10 +260,10 @@ simulated() { grep -q -e '^Valid' -e 'all valid' "$scratch/output" && sed -n 's/
 part_traced() (
 	heading "Traced programs"
 	# shellcheck source=/dev/null
-	. tests/vtime/lib.sh
+	. tests/programs/vtime/lib.sh
 	can_trace || exit 0
 	flags='-q --node-count 5 --rate 20 --nemesis partition'
-	sweep="-w broadcast --bin tests/vtime/broadcast.py --time-limit 20 --seeds 1..32 --jobs 1"
+	sweep="-w broadcast --bin tests/programs/vtime/broadcast.py --time-limit 20 --seeds 1..32 --jobs 1"
 	table "five nodes, processor time"
 	if is_installed python3; then
 		usage "$eddy" sim $flags $sweep
@@ -280,14 +280,14 @@ part_traced() (
 		row "${pair%:*}, a message" "$(calc %.0f "($(spent) - $short) * 1e6 / ($(simulated) - $few)")" us
 	done
 	command_line "$build/bin/eddy sim $flags $sweep"
-	command_line "$build/bin/eddy sim $flags -w g-set --time-limit 20 --bin SET  # and 120; the sets of tests/vtime/"
+	command_line "$build/bin/eddy sim $flags -w g-set --time-limit 20 --bin SET  # and 120; the sets of tests/programs/vtime/"
 )
 
 # shellcheck disable=SC2086,SC2154 # flags that are words; $etcd
 part_servers() (
 	heading "A real server"
 	# shellcheck source=/dev/null
-	. tests/vtime/lib.sh && . tests/vtime/servers.sh
+	. tests/programs/vtime/lib.sh && . tests/programs/vtime/servers.sh
 	can_trace && find_servers || exit 0
 	flags="-q $etcd --concurrency 2n --rate 20 --time-limit 30"
 	table "processor time"
@@ -310,7 +310,7 @@ more_processors() {
 part_processors() (
 	heading "Four simulated processors against one"
 	# shellcheck source=/dev/null
-	. tests/vtime/lib.sh && . tests/vtime/servers.sh
+	. tests/programs/vtime/lib.sh && . tests/programs/vtime/servers.sh
 	can_trace || exit 0
 	flags='-w g-set --node-count 5 --rate 20 --nemesis partition --time-limit 60'
 	load='--concurrency 2n --rate 20 --time-limit 20'
@@ -325,7 +325,7 @@ part_processors() (
 	fi
 	! find_postgres ||
 		more_processors PostgreSQL $postgres $load --consistency-models serializable -- --isolation serializable
-	command_line "$build/bin/eddy sim $flags --bin SET  # and with --processors 1; the sets of tests/vtime/"
+	command_line "$build/bin/eddy sim $flags --bin SET  # and with --processors 1; the sets of tests/programs/vtime/"
 	command_line "$build/bin/eddy sim $etcd $load  # and the other servers"
 )
 
@@ -543,13 +543,13 @@ part_costs() {
 }
 
 part_click() {
-	local click=(env PYTHONPATH=tests/more/pages tests/bench/click.py "$build") limit=100
+	local click=(env PYTHONPATH=tests/scripts/more/pages tests/bench/click.py "$build") limit=100
 
 	heading "A click"
 	./run.sh --deps pages >/dev/null 2>&1 || { echo "skipped: no Chromium with its driver" && return; }
 	table "from a click on Kill to its frame: five nodes, 60 s into the run"
 	row "\`lin-kv\` through \`eddy play\`" "$("${click[@]}" linked)" ms '<=' $limit
-	row "\`tests/search/raft.py\` through \`eddy play\`" "$("${click[@]}" python)" ms
+	row "\`tests/programs/search/raft.py\` through \`eddy play\`" "$("${click[@]}" python)" ms
 	if ./run.sh --deps playground >/dev/null 2>&1; then
 		row "\`lin-kv\` in the playground" "$(builds_playground >&2 && "${click[@]}" playground)" ms '<=' $limit
 	else
@@ -567,7 +567,7 @@ part_class() {
 	heading "A class"
 	table "$students solutions of the lab broadcast in Python, in sandboxes"
 	for student in $(seq $students); do
-		mkdir -p "$scratch/class/$student" && cp tests/labs/broadcast/{node.py,break-5.txt} "$scratch/class/$student"
+		mkdir -p "$scratch/class/$student" && cp tests/programs/labs/broadcast/{node.py,break-5.txt} "$scratch/class/$student"
 	done
 	"$eddy" lab grade "$scratch/class" --lab broadcast --seeds secret --jobs 2 --out "$scratch/marks" >"$scratch/output"
 	row "each is graded in" $(((SECONDS - began) / students)) s
@@ -591,8 +591,8 @@ part_sandbox() {
 	table "a solution of the lab broadcast: the median of $rounds pairs"
 	for language in py c; do
 		student=$scratch/sandbox-$language/student
-		mkdir -p "$student" && cp tests/labs/broadcast/break-5.txt tests/labs/*.h workloads/lab-kit/python/helper*.py "$student"
-		sed 's|"\.\./|"|' "tests/labs/broadcast/node.$language" >"$student/node.$language"
+		mkdir -p "$student" && cp tests/programs/labs/broadcast/break-5.txt tests/programs/labs/*.h workloads/lab-kit/python/helper*.py "$student"
+		sed 's|"\.\./|"|' "tests/programs/labs/broadcast/node.$language" >"$student/node.$language"
 		for _ in $(seq "$rounds"); do sandboxed --in "$student" "${lab[@]}"; done >"$scratch/pairs"
 		read -r ratio inside outside < <(median <"$scratch/pairs")
 		[ "$(wc -l <"$scratch/pairs")" -eq "$rounds" ] || ratio=

@@ -9,7 +9,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 seeds=${SEEDS:-5}
 
 flags="-w broadcast --node broadcast --node-count 25 --rate 100 --latency 100 --time-limit 20"

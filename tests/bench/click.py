@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Prints the milliseconds from a click on Kill to the frame that shows it, in Chromium: the median of several clicks.
 
-usage: PYTHONPATH=tests/more/pages tests/bench/click.py BUILD linked|python|playground
+usage: PYTHONPATH=tests/scripts/more/pages tests/bench/click.py BUILD linked|python|playground
 """
 
 import statistics
@@ -17,7 +17,7 @@ CLICKS = 9
 FLAGS = "-w lin-kv --node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200"
 PROGRAMS = {
     "linked": ["--node", "lin-kv", "--", "--data-dir", "disk"],
-    "python": ["--bin", str(ROOT / "tests/search/raft.py"), "--cooperative"],
+    "python": ["--bin", str(ROOT / "tests/programs/search/raft.py"), "--cooperative"],
 }
 
 # It starts when the browser gets the release of the button. A timer that is set in a frame fires after the painting.

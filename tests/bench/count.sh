@@ -9,7 +9,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 file=tests/bench/counts
 tolerance=5 # percent
 unset PYTHONUNBUFFERED

@@ -11,7 +11,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
 # So many clients keep up the load while some of them wait for their time-outs.
 flags=(--node-count 5 --concurrency 20n --rate 25 --latency 5)

@@ -18,7 +18,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
 flags=(--concurrency 4n --rate 50 --latency 5)
 kills=(--nemesis kill --nemesis-interval 3 -- --data-dir data)

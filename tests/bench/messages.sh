@@ -10,7 +10,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 repeat=${REPEAT:-5}
 jobs=${JOBS:-1}
 harness=${HARNESS:-test}

@@ -3,7 +3,7 @@
 # `make bench PARTS=minimise`: how small and how soon planted bugs are minimised, with default flags and two jobs.
 # Prints Markdown, and fails if a limit is missed. It takes about half an hour.
 #
-#	NAMES='NAME...'		only these bugs of tests/search/raft/ and tests/broken/; "python" is all of the first
+#	NAMES='NAME...'		only these bugs of tests/broken/raft/ and tests/broken/; "python" is all of the first
 #	JOBS=2			attempts at a time, which does not change the scenarios
 #
 # The times are those of a whole sweep of the failing seed, with its explanation. Whether anything more can be left out
@@ -13,8 +13,8 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 [ -n "${COMPILE:-}" ] || exec make -s bench-minimise # which builds, and comes back with the compiler's flags
-. tests/lib.sh
-. tests/gallery/patches.sh
+. tests/scripts/lib.sh
+. tests/tools/gallery/patches.sh
 . tests/bench/figures.sh
 python_flags=(-w lin-kv --cooperative --swarm --nemesis 'partition,kill,pause,loss,duplicate,slow')
 scenario=$scratch/scenario
@@ -66,9 +66,9 @@ measure() {
 }
 
 python_bug() {
-	patch_copies "$2" "$scratch/python" >&2 && cp tests/search/turns.py "$scratch/python/tests/search" &&
+	patch_copies "$2" "$scratch/python" >&2 && cp tests/programs/search/turns.py "$scratch/python/tests/programs/search" &&
 		measure "$build/bin/eddy" "${python_seeds[$1]:-1}" \
-			"$build/bin/eddy" sim "${python_flags[@]}" --bin "$scratch/python/tests/search/raft.py"
+			"$build/bin/eddy" sim "${python_flags[@]}" --bin "$scratch/python/tests/programs/search/raft.py"
 }
 
 gallery_bug() {
@@ -114,7 +114,7 @@ limits() {
 	fi
 }
 
-bug_table python 'Raft in Python' tests/search/raft/*.patch
+bug_table python 'Raft in Python' tests/broken/raft/*.patch
 bug_table gallery gallery tests/broken/*.patch
 echo
 table minimised

@@ -12,9 +12,9 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 unset PYTHONUNBUFFERED NODE_EXTRA_CA_CERTS # either gives the nodes work that is no part of the test
 rounds=${ROUNDS:-4}
 limit=1.25
@@ -77,10 +77,10 @@ row_python() { has python3 && simulated "traced Python" $flood --bin tests/bench
 
 row_node() { has node && simulated "traced Node.js" $flood --bin tests/bench/flood.js; }
 
-row_kills() { has python3 && simulated "a traced Raft in Python, with kills" $faults --bin tests/search/raft.py -- --data-dir data; }
+row_kills() { has python3 && simulated "a traced Raft in Python, with kills" $faults --bin tests/programs/search/raft.py -- --data-dir data; }
 
 row_cooperative() {
-	has python3 && simulated "the same Raft, cooperating" $faults --seeds 1..2 --cooperative --bin tests/search/raft.py -- --data-dir data
+	has python3 && simulated "the same Raft, cooperating" $faults --seeds 1..2 --cooperative --bin tests/programs/search/raft.py -- --data-dir data
 }
 
 row_linked() {
@@ -132,7 +132,7 @@ verdict() {
 # That commit simulated one processor. With more, Go wakes two idle threads for each message, and each stops once to
 # sleep again. In 3d these stops cost more than eddy has gained since.
 row_verdicts() {
-	has go && go build -o "$scratch/solver" tests/labs/glomers/node.go || return
+	has go && go build -o "$scratch/solver" tests/programs/labs/glomers/node.go || return
 	verdict 1.15 3d broadcast
 	verdict 0.95 5b kafka
 }

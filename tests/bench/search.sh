@@ -5,7 +5,7 @@
 #
 #	ROUNDS=3		ranges of seeds, which start at 1, 1000001, ...; the figures are their medians
 #	SEEDS=1000		seeds in a range; a bug that none of them shows is missed
-#	MUTANTS='DIR...'	folders of patches in place of tests/search/mutants
+#	MUTANTS='DIR...'	folders of patches in place of tests/broken/mutants
 #	NAMES='NAME...'		only these patches
 #	JOBS=1			seeds at a time; with more, the times include runs beyond the failing one
 #
@@ -17,13 +17,13 @@
 #	Breaks:		an execution in which the node breaks a promise
 #	Harmless:	why there is no such execution; the patch is then listed, and not counted
 #
-# The patches in tests/search/raft/ are for tests/search/raft.py, which runs once plain and once with claims.
+# The patches in tests/broken/raft/ are for tests/programs/search/raft.py, which runs once plain and once with claims.
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 [ -n "${COMPILE:-}" ] || exec make -s bench-search # which builds, and comes back with the compiler's flags
-. tests/lib.sh
-. tests/gallery/patches.sh
+. tests/scripts/lib.sh
+. tests/tools/gallery/patches.sh
 . tests/bench/figures.sh
 rounds=${ROUNDS:-3}
 seeds=${SEEDS:-1000}
@@ -104,9 +104,9 @@ mutant() {
 
 # python_bug PATCH [-- ARGUMENT]: measures a bug of the Raft in Python.
 python_bug() {
-	patch_copies "$1" "$scratch/python" >&2 && cp tests/search/turns.py "$scratch/python/tests/search" || return
-	broken=("$build/bin/eddy" "${python_flags[@]}" --bin "$scratch/python/tests/search/raft.py" "${@:2}")
-	right=("$build/bin/eddy" "${python_flags[@]}" --bin tests/search/raft.py "${@:2}")
+	patch_copies "$1" "$scratch/python" >&2 && cp tests/programs/search/turns.py "$scratch/python/tests/programs/search" || return
+	broken=("$build/bin/eddy" "${python_flags[@]}" --bin "$scratch/python/tests/programs/search/raft.py" "${@:2}")
+	right=("$build/bin/eddy" "${python_flags[@]}" --bin tests/programs/search/raft.py "${@:2}")
 	measure
 }
 
@@ -152,17 +152,17 @@ share() {
 
 echo "Runs and CPU seconds until a swarm finds a bug: medians of $rounds ranges of at most $seeds seeds."
 bug_table mutant
-for folder in ${MUTANTS:-tests/search/mutants}; do
+for folder in ${MUTANTS:-tests/broken/mutants}; do
 	for patch in "$folder"/*.patch; do
 		bug_row mutants mutant "$patch"
 	done
 done
 bug_table 'Raft in Python'
-for patch in tests/search/raft/*.patch; do
+for patch in tests/broken/raft/*.patch; do
 	bug_row plain python_bug "$patch"
 done
 bug_table 'Raft in Python, with claims'
-for patch in tests/search/raft/*.patch; do
+for patch in tests/broken/raft/*.patch; do
 	bug_row claims python_bug "$patch" -- --claims
 done
 echo

@@ -14,7 +14,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
 noise=(2 2 5)
 growth=(2 '' 1.5) # memory grows with the data

@@ -4,7 +4,7 @@
 
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+. tests/scripts/lib.sh
 . tests/bench/figures.sh
 export XDG_CACHE_HOME="$scratch/cache" GOCACHE="$scratch/go"
 
@@ -39,8 +39,8 @@ compare 'a node that is a part of eddy' "${broadcast[@]}" --node broken:broadcas
 bound=('<=' 1.25)
 compare 'a C file that is linked in' "${broadcast[@]}" --node tests/broken/broadcast-once.c
 compare 'a program in C' "${broadcast[@]}" --bin "$build/broken/broadcast-once"
-compare 'one in Python' "${broadcast[@]}" --latency 10 --seeds 1..50 --bin tests/vtime/broadcast.py -- --hasty
-! command -v go >/dev/null || compare 'one in Go' -w echo --time-limit 10 --bin tests/source/echo.go -- wrong
+compare 'one in Python' "${broadcast[@]}" --latency 10 --seeds 1..50 --bin tests/programs/vtime/broadcast.py -- --hasty
+! command -v go >/dev/null || compare 'one in Go' -w echo --time-limit 10 --bin tests/programs/source/echo.go -- wrong
 for command in "${commands[@]}"; do
 	command_line "$command"
 done

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables are those of tests/lib.sh
+# shellcheck shell=sh disable=SC2154 # the variables are those of tests/scripts/lib.sh
 #
 # For the scripts that need the playground. They may run at the same time, so they take turns to build it.
 

@@ -1,12 +1,13 @@
 #!/bin/sh
 #
 # Prints "GROUP SUITE PART" for each part that .ci/run has, and fails if a test belongs to no group.
-# A script in tests/more/GROUP/ belongs to that group. Any other part belongs to the first row below that matches it.
+# A script in tests/scripts/more/GROUP/ belongs to that group. Any other part belongs to the first row below that
+# matches it.
 
 set -u
-cd "$(dirname "$0")/.." || exit 1
-. tests/lib.sh
-. tests/parts.sh
+cd "$(dirname "$0")/../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
 
 # A group, a suite of .ci/run, and patterns as for ONLY.
 table() {
@@ -32,14 +33,14 @@ sanitized-nodes	sanitize	cases swarm
 END
 }
 
-rows_of_folders() { printf '%s\n' tests/more/*/*.sh | sed 's,^tests/more/\(.*\)/\(.*\)\.sh$,\1 test-more more/\2,'; }
+rows_of_folders() { printf '%s\n' tests/scripts/more/*/*.sh | sed 's,^tests/scripts/more/\(.*\)/\(.*\)\.sh$,\1 test-more more/\2,'; }
 
 parts_of() {
 	case $1 in
-	tidy) tests/lint/tidy.sh --list ;;
+	tidy) tests/tools/lint/tidy.sh --list ;;
 	run.sh) echo run.sh ;;
-	test-more) tests/run.sh more --list ;;
-	*) tests/run.sh --list ;;
+	test-more) tests/scripts/run.sh more --list ;;
+	*) tests/scripts/run.sh --list ;;
 	esac
 }
 
@@ -54,11 +55,11 @@ assign() {
 		grep -v -x -F -f "$scratch/taken" "$scratch/left" >"$scratch/rest"
 		mv "$scratch/rest" "$scratch/left"
 	done
-	sed "s,.*,The part & of $1 is in no group. Give it a row in tests/groups.sh.," "$scratch/left" >&3
+	sed "s,.*,The part & of $1 is in no group. Give it a row in tests/scripts/groups.sh.," "$scratch/left" >&3
 }
 
-find tests/more -type f -name '*.sh' | grep -v -x 'tests/more/[^/]*/[^/]*' |
-	sed 's,$, is in no group. Move it to tests/more/GROUP/.,' >"$scratch/errors"
+find tests/scripts/more -type f -name '*.sh' | grep -v -x 'tests/scripts/more/[^/]*/[^/]*' |
+	sed 's,$, is in no group. Move it to tests/scripts/more/GROUP/.,' >"$scratch/errors"
 for each in tidy run.sh test test-more sanitize portable; do
 	assign $each 3>>"$scratch/errors"
 done

@@ -13,7 +13,7 @@ export EDDY_DATE=2020-01-01 # or runs would depend on the day
 # Node.js takes three times as long to start if it has further certificates to load, and only npm needs them.
 export NPM_CERTIFICATES="${NODE_EXTRA_CA_CERTS:-${NPM_CERTIFICATES:-}}"
 unset NODE_EXTRA_CA_CERTS
-# A suite (tests/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
+# A suite (tests/scripts/parts.sh) sets TEST_OUT for the scripts that it runs, and removes it if it is interrupted.
 scratch=$(mktemp -d "${TEST_OUT:-${TMPDIR:-/tmp}}/eddy-test.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 project_root=$PWD
@@ -85,6 +85,15 @@ has_line() { grep -a -q -E -e "$1" "${2:-$said}" || { cat "${2:-$said}" && retur
 # lacks REGEX [FILE]: the file must be there, and no line may match.
 lacks() { expect 1 grep -a -E -e "$1" "${2:-$said}"; }
 
+# copy_paths FOLDER PATH...: copies these files and folders to the same paths below the folder, with their times.
+copy_paths() (
+	folder=$1
+	shift
+	for path; do
+		mkdir -p "$folder/${path%/*}" && cp -a "$path" "$folder/${path%/*}" || exit
+	done
+)
+
 # answers_init COMMAND...: this node must answer an init message.
 answers_init() {
 	echo '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}' | "$@" | grep init_ok
@@ -123,7 +132,7 @@ lacks_tracer() (
 	cd "$project_root" || exit
 	case $(uname -s -m) in 'Linux x86_64' | 'Linux aarch64') ;; *) exit 0 ;; esac
 	[ ! -d "$build/obj/harness/os/portable" ] || exit 0
-	[ -x "$scratch/.can-trace" ] || ${CC:-cc} -D_GNU_SOURCE -o "$scratch/.can-trace" tests/vtime/can_trace.c
+	[ -x "$scratch/.can-trace" ] || ${CC:-cc} -D_GNU_SOURCE -o "$scratch/.can-trace" tests/programs/vtime/can_trace.c
 	"$scratch/.can-trace"
 	[ $? -eq 1 ]
 )

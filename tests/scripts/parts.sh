@@ -1,7 +1,7 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the suites
+# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/scripts/lib.sh, and for the suites
 #
 # Runs the parts of a suite side by side, and tells what each one cost. `make test`, `make test-more`, `make tidy` and
-# `make soak` are such suites. Their scripts read this file after tests/lib.sh, and define:
+# `make soak` are such suites. Their scripts read this file after tests/scripts/lib.sh, and define:
 #
 #	list_parts	prints the name of each part, such as unit/test_raft. They start in this order
 #	part_KIND	runs a part whose name begins with KIND. The other words of the name are its arguments

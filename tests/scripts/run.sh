@@ -1,22 +1,22 @@
 #!/bin/sh
 #
 # `make test`: everything that needs nothing but a C compiler and eddy's own
-# libraries. `tests/run.sh more` is `make test-more`: what needs further packages
+# libraries. `tests/scripts/run.sh more` is `make test-more`: what needs further packages
 # or other languages. SEEDS=n sets the length of the sweeps, and FIRST_SEED=n (1)
 # where the swarms begin.
 #
-#	tests/run.sh [more] [PART...]			runs these parts, or all; tests/parts.sh says how to name them
-#	tests/run.sh [more] --list [PART...]		prints their names
-#	tests/run.sh [more] --programs [PART...]	installs what they need, and prints what make must build for them
+#	tests/scripts/run.sh [more] [PART...]			runs these parts, or all; tests/scripts/parts.sh says how to name them
+#	tests/scripts/run.sh [more] --list [PART...]		prints their names
+#	tests/scripts/run.sh [more] --programs [PART...]	installs what they need, and prints what make must build for them
 #
 # No test is decided by the clock: the length of each is a number of runs, and
 # limits of time are only for tests that hang. What this machine lacks is skipped
 # and named. The last line counts: N passed, N failed[, N skipped].
 
 set -u
-cd "$(dirname "$0")/.." || exit 1
-. tests/lib.sh
-. tests/parts.sh
+cd "$(dirname "$0")/../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
 eddy=$build/bin/eddy
 fuzz_runs=5000 # of each target ...
 fuzz_s=120     # ... or as many as a slow machine can do in so many seconds
@@ -54,7 +54,7 @@ part_unit() {
 
 # Repeats the stored inputs of a fuzz target: those it starts with, and those that once failed.
 part_corpus() {
-	check "inputs of $1" timeout -k 10 $hang_s "$build/replay/$1" tests/fuzz/corpus/"${1#fuzz_}"/*
+	check "inputs of $1" timeout -k 10 $hang_s "$build/replay/$1" tests/tools/fuzz/corpus/"${1#fuzz_}"/*
 	finish
 }
 
@@ -68,7 +68,7 @@ part_fuzz() {
 	mkdir -p "$build/crashes" "$scratch/new"
 	check "$1" "$build/fuzz/$1" -seed=1 -runs=$fuzz_runs -max_total_time=$fuzz_s -timeout=$hang_s \
 		-rss_limit_mb=4096 -close_fd_mask=3 -artifact_prefix="$build/crashes/$1-" "$scratch/new" \
-		"tests/fuzz/corpus/${1#fuzz_}"
+		"tests/tools/fuzz/corpus/${1#fuzz_}"
 	finish
 }
 
@@ -127,7 +127,7 @@ part_pages() {
 		finish
 		return
 	fi
-	tests/more/pages.py "$build"
+	tests/scripts/more/pages.py "$build"
 }
 
 # The same seed must give the same events.
@@ -148,18 +148,18 @@ part_determinism() {
 	finish
 }
 
-part_quick() { "tests/quick/$1.sh"; }
+part_quick() { "tests/scripts/quick/$1.sh"; }
 
-part_more() { env tests/more/*/"$1.sh"; }
+part_more() { env tests/scripts/more/*/"$1.sh"; }
 
-part_python_example() { tests/quick/readme.sh --python; }
+part_python_example() { tests/scripts/quick/readme.sh --python; }
 
-part_lab() { tests/labs/check.sh "$1"; }
+part_lab() { tests/programs/labs/check.sh "$1"; }
 
 # eddy must find a planted bug. SEEDS is meant for other sweeps, and must not shorten this one.
 part_planted() {
 	if command -v python3 >/dev/null; then
-		SEEDS='' tests/gallery/gallery.sh --brief "$1"
+		SEEDS='' tests/tools/gallery/gallery.sh --brief "$1"
 	else
 		echo "skipped the planted bug $1: no python3"
 		finish
@@ -180,9 +180,9 @@ workloads() { for file in workloads/*/cases; do basename "${file%/*}"; done; }
 # Parts that run in real time mostly wait, so they begin first.
 quick_parts() {
 	printf '%s\n' unit/test_run_real quick/cases real
-	named quick tests/quick/*.sh
+	named quick tests/scripts/quick/*.sh
 	named unit tests/unit/test_*.c
-	named corpus tests/fuzz/fuzz_*.c
+	named corpus tests/tools/fuzz/fuzz_*.c
 	echo determinism
 	workloads | sed 's,.*,cases/&\
 swarm/&,'
@@ -192,13 +192,13 @@ swarm/&,'
 more_parts() {
 	printf '%s\n' more/packages pages more/arm64 more/cross more/wasm more/playground more/play languages \
 		python-example unit/more_first_command more/races
-	named more tests/more/*/*.sh
+	named more tests/scripts/more/*/*.sh
 	named unit tests/unit/more_*.c
 	lab_names | sed 's,^,lab/,'
-	named fuzz tests/fuzz/fuzz_*.c
+	named fuzz tests/tools/fuzz/fuzz_*.c
 	workloads | sed 's,.*,cases/&\
 swarm/&,'
-	named planted tests/broken/*.patch tests/explore/* tests/search/mutants/*.patch
+	named planted tests/broken/*.patch tests/broken/explore/* tests/broken/mutants/*.patch
 }
 
 list_parts() { if [ -n "$suite" ]; then more_parts; else quick_parts; fi; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Derives the tables of the catalogue from the nodes' records, as `eddy list --json` prints them.
 
-    tests/catalogue.py EDDY     fails with the difference if a page is outdated; REWRITE=1 writes the pages
+    tests/tools/catalogue.py EDDY     fails with the difference if a page is outdated; REWRITE=1 writes the pages
 
 It runs in the root of the tree. The catalogue is nodes/README.md, and the README of each folder whose title is a topic.
 """

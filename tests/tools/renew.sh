@@ -8,39 +8,39 @@
 #	bench/simulated		the table of simulated figures in docs/reference/benchmarks.md
 #	unit|quick|more/NAME	each test in these folders that reads the variable REWRITE; make builds the unit tests
 #
-#	tests/renew.sh [--list] [PART...]
+#	tests/tools/renew.sh [--list] [PART...]
 #
 # A part is skipped if it has passed here before, and its sources have not changed since. SEEDS (2000) limits the sweeps.
 # tests/bench/counts is left out on purpose: it guards against slower code, so rewriting it must be a decision.
 
 set -u
-cd "$(dirname "$0")/.." || exit 1
-. tests/lib.sh
-. tests/parts.sh
-. tests/gallery/patches.sh
+cd "$(dirname "$0")/../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
+. tests/tools/gallery/patches.sh
 seeds=${SEEDS:-2000}
 stamps=$build/renew
 
 # ---- tests that rewrite what they compare with --------------------------------------
 
 part_unit() { REWRITE=1 check "$1" "$build/unit/$1"; finish; }
-part_quick() { SEEDS='' REWRITE=1 "tests/quick/$1.sh"; }
-part_more() { SEEDS='' REWRITE=1 env tests/more/*/"$1.sh"; }
+part_quick() { SEEDS='' REWRITE=1 "tests/scripts/quick/$1.sh"; }
+part_more() { SEEDS='' REWRITE=1 env tests/scripts/more/*/"$1.sh"; }
 part_bench() { check "$1" "tests/bench/$1.sh"; finish; }
-part_seed() { QUICK='' REWRITE=1 tests/gallery/gallery.sh --brief "$1"; }
+part_seed() { QUICK='' REWRITE=1 tests/tools/gallery/gallery.sh --brief "$1"; }
 
 # ---- bugs of the Raft in Python, with a scenario ------------------------------------
 
-is_explained() { tests/more/verdicts/causes.py "$build" "^Raft: $1\\.patch"; }
+is_explained() { tests/scripts/more/verdicts/causes.py "$build" "^Raft: $1\\.patch"; }
 
 # A scenario was written or shrunk with care, so it first gets other seeds. Only then does a swarm look for a new one.
 part_scenario() {
-	local patch=tests/search/raft/$1.patch scenario=tests/search/raft/$1.scenario seed
-	local broken=(--bin "$scratch/raft/tests/search/raft.py" --turn-limit 600)
+	local patch=tests/broken/raft/$1.patch scenario=tests/broken/raft/$1.scenario seed
+	local broken=(--bin "$scratch/raft/tests/programs/search/raft.py" --turn-limit 600)
 
-	tests/gallery/plant.py "$patch" || return
+	tests/tools/gallery/plant.py "$patch" || return
 	! is_explained "$1" >"$said" 2>&1 || { pass "$1 holds" && finish && return; }
-	patch_copies "$patch" "$scratch/raft" && cp tests/search/turns.py "$scratch/raft/tests/search" &&
+	patch_copies "$patch" "$scratch/raft" && cp tests/programs/search/turns.py "$scratch/raft/tests/programs/search" &&
 		cp "$scenario" "$scratch/old" || return
 	for seed in $(seq 100); do
 		sed "/^run /s/ --seed [0-9]*/ --seed $seed/" "$scratch/old" >"$scenario"
@@ -94,11 +94,11 @@ write_stamps() {
 # ---- all of them --------------------------------------------------------------------
 
 list_parts() {
-	grep -l -E '\$\{?REWRITE|"REWRITE"' tests/unit/*.c tests/quick/*.sh tests/more/*/*.sh |
-		sed 's,^tests/,,; s,/.*/,/,; s,\.[a-z]*$,,'
+	grep -l -E '\$\{?REWRITE|"REWRITE"' tests/unit/*.c tests/scripts/quick/*.sh tests/scripts/more/*/*.sh |
+		sed 's,^tests/,,; s,^scripts/,,; s,/.*/,/,; s,\.[a-z]*$,,'
 	echo bench/simulated
-	printf '%s\n' tests/search/raft/*.patch tests/broken/*.patch tests/search/mutants/*.patch |
-		sed 's,\.patch$,,; s,^tests/search/raft,scenario,; s,^tests/.*/,seed/,'
+	printf '%s\n' tests/broken/raft/*.patch tests/broken/*.patch tests/broken/mutants/*.patch |
+		sed 's,\.patch$,,; s,^tests/broken/raft,scenario,; s,^tests/.*/,seed/,'
 }
 
 write_table() {

@@ -34,7 +34,7 @@ has_choice(enum choice_kind kind)
 
 /* ---- planted faults ----------------------------------------------------------------- */
 
-/* The searches in tests/explore/, with arguments that repair the broken node, and with right nodes. */
+/* The searches in tests/broken/explore/, with arguments that repair the broken node, and with right nodes. */
 static const struct {
 	const char *file, *repair;
 	uint64_t states; /* the search finds the bug in fewer */
@@ -55,7 +55,7 @@ search_file(const char *file, const char *args, const char *node)
 	char path[128], line[1024];
 	FILE *stream;
 
-	snprintf(path, sizeof(path), "tests/explore/%s", file);
+	snprintf(path, sizeof(path), "tests/broken/explore/%s", file);
 	stream = fopen(path, "r");
 	assert_non_null(stream);
 	while (fgets(line, sizeof(line), stream) != NULL) {

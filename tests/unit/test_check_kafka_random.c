@@ -3,7 +3,7 @@
  * checker has judged them, and ours must agree.
  *
  * The file has a history on one line and its result on the next. It is the first argument, or
- * $RANDOM_KAFKA, or tests/random/kafka.edn. The test does not compare which cycle is shown, nor the
+ * $RANDOM_KAFKA, or tests/recorded/random/kafka.edn. The test does not compare which cycle is shown, nor the
  * order of equally bad errors.
  */
 #include <stdio.h>
@@ -13,7 +13,7 @@
 #include "value_help.h"
 #include "workloads/kafka/kafka.h"
 
-static const char *file_name = "tests/random/kafka.edn";
+static const char *file_name = "tests/recorded/random/kafka.edn";
 
 /* In that file, operations are plain maps. */
 static const struct value *

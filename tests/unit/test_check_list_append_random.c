@@ -14,7 +14,7 @@
  *
  * For some random histories there are results of Elle itself, and the checker must agree with them.
  * They are in a file with three lines for each history: options, history and result. The file is the
- * first argument, or $RANDOM_LIST_APPEND, or tests/random/list-append.edn.
+ * first argument, or $RANDOM_LIST_APPEND, or tests/recorded/random/list-append.edn.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -346,7 +346,7 @@ what_is_rejected_has_no_serial_order(void **state)
 
 #define JUDGED_MIN 90
 
-static const char *file_name = "tests/random/list-append.edn";
+static const char *file_name = "tests/recorded/random/list-append.edn";
 
 static void
 assert_judged(const char *options_text, const char *history_text, const char *result_text)

@@ -4,7 +4,7 @@
  * histories that Elle has judged.
  *
  * The latter are in a file with three lines for each history: options, history and result. The file is
- * the first argument, or $RANDOM_RW_REGISTER, or tests/random/rw-register.edn.
+ * the first argument, or $RANDOM_RW_REGISTER, or tests/recorded/random/rw-register.edn.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@
 #define TINY_HISTORIES   6000 /* for each model */
 #define TINY_TXNS        6
 
-static const char *file_name = "tests/random/rw-register.edn";
+static const char *file_name = "tests/recorded/random/rw-register.edn";
 
 static bool
 is_accepted(const struct made *made, const struct check_options *options)

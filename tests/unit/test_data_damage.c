@@ -191,7 +191,7 @@ test_store(void **state)
 	size_t replaced = 0, synced = 0, got;
 	char name[64];
 
-	assert_int_equal(sscanf(*state, "tests/data/%*[^/]/%63[^/]", name), 1);
+	assert_int_equal(sscanf(*state, "tests/recorded/data/%*[^/]/%63[^/]", name), 1);
 	program = registry_find(name);
 	find_option(*state);
 	random_seed(&chance, 1, *state, 0);
@@ -253,7 +253,7 @@ main(void)
 	glob_t found;
 	int failed;
 
-	if (glob("tests/data/*/*/n1.records", 0, NULL, &found) != 0)
+	if (glob("tests/recorded/data/*/*/n1.records", 0, NULL, &found) != 0)
 		return 1;
 	for (char **path = found.gl_pathv; *path != NULL && count < STORES_MAX; path++)
 		tests[count++] = (struct CMUnitTest){.name = *path, .test_func = test_store, .initial_state = *path};

@@ -1,6 +1,6 @@
 /*
  * What nodes have stored with --data-dir, in each format that there ever was,
- * is read by today's nodes: tests/data/FORMAT/NODE has the files of a cluster
+ * is read by today's nodes: tests/recorded/data/FORMAT/NODE has the files of a cluster
  * whose nodes were killed, and what its clients must be able to read. Today's
  * nodes are simulated over copies of the files.
  */
@@ -23,7 +23,7 @@
 #include "harness/run/workload/registry.h"
 #include "memory.h"
 
-#define STORES           "tests/data/*/*/expected.json"
+#define STORES           "tests/recorded/data/*/*/expected.json"
 #define STORES_MAX       1000
 #define STORED_NODES_MAX 8
 
@@ -258,7 +258,7 @@ copy_files(struct stored *c)
 
 	strlcpy(c->directory, "/tmp/test_data_formats.XXXXXX", sizeof(c->directory));
 	assert_non_null(mkdtemp(c->directory));
-	snprintf(command, sizeof(command), "cp tests/data/%s/*.records %s", c->name, c->directory);
+	snprintf(command, sizeof(command), "cp tests/recorded/data/%s/*.records %s", c->name, c->directory);
 	assert_int_equal(system(command), 0);
 }
 
@@ -302,7 +302,7 @@ open_cluster(struct stored *c, const char *name)
 	c->events.arg = c;
 	c->options.program = registry_find(strchr(name, '/') + 1);
 	assert_non_null(c->options.program);
-	snprintf(path, sizeof(path), "tests/data/%s/expected.json", name);
+	snprintf(path, sizeof(path), "tests/recorded/data/%s/expected.json", name);
 	c->expected = json_load_file(path, JSON_ALLOW_NUL, NULL);
 	option = json_string_value(json_object_get(c->expected, "option"));
 	if (option != NULL) {
@@ -399,7 +399,7 @@ main(void)
 	if (glob(STORES, 0, NULL, &found) != 0)
 		return 1;
 	for (; count < found.gl_pathc && count < STORES_MAX; count++) {
-		char *name = found.gl_pathv[count] + strlen("tests/data/");
+		char *name = found.gl_pathv[count] + strlen("tests/recorded/data/");
 
 		*strrchr(name, '/') = '\0';
 		tests[count] = (struct CMUnitTest){.name = name, .test_func = test_store, .initial_state = name};

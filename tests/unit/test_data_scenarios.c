@@ -1,6 +1,6 @@
 /*
  * Replays stored scenarios of every format of the file. They must have the same
- * verdict as when they were written. tests/data/FORMAT/scenarios/expected has a
+ * verdict as when they were written. tests/recorded/data/FORMAT/scenarios/expected has a
  * line for each: file, exit status, and what the report must show.
  */
 #include "harness/cli/sim/wanted.h"
@@ -9,7 +9,7 @@
 #include <glob.h>
 #include <stdio.h>
 
-#define EXPECTED  "tests/data/*/scenarios/expected"
+#define EXPECTED  "tests/recorded/data/*/scenarios/expected"
 #define WORD_SIZE 100
 
 static void

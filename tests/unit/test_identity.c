@@ -7,8 +7,8 @@
 #include "fake_host.h"
 #include "harness/run/workload/registry.h"
 
-#define NAMED   "tests/data/4/txn-list-append/n0.records" /* both end in an unfinished write */
-#define UNNAMED "tests/data/3/txn-list-append/n0.records"
+#define NAMED   "tests/recorded/data/4/txn-list-append/n0.records" /* both end in an unfinished write */
+#define UNNAMED "tests/recorded/data/3/txn-list-append/n0.records"
 #define OWNER   "txn-list-append"
 #define THREE   "['n0','n1','n2']"
 
@@ -208,7 +208,7 @@ another_cluster_or_node_is_refused(void **state)
 	    (struct start){.program = OWNER, .cluster = "['n0','n1','x']"}, "node_ids[2] is \"n2\", not \"x\"");
 	expect_refusal(
 	    (struct start){.program = OWNER, .cluster = "['n1','n0','n2']"}, "node_ids[0] is \"n0\", not \"n1\"");
-	copy_store("tests/data/4/txn-list-append/n1.records");
+	copy_store("tests/recorded/data/4/txn-list-append/n1.records");
 	expect_refusal((struct start){.program = OWNER}, "belongs to the node \"n1\", not \"n0\"");
 }
 

@@ -1,4 +1,6 @@
-/* TCP and UDP between two hosts, under the faults of the network. tests/vtime/socket_calls.c covers the calls. */
+/*
+ * TCP and UDP between two hosts, under the faults of the network. tests/programs/vtime/socket_calls.c covers the calls.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

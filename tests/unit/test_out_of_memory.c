@@ -42,7 +42,7 @@ static void *hooked_reallocarray(void *, size_t, size_t);
 
 #include <cmocka.h>
 
-#include "../fuzz/cluster.h"
+#include "../tools/fuzz/cluster.h"
 #include "harness/value/random.h"
 
 #define HANG_S    300 /* a run takes milliseconds */

@@ -1,4 +1,6 @@
-/* Where report.html opens, and which texts of an explanation it has. tests/more/pages.py tests it in a browser. */
+/*
+ * Where report.html opens, and which texts of an explanation it has. tests/scripts/more/pages.py tests it in a browser.
+ */
 #include "runs.h"
 
 #include "harness/cluster/claims.h"

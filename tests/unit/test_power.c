@@ -1,7 +1,7 @@
 /*
  * Random writes, truncations, syncs and pauses on one real file. A power failure must leave only bytes and a length
  * that the file has had since they were last saved, or zeros in place of an append.
- * tests/more/servers/disk.sh tests names, through the system calls.
+ * tests/scripts/more/servers/disk.sh tests names, through the system calls.
  */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -198,7 +198,7 @@ test_all_faults(void **state)
 		assert_true(verdict_of(value_get(run.results, "workload")) == VERDICT_VALID);
 		assert_int_equal(run.protocol.errors, 0);
 		for (int kind = 0; kind < FAULT_KINDS; kind++)
-			if (kind != FAULT_LIE) /* Raft does not withstand it: tests/more/nodes/lies.sh */
+			if (kind != FAULT_LIE) /* Raft does not withstand it: tests/scripts/more/nodes/lies.sh */
 				assert_true(acts(&run, faults[kind].start_f) > 1);
 		hashes[i] = run.hash;
 		run_free(&run);

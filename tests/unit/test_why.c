@@ -1,6 +1,6 @@
 /*
  * The finding and the rows of each planted bug, in a run that is not minimised. Each line of the table is a run of
- * `eddy sim`, and the texts that its explanation must have. tests/more/verdicts/causes.py tests the causes that
+ * `eddy sim`, and the texts that its explanation must have. tests/scripts/more/verdicts/causes.py tests the causes that
  * experiments find.
  */
 #include "runs.h"

@@ -8,7 +8,7 @@
 
 #include "common/json/decode.h"
 #include "harness/value/random.h"
-#include "tests/fuzz/wire_paths.h"
+#include "tests/tools/fuzz/wire_paths.h"
 
 #define LINES 20000
 

@@ -1,4 +1,7 @@
-/* Attacks leaders. Chances are in thousandths. They were tuned on the mistakes that tests/labs/lin-kv/proof lists. */
+/*
+ * Attacks leaders. Chances are in thousandths. They were tuned on the mistakes that tests/programs/labs/lin-kv/proof
+ * lists.
+ */
 #include "depose.h"
 
 #include <assert.h>

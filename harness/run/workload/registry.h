@@ -13,7 +13,7 @@ struct registered {
 
 /* Ends with a NULL name. */
 extern const struct registered registry[];
-/* The same for the references of labs, in tests/labs/. Their names begin with "lab:". */
+/* The same for the references of labs, in tests/programs/labs/. Their names begin with "lab:". */
 extern const struct registered registry_of_labs[];
 /* The names of those that the user has added or changed, each with a space on both sides. */
 extern const char registry_edited[];

@@ -13,7 +13,7 @@
 
 /* Students must not see the solutions of the labs. */
 static const char *const own_folders[] = {
-    "common/", "harness/", "workloads/", "build/gen/", "tests/labs/", "tests/unit/"};
+    "common/", "harness/", "workloads/", "build/gen/", "tests/programs/labs/", "tests/unit/"};
 
 /* The folders in which projects and package managers keep other people's code, and the files that people copy. */
 static const char *const library_folders[] = {"/vendor/", "/third_party/", "/third-party/", "/thirdparty/",

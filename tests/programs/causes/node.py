@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Nodes with everyday mistakes, for `eddy sim --cooperative`. The first argument names one; tests/causes/mistakes lists them."""
+"""Nodes with everyday mistakes, for `eddy sim --cooperative`. The first argument names one; tests/programs/causes/mistakes lists them."""
 import os
 import sys
 

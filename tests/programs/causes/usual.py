@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Nodes with the usual mistakes of first solutions, for tests/more/verdicts/explanations.sh. The first argument names one.
+"""Nodes with the usual mistakes of first solutions, for tests/scripts/more/verdicts/explanations.sh. The first argument names one.
 
 A handler is a generator: it yields (destination, body) and gets the answer. What it returns is the reply to its request.
 """

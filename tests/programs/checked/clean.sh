@@ -4,8 +4,8 @@
 # in C nor a warning. SEEDS=n sets the runs of each (3).
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='clean in the checked build: '
 eddy=$build/bin/eddy
 export XDG_CACHE_HOME="$scratch/cache"
@@ -22,7 +22,7 @@ is_clean() {
 # Prints the workload of a lab's folder.
 workload_of() { if [ -d "workloads/$1" ]; then echo "$1"; else echo "${1%-*}"; fi; }
 
-[ $# -gt 0 ] || set -- nodes/*.c nodes/*/*.c docs/tutorial/steps/*/*.c tests/labs/*/node.c
+[ $# -gt 0 ] || set -- nodes/*.c nodes/*/*.c docs/tutorial/steps/*/*.c tests/programs/labs/*/node.c
 for file; do
 	base=$(basename "$file" .c) folder=$(basename "${file%/*}")
 	case $file in

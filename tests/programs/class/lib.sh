@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # tests/lib.sh sets variables, and the tests use these
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/scripts/lib.sh sets variables, and the tests use these
 #
 # What the tests of classes share: a tiny lab in $lab, its untouched folder in $started, and its solution in $solved.
 

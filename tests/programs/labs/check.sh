@@ -1,13 +1,13 @@
 #!/bin/sh
 #
-# Checks each lab, or those that are named. tests/labs/LAB has its solution: the reference node.c with the planted
-# bugs, the answers, and repair.sed. Whatever takes many runs is only sampled, unless WHOLE=1 is set, as in `make soak`.
-# tests/labs/prove.sh measures the build stages.
+# Checks each lab, or those that are named. tests/programs/labs/LAB has its solution: the reference node.c with the
+# planted bugs, the answers, and repair.sed. Whatever takes many runs is only sampled, unless WHOLE=1 is set, as in
+# `make soak`. tests/programs/labs/prove.sh measures the build stages.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 
 # stages KIND: prints the numbers of the lab's stages of this kind, a regular expression.
 stages() { grep -E '^(build|break|judge|repair) ' "$folder/stages" | grep -n -E "^($1) " | cut -d : -f 1; }
@@ -34,7 +34,7 @@ check_sample() {
 	for stage in $(stages 'break|judge'); do
 		check "the answer to stage $stage passes" "$eddy" lab --in "$student" --stage "$stage"
 	done
-	check 'a sample of its proof' tests/labs/prove.sh --sample "$lab"
+	check 'a sample of its proof' tests/programs/labs/prove.sh --sample "$lab"
 }
 
 # shellcheck disable=SC2013 # numbers and names
@@ -47,7 +47,7 @@ check_whole() {
 		check "the reference passes with the secret $secret" "$eddy" lab --in "$student" --node "lab:$lab" --secret "$secret"
 	done
 	for stage in $(stages build); do
-		[ "$stage" -gt 1 ] || grep -q 'BUG_[A-Z_]* = 1\b' "tests/labs/$lab/node.c" || continue
+		[ "$stage" -gt 1 ] || grep -q 'BUG_[A-Z_]* = 1\b' "tests/programs/labs/$lab/node.c" || continue
 		check "bug $stage fails at its stage" fails_at "$stage" '' --in "$student" --node "lab:$lab" --bug "$stage" \
 			--minimise-budget 0
 	done

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # tests/lib.sh sets the variables
+# shellcheck shell=sh disable=SC2154 # tests/scripts/lib.sh sets the variables
 #
 # What the tests of labs share. It ends the script if there is no Python, which most labs need.
 
@@ -14,11 +14,11 @@ fails_at() {
 
 # solve LAB SUFFIX FOLDER: puts the solution into a student's folder.
 solve() {
-	for file in "tests/labs/$1/node.$2" "tests/labs/$1"/*-[0-9]*; do
+	for file in "tests/programs/labs/$1/node.$2" "tests/programs/labs/$1"/*-[0-9]*; do
 		[ ! -e "$file" ] || sed 's|"\.\./|"|' "$file" >"$3/${file##*/}"
 	done
-	[ "$2" != c ] || cp tests/labs/*.h "$3"
+	[ "$2" != c ] || cp tests/programs/labs/*.h "$3"
 	for file in "$3"/repair.*; do
-		[ ! -e "$file" ] || { sed -f "tests/labs/$1/repair.sed" "$file" >"$scratch/mended" && cp "$scratch/mended" "$file"; }
+		[ ! -e "$file" ] || { sed -f "tests/programs/labs/$1/repair.sed" "$file" >"$scratch/mended" && cp "$scratch/mended" "$file"; }
 	done
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
 #
 # prove.sh [--sample | --causes] [LAB [PATTERN]]: proves that the marks of a lab can be trusted, or those of all labs. Right
-# programs must never lose points, and each mistake may escape under at most 1 secret in 20. tests/labs/LAB/proof lists
-# the programs, and PATTERN picks some of its lines:
+# programs must never lose points, and each mistake may escape under at most 1 secret in 20.
+# tests/programs/labs/LAB/proof lists the programs, and PATTERN picks some of its lines:
 #
 #	right node.py                  it must get all points
 #	right node.py slow-timers      so must this variant
@@ -22,12 +22,12 @@
 # SECRETS (3) is the number of markings of each right program, and JOBS that of runs at a time.
 #
 # --sample is cheap: the first right program does one run of each line, and the first mistake is marked, once.
-# --causes marks each mistake once, and has tests/more/verdicts/causes.py check by replay what eddy says of it.
+# --causes marks each mistake once, and has tests/scripts/more/verdicts/causes.py check by replay what eddy says of it.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 sample=false causes=false
 [ "${1:-}" != --causes ] || { causes=true && shift; }
 [ "${1:-}" != --sample ] || { sample=true && shift; }
@@ -48,14 +48,14 @@ prepare() {
 	case $1 in
 	reference) linked="--node lab:$lab --bug $2" && return ;;
 	repair.*)
-		[ "$2" = - ] || sed -f "tests/labs/$lab/repair-$2.sed" "$folder/$1" >"$student/$1"
+		[ "$2" = - ] || sed -f "tests/programs/labs/$lab/repair-$2.sed" "$folder/$1" >"$student/$1"
 		return
 		;;
 	esac
 	solve "$lab" "$suffix" "$student"
 	[ "$2" != - ] || set -- "$1" ''
 	sed -e 's|"\.\./|"|' -e "s/^\(MISTAKE =\) \"\"/\1 \"$2\"/" -e "s/^\(#define MISTAKE  *\)\"\"/\1\"$2\"/" \
-		"tests/labs/$lab/$1" >"$student/node.$suffix"
+		"tests/programs/labs/$lab/$1" >"$student/node.$suffix"
 }
 
 # is_known FILE NAME: a misspelt name would change nothing.
@@ -64,11 +64,11 @@ is_known() {
 	reference) return 0 ;;
 	repair.*)
 		[ "$2" != - ] || return 0
-		sed -f "tests/labs/$lab/repair-$2.sed" "$folder/$1" >"$scratch/changed" && ! cmp -s "$scratch/changed" "$folder/$1"
+		sed -f "tests/programs/labs/$lab/repair-$2.sed" "$folder/$1" >"$scratch/changed" && ! cmp -s "$scratch/changed" "$folder/$1"
 		return
 		;;
 	esac
-	[ -e "tests/labs/$lab/$1" ] && { [ "$2" = - ] || cat "tests/labs/$lab/$1" tests/labs/*.h | grep -q -F "\"$2\""; }
+	[ -e "tests/programs/labs/$lab/$1" ] && { [ "$2" = - ] || cat "tests/programs/labs/$lab/$1" tests/programs/labs/*.h | grep -q -F "\"$2\""; }
 }
 
 # Prints a line "STAGE RUN SEEDS" for each line `run` of the stages that run a student's program.
@@ -86,7 +86,7 @@ measure() {
 	while [ $eighths -le $((${EFFORT:-8} * 8)) ]; do
 		for line in $(list_runs | awk -v stage="$1" '$1 == stage { print $2 ":" $3 }'); do
 			run=${line%:*} seeds=${line#*:}
-			focus=$(awk -v asked=focus -f tests/labs/escape.awk "$scratch/counts")
+			focus=$(awk -v asked=focus -f tests/programs/labs/escape.awk "$scratch/counts")
 			[ "${focus:-$run}" = "$run" ] || continue
 			done=$(awk -v run="$run" '$1 == run { sum += $4 } END { print sum + 0 }' "$scratch/counts")
 			more=$(((seeds * eighths + 7) / 8 - done))
@@ -95,17 +95,17 @@ measure() {
 			marks=$(mark --stage "$1" --run "$run" --rates $more --seeds "proof $eighths") ||
 				{ echo "$marks" && return 1; }
 			echo "$marks" | tr -d ,: | awk '$1 == "stage" { print $4, $6, $7, $9 }' >>"$scratch/counts"
-			awk -v asked=certain -f tests/labs/escape.awk "$scratch/counts" && return
+			awk -v asked=certain -f tests/programs/labs/escape.awk "$scratch/counts" && return
 		done
 		eighths=$((eighths * 2))
 	done
-	awk -f tests/labs/escape.awk "$scratch/counts"
+	awk -f tests/programs/labs/escape.awk "$scratch/counts"
 }
 
 # The cause must be true however far minimising has come in its time.
 has_true_cause() {
 	mark -v --stage "$1" --minimise-budget "${MINIMISE_S:-15}" >"$scratch/said"
-	[ $? -eq 1 ] && tests/more/verdicts/causes.py "$build" - <"$scratch/said"
+	[ $? -eq 1 ] && tests/scripts/more/verdicts/causes.py "$build" - <"$scratch/said"
 }
 
 prove_wrong() {
@@ -145,9 +145,9 @@ prove_right() {
 for folder in workloads/*/lab workloads/*/lab-*; do
 	lab=$(echo "$folder" | sed 's,workloads/,,; s,/lab,,')
 	# shellcheck disable=SC2254 # a pattern
-	case $lab in $wanted) [ -e "tests/labs/$lab/proof" ] || continue ;; *) continue ;; esac
+	case $lab in $wanted) [ -e "tests/programs/labs/$lab/proof" ] || continue ;; *) continue ;; esac
 	about="lab $lab: " mistakes=0 solutions=0
-	sed 's/#.*//' "tests/labs/$lab/proof" | grep -E -e "$pattern" >"$scratch/lines"
+	sed 's/#.*//' "tests/programs/labs/$lab/proof" | grep -E -e "$pattern" >"$scratch/lines"
 	while read -r kind file name stage <&3; do
 		if [ -z "$kind" ]; then
 			continue

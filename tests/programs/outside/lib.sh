@@ -1,9 +1,9 @@
-# shellcheck shell=sh disable=SC2154 # variables of tests/lib.sh and tests/vtime/lib.sh
+# shellcheck shell=sh disable=SC2154 # variables of tests/scripts/lib.sh and tests/programs/vtime/lib.sh
 #
 # What the tests of workloads outside the tree share. They read this file after
-# tests/vtime/lib.sh, and are then in $scratch, which has a copy of ./register.
+# tests/programs/vtime/lib.sh, and are then in $scratch, which has a copy of ./register.
 
-cp -R tests/outside/register "$scratch"
+cp -R tests/programs/outside/register "$scratch"
 cd "$scratch" || exit 1
 export PIDS="$scratch/pids"
 

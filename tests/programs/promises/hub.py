@@ -1,4 +1,4 @@
-"""What the nodes of tests/more/verdicts/promises.sh share. The first node has all state, and the others relay requests to it.
+"""What the nodes of tests/scripts/more/verdicts/promises.sh share. The first node has all state, and the others relay requests to it.
 
 A node's argument names its mode: `right`, or the promise that it breaks. With `--list` it prints a line for each wrong
 mode: its name, what eddy must say of it, and further flags of the run. The state does not survive a kill.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A node for zookeeper with a mode for each promise of workloads/zookeeper/README.md. hub.py says how to run it.
 
-It accepts any path: tests/more/verdicts/promises.sh tests invalid ones with a scenario.
+It accepts any path: tests/scripts/more/verdicts/promises.sh tests invalid ones with a scenario.
 """
 import posixpath
 from dataclasses import dataclass, field, replace

@@ -1,1 +1,1 @@
-../../docs/cooperation/turns.py
+../../../docs/cooperation/turns.py

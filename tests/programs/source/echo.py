@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """echo.py MISTAKE: an echo node with a thread for each request, whose third echo goes wrong. Words in capitals mark the
-lines that tests/more/languages/source.sh looks for."""
+lines that tests/scripts/more/languages/source.sh looks for."""
 import json
 import random
 import sys

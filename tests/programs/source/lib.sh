@@ -1,12 +1,13 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the scripts that read this file
+# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/scripts/lib.sh, and for the scripts that read this file
 #
-# What the tests of source lines in tests/more/languages/ share. They work in $scratch, on copies of these programs.
+# What the tests of source lines in tests/scripts/more/languages/ share. They work in $scratch, on copies of these
+# programs.
 
 root=$PWD
 eddy=$(cd "$build" && pwd)/bin/eddy
 [ -x "$build/eddy-symbols" ] || skip_rest "${about}eddy was built without libdw"
 export XDG_CACHE_HOME="$scratch/cache" GOCACHE="$scratch/go" CGO_ENABLED=0
-cp tests/source/* "$scratch"
+cp tests/programs/source/* "$scratch"
 cd "$scratch" || exit 1
 
 # line_of FILE MARK: prints the numbers of the lines with this mark, as a regular expression.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # variables of tests/lib.sh
+# shellcheck shell=sh disable=SC2154 # variables of tests/scripts/lib.sh
 #
 # What the tests of storms share. It ends the script unless programs in Python can be traced.
 
@@ -11,11 +11,11 @@ has python3 || {
 # shellcheck disable=SC2034 # for the scripts that read this file
 often='\([^()]*[0-9]{2} times until' # the notes of a row that is repeated ten times or more
 
-# storms WAY REGEX FLAG...: tests/storms/node.py must end in a storm, which is explained with such a text.
+# storms WAY REGEX FLAG...: tests/programs/storms/node.py must end in a storm, which is explained with such a text.
 storms() {
 	storms_way=$1 storms_regex=$2
 	shift 2
-	says 1 "Message storm: .*$storms_regex" unwrapped "$eddy" sim -w broadcast --bin tests/storms/node.py \
+	says 1 "Message storm: .*$storms_regex" unwrapped "$eddy" sim -w broadcast --bin tests/programs/storms/node.py \
 		--rate 10 --minimise-budget 0 "$@" -- "$storms_way"
 }
 
@@ -23,6 +23,6 @@ storms() {
 is_chatty() {
 	chatty_way=$1
 	shift
-	says 0 '^Valid' "$eddy" sim -w broadcast --bin tests/storms/node.py --rate 10 --time-limit 1 --recovery 1 "$@" \
+	says 0 '^Valid' "$eddy" sim -w broadcast --bin tests/programs/storms/node.py --rate 10 --time-limit 1 --recovery 1 "$@" \
 		-- "$chatty_way"
 }

@@ -1,13 +1,13 @@
-# shellcheck shell=sh disable=SC2154 # variables of tests/lib.sh and tests/source/lib.sh
+# shellcheck shell=sh disable=SC2154 # variables of tests/scripts/lib.sh and tests/programs/source/lib.sh
 #
 # What the tests of requests without a reply share. They work in $scratch, on copies of these programs.
 
-. tests/source/lib.sh
-cp "$root"/tests/unanswered/*.* .
+. tests/programs/source/lib.sh
+cp "$root"/tests/programs/unanswered/*.* .
 mkdir bin && ln -s "$eddy" bin/eddy # the length of its path must not break the lines
 export NO_COLOR=1 TERM=xterm PATH="$scratch/bin:$PATH"
 
-in_window() { python3 "$root/tests/terminal.py" 120x50 eddy "$@"; }
+in_window() { python3 "$root/tests/tools/terminal.py" 120x50 eddy "$@"; }
 
 # shows STATUS WORDS...: runs eddy in a window of 120 by 50, which must have room for all that it prints, and a prompt.
 shows() {
@@ -21,7 +21,7 @@ shows() {
 # explained CLAIM...: checks the explanation of the failure that was shown last.
 explained() {
 	folder=$(eddy why | sed -n 's,^Diagram  *\(.*\)/report.html$,\1,p')
-	python3 "$root/tests/more/verdicts/explained.py" "$folder/explanation.json" shown "$@" || { cat shown && return 1; }
+	python3 "$root/tests/scripts/more/verdicts/explained.py" "$folder/explanation.json" shown "$@" || { cat shown && return 1; }
 }
 
 # has_signature SIGNATURE: that of the scenario which the last simulation has saved.

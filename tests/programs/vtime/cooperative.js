@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // A g-set on the helper for cooperative programs.
-const turns = require("../../examples/cooperation/turns.js");
+const turns = require("../../../examples/cooperation/turns.js");
 const elements = new Set();
 
 async function gossip(me, nodes) {

@@ -1,6 +1,6 @@
-# shellcheck shell=sh disable=SC2154 # variables of tests/lib.sh
+# shellcheck shell=sh disable=SC2154 # variables of tests/scripts/lib.sh
 #
-# What the tests of `eddy sim --bin` share. They read this file after tests/lib.sh.
+# What the tests of `eddy sim --bin` share. They read this file after tests/scripts/lib.sh.
 
 build_path=$(cd "$build" && pwd)
 eddy=$build_path/bin/eddy
@@ -18,7 +18,7 @@ sim() {
 }
 
 # calls FUNCTION FLAG...: runs one function of calls.py. These are the ones that must pass.
-calls() { sim -w echo --node-count 1 --time-limit 1 --rate 100 --init-timeout 10000 --bin tests/vtime/calls.py "$@"; }
+calls() { sim -w echo --node-count 1 --time-limit 1 --rate 100 --init-timeout 10000 --bin tests/programs/vtime/calls.py "$@"; }
 # shellcheck disable=SC2034 # for the scripts that read this file
 kernel_functions='clocks descriptors transfers reused_descriptors time_left long_writes busy_waits signals timers children
 	own_ids robust_mutex computer main_thread_ends bad_addresses replaced_output input_by_other_ways many_waiters
@@ -84,7 +84,7 @@ may_change_user() {
 # in_docker FUNCTION ARGUMENT...: its eddy runs under a filter that refuses what Docker's default profile does.
 in_docker() {
 	plain=$eddy eddy=$scratch/docker
-	printf '#!/bin/sh\nexec "%s" docker "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$plain" >"$eddy"
+	printf '#!/bin/sh\nexec "%s" docker "%s" "$@"\n' "$PWD/tests/programs/vtime/forbid.py" "$plain" >"$eddy"
 	chmod +x "$eddy" && "$@"
 	docker_status=$? eddy=$plain
 	return $docker_status
@@ -94,7 +94,7 @@ in_docker() {
 same_without_shim() {
 	repeats 1 "$@" || return
 	with_shim=$eddy eddy=$scratch/no-shim
-	printf '#!/bin/sh\nexec "%s" memfd_create "%s" "$@"\n' "$PWD/tests/vtime/forbid.py" "$with_shim" >"$eddy"
+	printf '#!/bin/sh\nexec "%s" memfd_create "%s" "$@"\n' "$PWD/tests/programs/vtime/forbid.py" "$with_shim" >"$eddy"
 	chmod +x "$eddy" && says 0 "$hash" sim -q "$@"
 	shim_status=$? eddy=$with_shim
 	return $shim_status
@@ -113,7 +113,7 @@ prints_the_same() {
 # starts_twice: ten seeds start a program only twice, and then use its snapshot.
 starts_twice() {
 	rm -f "$scratch/starts"
-	sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 --bin tests/vtime/ids.py \
+	sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 --bin tests/programs/vtime/ids.py \
 		"open('$scratch/starts', 'a').write('x')" && grep -qx xx "$scratch/starts"
 }
 
@@ -121,7 +121,7 @@ starts_twice() {
 restarted() {
 	expression=$1
 	shift
-	sim -q -w unique-ids --node-count 1 --time-limit 12 --nemesis kill --nemesis-interval 1 --bin tests/vtime/ids.py \
+	sim -q -w unique-ids --node-count 1 --time-limit 12 --nemesis kill --nemesis-interval 1 --bin tests/programs/vtime/ids.py \
 		--log-stderr --minimise=false "$@" -- "$expression"
 }
 
@@ -136,14 +136,14 @@ restarts_from_snapshot() {
 set_in() {
 	case $1 in
 	cc) echo "--bin $build/bin/g-set" ;;
-	python3) echo '--bin tests/vtime/set.py' ;;
-	ruby) echo '--bin tests/vtime/set.rb' ;;
-	node) echo '--bin tests/vtime/set.js' ;;
-	go) go build -o "$scratch/set-go" tests/vtime/set.go && echo "--bin $scratch/set-go" ;;
-	rustc) rustc -O -o "$scratch/set-rust" tests/vtime/set.rs && echo "--bin $scratch/set-rust" ;;
-	javac) javac -d "$scratch" tests/vtime/GrowingSet.java && echo "--bin java -- -cp $scratch GrowingSet" ;;
-	escript) echo '--bin tests/vtime/set.escript' ;;
-	tsx) echo "--bin tsx -- $PWD/tests/vtime/set.ts" ;;
+	python3) echo '--bin tests/programs/vtime/set.py' ;;
+	ruby) echo '--bin tests/programs/vtime/set.rb' ;;
+	node) echo '--bin tests/programs/vtime/set.js' ;;
+	go) go build -o "$scratch/set-go" tests/programs/vtime/set.go && echo "--bin $scratch/set-go" ;;
+	rustc) rustc -O -o "$scratch/set-rust" tests/programs/vtime/set.rs && echo "--bin $scratch/set-rust" ;;
+	javac) javac -d "$scratch" tests/programs/vtime/GrowingSet.java && echo "--bin java -- -cp $scratch GrowingSet" ;;
+	escript) echo '--bin tests/programs/vtime/set.escript' ;;
+	tsx) echo "--bin tsx -- $PWD/tests/programs/vtime/set.ts" ;;
 	dotnet) compile_csharp GrowingSet && echo "--bin dotnet -- $scratch/GrowingSet.dll" ;;
 	esac
 }
@@ -157,5 +157,5 @@ compile_csharp() {
 	echo '{"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "6.0.0"},
 		"rollForward": "LatestMajor", "configProperties": {"System.Globalization.Invariant": true}}}' \
 		>"$scratch/$1.runtimeconfig.json"
-	dotnet "$compiler" -nologo -out:"$scratch/$1.dll" "@$scratch/references" "tests/vtime/$1.cs" >&2
+	dotnet "$compiler" -nologo -out:"$scratch/$1.dll" "@$scratch/references" "tests/programs/vtime/$1.cs" >&2
 }

@@ -1,6 +1,6 @@
-# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/lib.sh, and for the scripts that read this file
+# shellcheck shell=sh disable=SC2154,SC2034 # variables of tests/scripts/lib.sh, and for the scripts that read this file
 #
-# The servers of examples/servers/README.md, for the scripts that read this file after tests/vtime/lib.sh.
+# The servers of examples/servers/README.md, for the scripts that read this file after tests/programs/vtime/lib.sh.
 
 etcd='-w lin-kv --bin examples/servers/etcd.py --node-count 3'
 sentinel='-w g-set --bin examples/servers/sentinel.py --node-count 3'

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Nodes that shirk, for tests/more/verdicts/verdicts.sh. The arguments are a workload and a vice; without a vice it
+"""Nodes that shirk, for tests/scripts/more/verdicts/verdicts.sh. The arguments are a workload and a vice; without a vice it
 is right.
 
 One node is the whole cluster, except in election, g-counter and echo. It cooperates (docs/reference/cooperation.md).

@@ -1,16 +1,16 @@
 #!/bin/sh
 #
-# `eddy sim --bin` on arm64 with programs in C, Python and Go. tests/arm/traced.sh runs this.
+# `eddy sim --bin` on arm64 with programs in C, Python and Go. tests/scripts/arm/traced.sh runs this.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 release=$(uname -r | cut -d . -f 1,2)
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 
 brief='--node-count 1 --time-limit 2 --recovery 1'
-hasty='-w broadcast --bin tests/vtime/broadcast.py --rate 20 --node-count 2 --time-limit 3 --latency 50'
+hasty='-w broadcast --bin tests/programs/vtime/broadcast.py --rate 20 --node-count 2 --time-limit 3 --latency 50'
 
 # The emulator is slow, so each kernel takes one of the two ways. The newer one can hide the cycle counter.
 if [ "$release" = 6.1 ]; then
@@ -21,7 +21,7 @@ else
 	check 'the cycle counter is hidden' $way prints_the_same counter "$build_path/bin/counter"
 fi
 
-for program in build/bin/g-set tests/vtime/set.py build/bin/set-go; do
+for program in build/bin/g-set tests/programs/vtime/set.py build/bin/set-go; do
 	check "$program, 10 runs" $way repeats 10 $brief --bin $program
 done
 for program in build/bin/g-set build/bin/set-go; do
@@ -31,7 +31,7 @@ done
 check 'the bug in Python is found' $way says 1 ':lost-count [1-9]' sim $hasty --seeds 1..50 --minimise-budget 0 -- --hasty
 check 'Raft under all faults' $way repeats 2 -w lin-kv --bin build/bin/lin-kv --concurrency 2n --rate 20 \
 	--nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
-check 'snapshots' $way as_in_sweep --bin tests/vtime/set.py
+check 'snapshots' $way as_in_sweep --bin tests/programs/vtime/set.py
 check 'they are used' $way starts_twice
 check 'restarts use them' $way restarts_from_snapshot
 for program in build/bin/g-set build/bin/set-go; do
@@ -45,7 +45,7 @@ for function in $kernel_functions $hot_functions; do
 done
 mkdir -p /dev/shm "$scratch/outside"
 for function in $process_functions; do
-	check $function $way calls --bin tests/vtime/processes.py --env "OUTSIDE=$scratch/outside" \
+	check $function $way calls --bin tests/programs/vtime/processes.py --env "OUTSIDE=$scratch/outside" \
 		--env "SHM_DEVICE=$(stat -c %d /dev/shm)" -w g-set -- $function "$build_path/bin/g-set"
 done
 check 'raw sockets' $way says 255 'it uses sockets' calls raw_socket

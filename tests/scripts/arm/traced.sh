@@ -1,12 +1,12 @@
 #!/bin/sh
 #
-# `make test-arm`: boots Debian's kernels for arm64 in qemu, without a network, and runs tests/arm/inside.sh there.
-# Debian 12's own cannot hide the cycle counter; that of its backports can. The system is a RAM disk with Debian's
-# Python and what is built here. Its packages are unpacked into the cache of the user.
+# `make test-arm`: boots Debian's kernels for arm64 in qemu, without a network, and runs tests/scripts/arm/inside.sh
+# there. Debian 12's own cannot hide the cycle counter; that of its backports can. The system is a RAM disk with
+# Debian's Python and what is built here. Its packages are unpacked into the cache of the user.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 . harness/package/own_apt.sh
 about='arm64: '
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/eddy
@@ -49,15 +49,16 @@ fetch() {
 # The folder /eddy has what the tests need of this tree, and /init runs them.
 assemble() {
 	root=$scratch/root programs=$scratch/root/eddy/build/bin
-	mkdir -p "$programs" "$root/eddy/tests" "$root/proc" "$root/sys" "$root/tmp" &&
-		cp -R tests/lib.sh tests/vtime tests/arm "$root/eddy/tests" && cp tests/arm/init.sh "$root/init" || return
+	mkdir -p "$programs" "$root/proc" "$root/sys" "$root/tmp" &&
+		copy_paths "$root/eddy" tests/scripts/lib.sh tests/programs/vtime tests/scripts/arm &&
+		cp tests/scripts/arm/init.sh "$root/init" || return
 	for program in eddy g-set lin-kv; do
 		cp "$build/cross/arm64/bin/$program" "$programs" || return
 	done
-	for program in tests/vtime/addresses tests/arm/counter; do
+	for program in tests/programs/vtime/addresses tests/scripts/arm/counter; do
 		aarch64-linux-gnu-gcc -O -pthread -o "$programs/${program##*/}" $program.c || return
 	done
-	GOCACHE=$cache/go GOARCH=arm64 CGO_ENABLED=0 go build -o "$programs/set-go" tests/vtime/set.go || return
+	GOCACHE=$cache/go GOARCH=arm64 CGO_ENABLED=0 go build -o "$programs/set-go" tests/programs/vtime/set.go || return
 	for folder in "$cache/arm64-system" "$root"; do
 		(cd "$folder" && find . ! -path './usr/share/*' | cpio --quiet -o -H newc) || return
 	done >"$scratch/disk"

@@ -5,8 +5,8 @@
 # lose nothing, or report what it has lost.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 end_together
 hang_s=300 # a run that takes longer hangs
 blocks='' enter='' # the limit of `ulimit -f`, and a command that starts the run; empty: none
@@ -65,7 +65,7 @@ load_operations() {
 
 # flooded HOW STATUS: runs three nodes, of which n0 writes far too much with its first reply.
 flooded() {
-	run "$1" "$2" -w echo --bin tests/load/node.py --node-count 3 --rate 20 --time-limit 20 -- "$1"
+	run "$1" "$2" -w echo --bin tests/scripts/load/node.py --node-count 3 --rate 20 --time-limit 20 -- "$1"
 }
 
 load_lines() {

@@ -1,4 +1,4 @@
-"""Hands functions with names to unittest, and prints the lines that tests/parts.sh counts."""
+"""Hands functions with names to unittest, and prints the lines that tests/scripts/parts.sh counts."""
 
 import re
 import sys

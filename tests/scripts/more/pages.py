@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Opens the pages of stored runs in a headless Chromium, as people do.
 
-usage: tests/more/pages.py BUILD [PATTERN]
+usage: tests/scripts/more/pages.py BUILD [PATTERN]
 
 Each test is a line; the last line counts: N passed, N failed. With a regular expression, only the tests run whose names
 match it.
@@ -23,7 +23,7 @@ sys.path.append(str(Path(__file__).resolve().parent / "pages"))
 from browsers import ARROW_LEFT, ARROW_RIGHT, END, ENTER, HOME, Chromium
 from named_tests import run_named
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 HOSTILE = "</script><b id=evil>&amp;<!--"
 
 # Answers each echo with an error that holds markup, and has markup in its log and its state.
@@ -256,13 +256,13 @@ class Tests:
 
     def open_figure_8(self, *arguments: str, mute: bool = False) -> list[str]:
         """Returns the events that the first screen lists."""
-        search, raft = ROOT / "tests" / "search", self.store / "tests" / "search" / "raft.py"
-        plant = ROOT / "tests" / "gallery" / "plant.py"
-        subprocess.run([plant, search / "raft" / "commits-old-term.patch", self.store], check=True)
+        search, raft = ROOT / "tests/programs/search", self.store / "tests/programs/search/raft.py"
+        plant = ROOT / "tests/tools/gallery/plant.py"
+        subprocess.run([plant, ROOT / "tests/broken/raft/commits-old-term.patch", self.store], check=True)
         shutil.copy(search / "turns.py", raft.parent)
         if mute:
             raft.write_text(raft.read_text().replace("if self.watched:", "if False:"))
-        scenario = search / "raft" / "commits-old-term.scenario"
+        scenario = ROOT / "tests/broken/raft/commits-old-term.scenario"
         self.open_report(self.store_run("sim", "--replay", scenario, "--bin", raft, *arguments))
         return [line for line in self.browser.sees("#chronicle li") if "partition" not in line]
 
@@ -372,7 +372,7 @@ class Tests:
 
     def open_talker(self, command: str, *arguments: str) -> Path:
         run = self.store_run(
-            command, "-w", "echo", "--bin", ROOT / "tests" / "more" / "talker.py", "--node-count", "3", "--rate", "3",
+            command, "-w", "echo", "--bin", ROOT / "tests/scripts/more/talker.py", "--node-count", "3", "--rate", "3",
             "--time-limit", "3", *arguments,
         )  # fmt: skip
         self.open_report(run)
@@ -425,7 +425,7 @@ class Tests:
         """Lines that only repeat a message are hidden, whatever their form. The others stand beside the arrows."""
         browser = self.browser
         run = self.store_run(
-            command, "-w", "echo", "--bin", ROOT / "tests" / "more" / "logger.py", "--node-count", "1", "--rate", "3",
+            command, "-w", "echo", "--bin", ROOT / "tests/scripts/more/logger.py", "--node-count", "1", "--rate", "3",
             "--time-limit", "1",
         )  # fmt: skip
         self.open_report(run)

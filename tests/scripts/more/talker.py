@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples" / "cooperation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples" / "cooperation"))
 import turns  # noqa: E402
 
 served = 0

@@ -4,9 +4,9 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='asked: '
 wrong='-w echo --node broken:echo-wrong --time-limit 2 --jobs 1'
 right='-w echo --node echo --time-limit 2'

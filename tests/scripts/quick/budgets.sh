@@ -4,8 +4,8 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='budgets: '
 eddy=$build/bin/eddy
 endless='-w g-set --node g-set --rate 0.01 --time-limit 100000000'
@@ -42,7 +42,7 @@ shown_within() (
 )
 
 # The first smaller run of the stubborn node never ends.
-moody='-w echo --bin tests/vtime/moody.py --cooperative --turn-limit 1000000 --node-count 3 --time-limit 1 --jobs 1'
+moody='-w echo --bin tests/programs/vtime/moody.py --cooperative --turn-limit 1000000 --node-count 3 --time-limit 1 --jobs 1'
 further='^to shrink the run further: .* --minimise --minimise-work 300'
 if command -v python3 >/dev/null; then
 	check 'time holds in one long turn' says 2 '^Unknown: --time-budget cut the run short ' \

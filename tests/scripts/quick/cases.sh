@@ -5,8 +5,8 @@
 # must leave no processes.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='run.sh: '
 tree=$(pwd)
 
@@ -205,13 +205,13 @@ has_marked_rows() {
 		[ "$(awk 'match($0, /  (verdict|valid|invalid)/) { print RSTART }' "$said" | uniq | wc -l)" -eq 1 ]
 }
 has_overview() {
-	says 0 '^echo +1 program +passed +partition, loss' two python3 tests/terminal.py 80 &&
+	says 0 '^echo +1 program +passed +partition, loss' two python3 tests/tools/terminal.py 80 &&
 		has_line '^ +planted bug +caught +broken:echo-wrong' && has_line '^1 other workload: 1 of 1 programs passed' &&
 		has_line '^To see a bug caught: .*eddy sim echo broken:echo-wrong' && lacks 'msgs/op'
 }
 has_failures_in_overview() {
 	printf '%s\n' "echo valid $short ok-fraction<1" "broken:echo-wrong invalid $short lost" >"$scratch/two/echo/cases"
-	says 1 '^echo +1 program +1 FAILED' two python3 tests/terminal.py 80 &&
+	says 1 '^echo +1 program +1 FAILED' two python3 tests/tools/terminal.py 80 &&
 		has_line '^ +planted bug +MISSED' && has_line '^echo echo: ok-fraction is 1'
 }
 check 'a pipe gets aligned rows, with faults by name and bugs marked as caught' has_marked_rows

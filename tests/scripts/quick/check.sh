@@ -4,11 +4,11 @@
 # files, standard input, what it prints, and its exit status.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='eddy check: '
 eddy=$(cd "$build/bin" && pwd)/eddy
-histories=$(pwd)/tests/histories
+histories=$(pwd)/tests/recorded/histories
 cd "$scratch" || exit 1
 
 # judge STATUS TEXT NAME [FLAG...]: judges standard input, which must be of this name's form.

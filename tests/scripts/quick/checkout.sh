@@ -3,8 +3,8 @@
 # A checkout must be the same on Windows, or with git's settings for Windows.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='checkout: '
 
 check_out() { git -c core.autocrlf="$1" checkout-index --all --prefix="$scratch/$1/"; }

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
-# The date at which simulated clocks start. Only here it is not the one of tests/lib.sh.
+# The date at which simulated clocks start. Only here it is not the one of tests/scripts/lib.sh.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='date: '
-moody=$PWD/tests/vtime/moody.py
+moody=$PWD/tests/programs/vtime/moody.py
 node="-w echo --bin $moody --node-count 1 --time-limit 1 --turn-limit 600"
 in_2031=1936742400 # 2031-05-17
 cd "$scratch" || exit 1

@@ -5,8 +5,8 @@
 # a copy of the tree with its build, so that only a few files are compiled.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='make: '
 tree=$(pwd)
 

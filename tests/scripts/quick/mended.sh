@@ -3,8 +3,8 @@
 # Runs in which a swarm once showed a bug of one of our nodes. Each must now be valid.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='mended: '
 
 for scenario in tests/scenarios/mended/*; do

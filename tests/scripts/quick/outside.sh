@@ -1,13 +1,13 @@
 #!/bin/sh
 #
 # Workloads outside the tree, without Python: one in sh that names a model, and
-# each way in which a workload can fail. tests/more/core/outside.sh has the rest.
+# each way in which a workload can fail. tests/scripts/more/core/outside.sh has the rest.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
-. tests/outside/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/outside/lib.sh
 about='outside: '
 
 # ---- a workload that works ----------------------------------------------------

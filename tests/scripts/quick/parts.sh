@@ -1,17 +1,17 @@
 #!/bin/sh
 #
-# tests/parts.sh, with a small suite of its own: a part that fails, dies or counts nothing must fail its suite.
+# tests/scripts/parts.sh, with a small suite of its own: a part that fails, dies or counts nothing must fail its suite.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='parts: '
 
 cat >"$scratch/suite" <<'END'
 #!/bin/sh
 set -u
-. tests/lib.sh
-. tests/parts.sh
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
 list_parts() { printf '%s\n' good/one good/two good/one lacks bad/check bad/status bad/silent bad/killed bad/lost; }
 part_good() { pass "$1"; pass "$1 again, with ONLY=${ONLY:-}"; finish; }
 part_lacks() { echo 'skipped for want of a tool'; finish; }

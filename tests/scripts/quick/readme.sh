@@ -5,9 +5,9 @@
 # shellcheck disable=SC2013,SC2016,SC2086 # names without spaces; backquotes that are text
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/quotes.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/quotes.sh
 about='readme: '
 pages='README.md */README.md docs/*.md docs/reference/*.md docs/tutorial/*.md examples/*/*.md nodes/*/README.md
 	nodes/*/*/README.md'

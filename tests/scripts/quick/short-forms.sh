@@ -5,8 +5,8 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='short forms: '
 root=$(pwd)
 eddy=$(cd "$build/bin" && pwd)/eddy

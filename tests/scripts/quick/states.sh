@@ -4,8 +4,8 @@
 # SEEDS='1 2 3' also tries these seeds of a swarm.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='states: '
 eddy=$build/bin/eddy
 
@@ -35,6 +35,6 @@ for file in nodes/*.c nodes/*/*.c broken:broadcast-once broken:counter-maximum b
 		check "$node runs the same in swarm $seed" same_run "$node" "$seed" --swarm --seed "$seed"
 	done
 done
-check 'all are well-formed' tests/quick/states.py "$scratch"/stores/*
+check 'all are well-formed' tests/scripts/quick/states.py "$scratch"/stores/*
 check 'all are small' awk 'length > 2048 { print FILENAME; exit 1 }' "$scratch"/stores/*.short/latest/states.jsonl
 finish

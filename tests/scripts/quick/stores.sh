@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # Tests `eddy check`, `why` and `compare` on runs that the real Maelstrom has stored, also after damage to their files.
-# tests/more/verdicts/after-maelstrom.sh has the other workloads, terminals, `eddy serve` and `eddy sim RUN`.
+# tests/scripts/more/verdicts/after-maelstrom.sh has the other workloads, terminals, `eddy serve` and `eddy sim RUN`.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about="Maelstrom's store: "
 eddy=$(cd "$build/bin" && pwd)/eddy
-runs=$(pwd)/tests/maelstrom golden=$(pwd)/tests/golden
+runs=$(pwd)/tests/recorded/maelstrom golden=$(pwd)/tests/recorded/golden
 export XDG_CACHE_HOME="$scratch/cache"
 cd "$scratch" || exit 1
 

@@ -1,13 +1,13 @@
 #!/bin/sh
 #
-# Message storms, and chatty nodes that are none. tests/more/verdicts/storms.sh has the slower ones.
+# Message storms, and chatty nodes that are none. tests/scripts/more/verdicts/storms.sh has the slower ones.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='storms: '
-. tests/vtime/lib.sh
-. tests/storms/lib.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/storms/lib.sh
 
 check 'forwarding on a ring' storms forward "n0 -> n1 broadcast .message: 0. $often" --node-count 4 --store "$scratch"
 check 'eddy why explains it' says 0 '^Message storm: .*"broadcast".* keeps circling between n' "$eddy" why --store "$scratch"

@@ -3,16 +3,16 @@
 # eddy survives every node. A seed draws a workload, faults, a command, and how and when a node fails. Whatever the
 # verdict is, eddy must end with a report and the status that belongs to it.
 #
-#	tests/quick/survival.sh [WAY...]	real, traced, cooperative or linked; all by default
+#	tests/scripts/quick/survival.sh [WAY...]	real, traced, cooperative or linked; all by default
 #
 # SURVIVAL_SEEDS=A..B chooses the seeds of each way.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='survival: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 hang_s=1200 # a command takes seconds
 at_once=8   # runs in real time, which mostly wait
 # shellcheck disable=SC3045 # every sh has it
@@ -153,7 +153,7 @@ try_seed() (
 	if ! survives $command $flags $node; then
 		cat output
 		echo "status $status: $command $flags $node"
-		echo "again with: SURVIVAL_SEEDS=$seed..$seed BUILD=$build tests/quick/survival.sh $way"
+		echo "again with: SURVIVAL_SEEDS=$seed..$seed BUILD=$build tests/scripts/quick/survival.sh $way"
 	fi
 	rm -rf "$scratch/$way-$seed"
 )
@@ -176,9 +176,9 @@ relay_works() {
 		says 255 'status 3 while it handled a read' "$eddy" "$@" exit-3 n1 5000 1 n2 "$build_path/bin/g-counter-plain"
 }
 
-linked=$PWD/tests/survival/linked.c
+linked=$PWD/tests/programs/survival/linked.c
 ln -s "$eddy" "$scratch/maelstrom"
-check 'the relay builds' ${CC:-cc} -o "$scratch/relay" tests/survival/relay.c
+check 'the relay builds' ${CC:-cc} -o "$scratch/relay" tests/programs/survival/relay.c
 check 'the relay fails at its step, and only there' relay_works
 [ $# -gt 0 ] || set -- real traced cooperative linked
 for way; do

@@ -1,24 +1,24 @@
 #!/bin/sh
 #
 # `eddy tla` without TLC: the export, and what eddy makes of the answers of a stand-in. `make specs` has the real TLC.
-# tests/specs/run/ is a small run with a doubled message, a lost one, and kills in the middle of steps.
+# tests/scripts/specs/run/ is a small run with a doubled message, a lost one, and kills in the middle of steps.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='tla: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 run="$scratch/a run"
-export ANSWERS="$scratch/answers" TLA2TOOLS="$PWD/LICENSE" PATH="$PWD/tests/specs:$PATH"
+export ANSWERS="$scratch/answers" TLA2TOOLS="$PWD/LICENSE" PATH="$PWD/tests/scripts/specs:$PATH"
 mkdir "$ANSWERS"
 
 # edit COMMAND: makes the run anew, with this edit of its states.
-edit() { rm -rf "$run" && cp -R tests/specs/run "$run" && sed "$1" tests/specs/run/states.jsonl >"$run/states.jsonl"; }
+edit() { rm -rf "$run" && cp -R tests/scripts/specs/run "$run" && sed "$1" tests/scripts/specs/run/states.jsonl >"$run/states.jsonl"; }
 prints() { prints_status=$1 prints_regex=$2 && shift 2 && says "$prints_status" "$prints_regex" "$eddy" "$@"; }
 
 # ---- export -----------------------------------------------------------------------
 
-exports() { "$eddy" tla export "$run" | diff tests/specs/run/trace.ndjson -; }
+exports() { "$eddy" tla export "$run" | diff tests/scripts/specs/run/trace.ndjson -; }
 
 # The trace of a real run has every message that a node has sent or received.
 is_complete() {
@@ -78,7 +78,7 @@ check '... the rule' has_line '^  rule     An add counts once.$'
 check '... its place' has_line 'It is once in add \(Sum.tla:2\).$'
 check '... no other rule' expect 1 grep Else "$said"
 check '... the link' has_line '^Page .*/a run/report.html#at=n1,4000,6$'
-check '... and the trace' cmp "$run/tlc/trace.ndjson" tests/specs/run/trace.ndjson
+check '... and the trace' cmp "$run/tlc/trace.ndjson" tests/scripts/specs/run/trace.ndjson
 check '... and the state before' has_line '^  before   \{sum: 0\}$'
 edit "s/\"sum\":0/&,\"log\":[\"$(printf %0200d 0)\"]/"
 check 'shows the scalars of a large state' validates 1 '^  before   \{sum: 0\} and more$'

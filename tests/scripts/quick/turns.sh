@@ -3,10 +3,10 @@
 # A kill may cut a turn between two messages, in a linked, a cooperative and a traced program alike.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 about='cut turns: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 
 # replay PROGRAM [FAULT]: n0 gets a value, passes it on to three nodes, and answers. Prints the trace.
 replay() {

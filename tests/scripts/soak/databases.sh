@@ -6,15 +6,15 @@
 # shellcheck disable=SC2086,SC2317 # flags that are words, and functions that are called by their names
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 all='postgres standby chapter mariadb nats zookeeper znodes'
 [ "${1:-}" != --list ] || exec printf '%s\n' $all
 [ "$(id -u)" -ne 0 ] || export TEST_OUT=/tmp TMPDIR=/tmp # the user nobody must reach them
-. tests/lib.sh
+. tests/scripts/lib.sh
 end_together
-. tests/vtime/lib.sh
-. tests/vtime/servers.sh
-. tests/quotes.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/vtime/servers.sh
+. tests/scripts/quotes.sh
 
 seeds=${DATABASE_SEEDS:-100}
 repeated=$(((seeds + 4) / 5))

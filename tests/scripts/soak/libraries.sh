@@ -5,11 +5,11 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 end_together
 about='libraries: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 seeds=${LIBRARY_SEEDS:-300}
 kills=partition,kill
 all=partition,loss,duplicate,slow,pause,kill,clock,disk

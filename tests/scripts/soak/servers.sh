@@ -5,12 +5,12 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 end_together
 about='servers: '
-. tests/vtime/lib.sh
-. tests/vtime/servers.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/vtime/servers.sh
 find_servers || exit 1
 
 swarm='--swarm --nemesis partition,kill,pause --minimise-budget 0'

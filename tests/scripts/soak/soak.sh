@@ -1,7 +1,7 @@
 #!/bin/bash
 #
-# `make soak`: the long tests, in about a thousand parts. `tests/soak/soak.sh PART...` runs only some, and `--list` prints
-# their names, which begin with:
+# `make soak`: the long tests, in about a thousand parts. `tests/scripts/soak/soak.sh PART...` runs only some, and
+# `--list` prints their names, which begin with:
 #   swarm         SWARM (50000) seeds, split evenly over all nodes, each with faults and sizes of its own
 #   partitions    SEEDS (20000) seeds under partitions of each node that promises an order, half as many of the
 #                 others, with the consistency that it promises
@@ -16,10 +16,10 @@
 #   servers       etcd, Redis and PySyncObj behind the adapters of examples/servers/README.md
 #   databases     the anomalies of the databases on that page, and their cures over DATABASE_SEEDS (100) seeds
 #   labs          that right solutions keep their points, how rarely each mistake escapes, and that causes are true
-#   traced        that swarms find each race of tests/races/, and that right threads and SQLite pass
+#   traced        that swarms find each race of tests/programs/races/, and that right threads and SQLite pass
 #   gallery       that the right nodes pass 2,000 seeds of each run of the gallery
-#   mutation      that a swarm catches each mutant of the nodes in tests/mutation/survivors/, or their list says why not
-#   sample        the same for samples of the mutants of larger algorithms, in tests/mutation/samples/
+#   mutation      that a swarm catches each mutant of the nodes in tests/tools/mutation/survivors/, or their list says why not
+#   sample        the same for samples of the mutants of larger algorithms, in tests/tools/mutation/samples/
 #   checked       that all our C is clean in the checked build
 #   oracle        that the changes which eddy shows of 2,100 made-up nodes are those that they log
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
@@ -32,11 +32,11 @@
 # `--table` only prints what is known.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 PART_RESULTS=$build/soak
-. tests/parts.sh
-. tests/gallery/patches.sh
+. tests/scripts/parts.sh
+. tests/tools/gallery/patches.sh
 eddy=$build/bin/eddy
 swarm_seeds=${SWARM:-50000}
 seeds=${SEEDS:-20000}
@@ -106,7 +106,7 @@ unit() {
 	finish
 }
 
-part_always() { SEEDS=1000 tests/more/nodes/always.sh; }
+part_always() { SEEDS=1000 tests/scripts/more/nodes/always.sh; }
 part_first_command() { unit 'the cases of run.sh do not depend on luck' SEEDS=1000 more_first_command; }
 part_availability() { unit 'lin-kv is soon available' AVAILABILITY_SEEDS=$((seeds / 80 + 1)) test_lin_kv_availability; }
 part_memory() { unit 'an hour of lin-kv stays flat' MEMORY_MINUTES=60 test_lin_kv_memory; }
@@ -114,24 +114,24 @@ part_out_of_memory() { unit 'every allocation that fails is reported' EVERY=1 te
 
 # ---- other scripts, whole ---------------------------------------------------------
 
-part_libraries() { tests/soak/libraries.sh "$1"; }
+part_libraries() { tests/scripts/soak/libraries.sh "$1"; }
 
-part_survival() { SURVIVAL_SEEDS=1..1000 tests/quick/survival.sh "$1"; }
-part_exercises() { ALL_TESTS=1 tests/more/pages/playground-challenges.sh 'the solution of'; }
+part_survival() { SURVIVAL_SEEDS=1..1000 tests/scripts/quick/survival.sh "$1"; }
+part_exercises() { ALL_TESTS=1 tests/scripts/more/pages/playground-challenges.sh 'the solution of'; }
 
-part_servers() { tests/soak/servers.sh; }
-part_databases() { tests/soak/databases.sh "$1"; }
+part_servers() { tests/scripts/soak/servers.sh; }
+part_databases() { tests/scripts/soak/databases.sh "$1"; }
 
 # The lines of a lab's proof are parts of their own: labs/bank/wrong/node.py/aborts-alone/3.
 part_labs() {
 	case $1/${2:-} in
-	helpers/) ALL=1 tests/more/core/lab-helpers.sh ;;
-	glomers/) ALL=1 tests/more/languages/glomers.sh ;;
-	one-verdict/) ALL=1 tests/more/languages/one-verdict.sh ;;
-	causes/) tests/more/verdicts/causes.py "$build" '^broken:' ;;
-	*/whole) WHOLE=1 tests/labs/check.sh "$1" ;;
-	*/right | */wrong) tests/labs/prove.sh "$1" "$(line_of "${@:2}")" ;;
-	*/cause) tests/labs/prove.sh --causes "$1" "$(line_of wrong "${@:3}")" ;;
+	helpers/) ALL=1 tests/scripts/more/core/lab-helpers.sh ;;
+	glomers/) ALL=1 tests/scripts/more/languages/glomers.sh ;;
+	one-verdict/) ALL=1 tests/scripts/more/languages/one-verdict.sh ;;
+	causes/) tests/scripts/more/verdicts/causes.py "$build" '^broken:' ;;
+	*/whole) WHOLE=1 tests/programs/labs/check.sh "$1" ;;
+	*/right | */wrong) tests/programs/labs/prove.sh "$1" "$(line_of "${@:2}")" ;;
+	*/cause) tests/programs/labs/prove.sh --causes "$1" "$(line_of wrong "${@:3}")" ;;
 	esac
 }
 
@@ -144,16 +144,16 @@ lab_parts() {
 	printf '%s\n' helpers glomers one-verdict causes
 	for lab in $(lab_names); do
 		echo "$lab/whole"
-		sed 's/#.*//' "tests/labs/$lab/proof" | awk -v lab="$lab" -v OFS=/ '
+		sed 's/#.*//' "tests/programs/labs/$lab/proof" | awk -v lab="$lab" -v OFS=/ '
 			NF > 0 { $1 = $1; print lab, $0 }
 			$1 == "wrong" { $1 = "cause"; print lab, $0 }'
 	done
 }
 
-part_traced() { ALL=1 env tests/more/*/"$1.sh"; }
+part_traced() { ALL=1 env tests/scripts/more/*/"$1.sh"; }
 
 # SEEDS is meant for the partitions, so the gallery and the make targets do not get it.
-part_gallery() { SEEDS='' tests/gallery/gallery.sh --right "$2"; }
+part_gallery() { SEEDS='' tests/tools/gallery/gallery.sh --right "$2"; }
 
 # Patches with the same run share the sweep of the right node.
 gallery_parts() {
@@ -168,15 +168,15 @@ part_mutation() {
 	local workload
 
 	workload=$("$build/bin/eddy" cases --list --no-broken | awk -v node="$1" '$2 == node { print $1; exit }')
-	check "the mutants of $1" tests/mutation/mutate.py "$workload" "$1" --expect "tests/mutation/survivors/$1"
-	check "its errors in C" tests/mutation/mutate.py "${1%-plain}" "$1" --errors-in-c --seeds 1..10 \
-		--expect "tests/mutation/errors-in-c/$1"
+	check "the mutants of $1" tests/tools/mutation/mutate.py "$workload" "$1" --expect "tests/tools/mutation/survivors/$1"
+	check "its errors in C" tests/tools/mutation/mutate.py "${1%-plain}" "$1" --errors-in-c --seeds 1..10 \
+		--expect "tests/tools/mutation/errors-in-c/$1"
 	finish
 }
 
 # The second line of such a list has the command that draws its sample.
 part_sample() {
-	local list=tests/mutation/samples/$1 words
+	local list=tests/tools/mutation/samples/$1 words
 
 	read -ra words < <(sed -n '2s/^# //p' "$list")
 	check "a sample of the mutants of $1" "${words[@]}" --expect "$list"
@@ -191,17 +191,17 @@ part_upkeep() {
 	coverage) make_it coverage SEEDS=10 ;; # the part swarm has its seeds
 	search | length | dead) make_it bench PARTS="$1" ;;
 	minimise) make_it bench PARTS=minimise NAMES="$2" ;;
-	macos) tests/more/ports/cross.sh x86_64-macos ;;
-	first-run) tests/debian/first-run.sh ;;
+	macos) tests/scripts/more/ports/cross.sh x86_64-macos ;;
+	first-run) tests/tools/debian/first-run.sh ;;
 	esac
 }
 
-part_debian_13() { tests/more/release/packages.sh 13; }
-part_emscripten() { tests/debian/playground.sh; }
-part_checked() { SEEDS=3 tests/checked/clean.sh; }
-part_oracle() { PROGRAMS=300 tests/more/languages/oracle.sh; }
+part_debian_13() { tests/scripts/more/release/packages.sh 13; }
+part_emscripten() { tests/tools/debian/playground.sh; }
+part_checked() { SEEDS=3 tests/programs/checked/clean.sh; }
+part_oracle() { PROGRAMS=300 tests/scripts/more/languages/oracle.sh; }
 
-part_image() { tests/debian/image.sh; }
+part_image() { tests/tools/debian/image.sh; }
 
 # ---- all of them ----------------------------------------------------------------
 
@@ -209,11 +209,11 @@ list_parts() {
 	printf 'upkeep/%s\n' valgrind load bench-count test-arm coverage search length dead minimise/{python,gallery} macos first-run
 	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
-	tests/soak/databases.sh --list | sed 's,^,databases/,'
+	tests/scripts/soak/databases.sh --list | sed 's,^,databases/,'
 	printf '%s\n' exercises checked oracle
 	nodes | sed 's, ,/,; s,^,swarm/,'
-	printf '%s\n' tests/mutation/survivors/* | sed 's,.*/,mutation/,'
-	printf '%s\n' tests/mutation/samples/* | sed 's,.*/,sample/,'
+	printf '%s\n' tests/tools/mutation/survivors/* | sed 's,.*/,mutation/,'
+	printf '%s\n' tests/tools/mutation/samples/* | sed 's,.*/,sample/,'
 	gallery_parts | sed 's,^,gallery/,'
 	lab_parts | sed 's,^,labs/,'
 	printf 'partitions/%s\n' "${ordered[@]}" "${convergent[@]}"

@@ -1,7 +1,7 @@
 #!/bin/bash
 #
-# `make specs`: all checks that need TLC, whose tla2tools.jar must be named in TLA2TOOLS. `tests/specs/specs.sh PART...`
-# runs only some, and `--list` prints their names, which begin with:
+# `make specs`: all checks that need TLC, whose tla2tools.jar must be named in TLA2TOOLS.
+# `tests/scripts/specs/specs.sh PART...` runs only some, and `--list` prints their names, which begin with:
 #   model    TLC finds no error in the model
 #   switch   without one rule, it finds a counterexample
 #   swarm    TLC accepts SEEDS (10) swarm runs of the right program
@@ -11,11 +11,11 @@
 #   chapter  the commands of examples/specs/README.md print what it quotes
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/parts.sh
-. tests/quotes.sh
-. tests/gallery/patches.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
+. tests/scripts/quotes.sh
+. tests/tools/gallery/patches.sh
 eddy=$(cd "$build" && pwd)/bin/eddy
 seeds=${SEEDS:-10}
 tries=30 # seeds in which a planted bug must show
@@ -50,7 +50,7 @@ lab_solution() {
 	local program=$scratch/raft-$1.py
 
 	cp workloads/lab-kit/python/helper.py "$scratch"
-	{ echo '#!/usr/bin/env python3' && sed "s/^MISTAKE = \"\"/MISTAKE = \"$1\"/" tests/labs/lin-kv/node.py; } >"$program"
+	{ echo '#!/usr/bin/env python3' && sed "s/^MISTAKE = \"\"/MISTAKE = \"$1\"/" tests/programs/labs/lin-kv/node.py; } >"$program"
 	chmod +x "$program"
 	echo "$program"
 }

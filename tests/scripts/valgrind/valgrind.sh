@@ -5,8 +5,8 @@
 # same input a second time, and ends by itself. NODES='one another' runs only some.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 end_together
 build=$(cd "$build" && pwd)
 

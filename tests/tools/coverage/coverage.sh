@@ -2,11 +2,12 @@
 #
 # `make coverage`: lists the lines of nodes/ and of the libraries in common/ that SEEDS (1000) seeds of a swarm of each
 # node never run, and the share of each engine that does run. NODES='one another' swarms only some, and JOBS sets
-# eddy's --jobs. The exit status is 1 if a seed fails. tests/coverage/coverage.awk says which lines count as refusals.
+# eddy's --jobs. The exit status is 1 if a seed fails. tests/tools/coverage/coverage.awk says which lines count as
+# refusals.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
 eddy=$build/coverage/eddy
 seeds=${SEEDS:-1000}
 
@@ -27,5 +28,5 @@ done
 
 # The arguments are the objects that count their lines.
 "${GCOV:-gcov}" --stdout "$@" >"$scratch/counts" || exit 1
-awk -f tests/coverage/coverage.awk "$scratch/counts"
+awk -f tests/tools/coverage/coverage.awk "$scratch/counts"
 finish

@@ -5,10 +5,10 @@
 # this tree. BASE: a directory that keeps the minimal system for the next time.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 TMPDIR=/var/tmp
-. tests/lib.sh
-. tests/debian/roots.sh
+. tests/scripts/lib.sh
+. tests/tools/debian/roots.sh
 trap 'exit 1' INT TERM HUP
 base=${BASE:-$scratch/base}
 root=$scratch/root

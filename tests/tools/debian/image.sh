@@ -5,10 +5,10 @@
 # IMAGES: a folder that keeps the images for the next time.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 TMPDIR=/var/tmp
-. tests/lib.sh
-. tests/debian/roots.sh
+. tests/scripts/lib.sh
+. tests/tools/debian/roots.sh
 about='image: '
 trap 'exit 1' INT TERM HUP
 images=${IMAGES:-$scratch/images}
@@ -56,7 +56,7 @@ results_are_the_users() {
 }
 
 # A folder as today's Go makes it: Go 1.19 refuses this go.mod.
-mkdir "$home" && cp tests/vtime/broadcast.py tests/vtime/set.js tests/labs/glomers/node.go "$home" &&
+mkdir "$home" && cp tests/programs/vtime/broadcast.py tests/programs/vtime/set.js tests/programs/labs/glomers/node.go "$home" &&
 	mkdir "$home/c" && sed s/g_set_program/my_node_program/ nodes/crdts/g-set.c >"$home/c/my-node.c" &&
 	printf 'module node\n\ngo 1.22.0\n' >"$home/go.mod" && chown -R $user "$home" || exit 1
 

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # Builds the playground with the emscripten of Debian 13, in a minimal system of its own (only root can do that). Then
-# tests/more/pages/wasm.sh compares that build with this machine's native eddy, which `make` must have built.
+# tests/scripts/more/pages/wasm.sh compares that build with this machine's native eddy, which `make` must have built.
 # SYSTEM: a folder that keeps the system and its objects for the next time.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 TMPDIR=/var/tmp
-. tests/lib.sh
-. tests/debian/roots.sh
+. tests/scripts/lib.sh
+. tests/tools/debian/roots.sh
 trap 'exit 1' INT TERM HUP
 root=${SYSTEM:-$scratch/root}
 tree=$root/root/eddy
@@ -31,4 +31,4 @@ update_tree || exit 1
 inside "$root" 'cd eddy; ./run.sh --deps playground; emcc --version | sed 1q' || exit 1
 inside "$root" "cd eddy; make -s -j $(nproc) playground -o build/bin/eddy" >"$said" 2>&1 || { cat "$said"; exit 1; }
 lacks 'warning:' || exit 1
-BUILT=$tree/build tests/more/pages/wasm.sh
+BUILT=$tree/build tests/scripts/more/pages/wasm.sh

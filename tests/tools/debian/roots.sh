@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 #
-# Minimal Debian systems in folders, for root only. Read it after tests/lib.sh. All mounts
+# Minimal Debian systems in folders, for root only. Read it after tests/scripts/lib.sh. All mounts
 # are in namespaces that end with their commands, so a system is removed like any folder.
 
 . harness/package/own_apt.sh

@@ -30,7 +30,7 @@ RUNS = {
         ("replaces ", r"\g<0>7"), (r"which n\d", "which n7"), (r"caused by row \d+", "timer"),
         ("reply after row", "caused by row"), ("reply after row", "arrives after row")],
     "-w unique-ids --node-count 2 --rate 10 --time-limit 2 --latency 5 --nemesis loss --nemesis-interval 0.5 --liveness 6 "
-    "--minimise-budget 0 --cooperative --turn-limit 600 --bin tests/causes/node.py -- ids-unlocked-once": [
+    "--minimise-budget 0 --cooperative --turn-limit 600 --bin tests/programs/causes/node.py -- ids-unlocked-once": [
         ("times until ", r"\g<0>1"), (r", the same but for holder \(last:[^)]*\)", ""), ("last: ", r"\g<0>7"),
         (r"\d+ in\s+all", r"1\g<0>")],
 }

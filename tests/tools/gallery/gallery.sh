@@ -3,17 +3,17 @@
 # `make gallery`: finds planted bugs, each a patch of a node or an algorithm, in
 # tests/broken/*.patch. One of the first SEEDS (2000) seeds must show the bug as
 # its patch says, and so must the minimised run. The right node must pass that
-# run, and all seeds. The searches in tests/explore/ have the same test.
+# run, and all seeds. The searches in tests/broken/explore/ have the same test.
 # rows.py must find each row and figure of each explanation in the run's log.
 #
-#	tests/gallery/gallery.sh [NAME...]		check these, or all
-#	tests/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
-#	tests/gallery/gallery.sh --right NAME...	only those sweeps
-#	tests/gallery/gallery.sh --run NAME [flags]	one broken node, with its known seed or these flags of eddy sim
-#	tests/gallery/gallery.sh --table [NAME...]	what the patches say, as a table in Markdown
+#	tests/tools/gallery/gallery.sh [NAME...]		check these, or all
+#	tests/tools/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
+#	tests/tools/gallery/gallery.sh --right NAME...	only those sweeps
+#	tests/tools/gallery/gallery.sh --run NAME [flags]	one broken node, with its known seed or these flags of eddy sim
+#	tests/tools/gallery/gallery.sh --table [NAME...]	what the patches say, as a table in Markdown
 #
 # The known seed of a patch is tried first, which saves the sweep. QUICK=1 tries no other. REWRITE=1 writes the seed
-# that was found into the patch, and renews its context. A NAME may also be one of tests/search/mutants/.
+# that was found into the patch, and renews its context. A NAME may also be one of tests/broken/mutants/.
 #
 # A patch begins with its description, in lines "Key: value":
 #
@@ -30,9 +30,9 @@
 # A mutant that swarms miss has no seed, but a file NAME.scenario beside it.
 
 set -u
-cd "$(dirname "$0")/../.." || exit 1
-. tests/lib.sh
-. tests/gallery/patches.sh
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/tools/gallery/patches.sh
 seeds=${SEEDS:-2000}
 store=$scratch/store
 has_replayed='' # the bug whose minimised run has just failed as expected, and is in $store
@@ -72,7 +72,7 @@ check_right() {
 
 # cause_of NAME: prints the regular expressions for the explanation, one on a line.
 cause_of() {
-	if [ -e "tests/explore/$1" ]; then sed -n 's/^# Cause: //p' "tests/explore/$1"; else field "$1" Cause; fi
+	if [ -e "tests/broken/explore/$1" ]; then sed -n 's/^# Cause: //p' "tests/broken/explore/$1"; else field "$1" Cause; fi
 }
 
 # replay NAME EDDY: replays the minimised run and stores it, and fails if it is valid. $replayed gets the output.
@@ -86,13 +86,13 @@ is_explained() {
 	local facts='' pattern
 
 	while read -r pattern; do
-		facts=${facts:-$(tests/gallery/screen.py <<<"$replayed")}
+		facts=${facts:-$(tests/tools/gallery/screen.py <<<"$replayed")}
 		grep -Eq -e "$pattern" <<<"$facts" || { echo "Its explanation does not say $pattern" && return 1; }
 	done < <(cause_of "$1")
 }
 
 has_hidden_row() {
-	"$build/gallery/$1/eddy" sim --replay "$build/gallery/$1/scenario" --transcript | tests/gallery/screen.py |
+	"$build/gallery/$1/eddy" sim --replay "$build/gallery/$1/scenario" --transcript | tests/tools/gallery/screen.py |
 		grep -E -e "$(field "$1" Hidden)"
 }
 
@@ -105,7 +105,7 @@ check_rows() {
 		log=$scratch/messages
 		output=$("$2" sim --replay "$3" --transcript --minimise-budget 0 --log-net-send --log-net-recv 2>"$log")
 	fi
-	tests/gallery/rows.py "$log" <<<"$output"
+	tests/tools/gallery/rows.py "$log" <<<"$output"
 	verdict "$1" $? 'its rows are in its log'
 }
 
@@ -134,11 +134,11 @@ check_search() {
 	local name=$1 eddy=$build/bin/eddy output
 
 	mkdir -p "$build/gallery/$name"
-	if output=$("$eddy" sim --replay "tests/explore/$name" --scenario "$build/gallery/$name/scenario" 2>&1); then
+	if output=$("$eddy" sim --replay "tests/broken/explore/$name" --scenario "$build/gallery/$name/scenario" 2>&1); then
 		printf '%s\n' "$output" | tail -n 5
 		verdict "$name" 1 'the search does not find it'
 	else
-		check_scenario "$name" "$eddy" 'Invalid' --node "$(sed -n 's/^run -w \([^ ]*\).*/\1/p' "tests/explore/$name")"
+		check_scenario "$name" "$eddy" 'Invalid' --node "$(sed -n 's/^run -w \([^ ]*\).*/\1/p' "tests/broken/explore/$name")"
 	fi
 }
 
@@ -213,11 +213,11 @@ write_seed() {
 check_patch() {
 	local name=$1 seed expected
 
-	if { [ -n "${REWRITE:-}" ] && ! tests/gallery/plant.py "$(patch_of "$name")"; } || ! build_broken "$name"; then
+	if { [ -n "${REWRITE:-}" ] && ! tests/tools/gallery/plant.py "$(patch_of "$name")"; } || ! build_broken "$name"; then
 		fail "$name: its patch does not apply, or does not compile"
 		return
-	elif [ -e "tests/search/mutants/$name.scenario" ]; then
-		check_written_scenario "$name" "tests/search/mutants/$name.scenario"
+	elif [ -e "tests/broken/mutants/$name.scenario" ]; then
+		check_written_scenario "$name" "tests/broken/mutants/$name.scenario"
 		return
 	fi
 	seed=$(field "$name" Seed) expected=$(expected_of "$name")
@@ -271,12 +271,12 @@ case "${1:-}" in
 esac
 names=("$@")
 if [ $# -eq 0 ]; then
-	names=(tests/broken/*.patch tests/explore/*)
+	names=(tests/broken/*.patch tests/broken/explore/*)
 	names=("${names[@]##*/}")
 	names=("${names[@]%.patch}")
 fi
 for name in "${names[@]}"; do
-	if [ -e "tests/explore/$name" ]; then
+	if [ -e "tests/broken/explore/$name" ]; then
 		[ "$mode" = right ] || check_search "$name"
 	else
 		patch_of "$name" >/dev/null || exit 254

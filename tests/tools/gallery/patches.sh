@@ -7,10 +7,10 @@
 patch_of() {
 	local folder
 
-	for folder in tests/broken tests/search/mutants tests/search/raft; do
+	for folder in tests/broken tests/broken/mutants tests/broken/raft; do
 		[ ! -e "$folder/$1.patch" ] || { echo "$folder/$1.patch" && return; }
 	done
-	echo "There is no planted bug '$1' in tests/broken/ or tests/search/." >&2
+	echo "There is no planted bug '$1' in tests/broken/." >&2
 	return 1
 }
 
@@ -18,7 +18,7 @@ patch_of() {
 patch_field() { sed -n "/^--- /q;s/^$2:[[:space:]]*//p" "$1"; }
 
 # patch_copies PATCH DIRECTORY: makes the directory anew, with patched copies of the files that the patch changes.
-patch_copies() { rm -rf "$2" && tests/gallery/plant.py "$1" "$2"; }
+patch_copies() { rm -rf "$2" && tests/tools/gallery/plant.py "$1" "$2"; }
 
 # patch_link DIRECTORY BUILD: compiles these copies, and links them before the libraries of BUILD to DIRECTORY/eddy.
 # Headers that the patch does not change are found beside the original.

@@ -16,8 +16,8 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-ROOT = Path(__file__).absolute().parents[2]
-FOLDERS = "common", "harness", "nodes", "workloads", "tests/search"
+ROOT = Path(__file__).absolute().parents[3]
+FOLDERS = "common", "harness", "nodes", "workloads", "tests/programs/search"
 SIMILARITY_MIN = 0.6  # the share of the context's words that must still be there
 SIMILARITY_MIN_ADDED = 0.85  # the same where lines are only added, since nothing else marks that place
 LEAD_MIN = 0.2  # by which the best place must beat all others

@@ -5,7 +5,7 @@
     rows.py FILE      for a run that ends its process; the file has the output of --log-net-send --log-net-recv
 
 This is a second implementation of docs/reference/why.md. explanation.json only splits a row into columns, and says which messages
-it means. A note that this script does not know is an error. tests/more/verdicts/causes.py checks the experiments.
+it means. A note that this script does not know is an error. tests/scripts/more/verdicts/causes.py checks the experiments.
 """
 import gc
 import json

@@ -1,6 +1,6 @@
-# shellcheck shell=sh disable=SC2154 # tests/lib.sh sets $build
+# shellcheck shell=sh disable=SC2154 # tests/scripts/lib.sh sets $build
 #
-# Which files the linters read. Read it after tests/lib.sh.
+# Which files the linters read. Read it after tests/scripts/lib.sh.
 
 # find_files EXPRESSION...: as find(1), in the whole tree but for what builds and runs leave in it.
 find_files() {
@@ -18,7 +18,7 @@ written_in() {
 	done
 }
 
-old_files() { grep -v '^#' tests/lint/old-files; }
+old_files() { grep -v '^#' tests/tools/lint/old-files; }
 
 # not_old: copies the paths on standard input that are not in the list.
 not_old() { grep -v -x -F "$(old_files)"; }

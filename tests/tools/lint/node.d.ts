@@ -1,4 +1,4 @@
-// What our helpers use of Node.js, for tests/more/core/lint.sh.
+// What our helpers use of Node.js, for tests/scripts/more/core/lint.sh.
 declare const process: {
   argv: string[];
   exit(status: number): never;

@@ -3,16 +3,16 @@
 # `make tidy`: formatting, linters, and the project's own rules. What they find is
 # printed with its file and line. Needs a finished build, since some rules are
 # about object files, and in TIDY_FLAGS the compiler's -D and -I flags. The arguments
-# choose parts, as in tests/parts.sh.
+# choose parts, as in tests/scripts/parts.sh.
 
 # Lists of files and flags are meant to be split.
 # shellcheck disable=SC2086,SC2046,SC2016
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 flags=${TIDY_FLAGS:-}
-. tests/lib.sh
-. tests/parts.sh
-. tests/lint/files.sh
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
+. tests/tools/lint/files.sh
 
 sources=$(find common harness nodes workloads tests -type f -name '*.[ch]' | sort)
 scripts=$(find_files -name '*.sh')
@@ -30,7 +30,7 @@ formatted() { clang-format --dry-run -Werror $sources docs/tutorial/steps/*/*.[c
 linted() {
 	# The analyzer allocates much, and page faults are slow in a virtual machine.
 	export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216
-	tidy_flags="-x c -std=c11 $flags -Itests/lint/include $(pkg-config --cflags cmocka)"
+	tidy_flags="-x c -std=c11 $flags -Itests/tools/lint/include $(pkg-config --cflags cmocka)"
 	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000}"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
 		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
@@ -169,18 +169,18 @@ layer_symbol_rules() {
 # A new file must not inherit the place of one that is gone.
 old_files_rule() {
 	for file in $(old_files); do
-		[ -e "$file" ] || echo "tests/lint/old-files:$(where tests/lint/old-files "$file"): there is no $file"
+		[ -e "$file" ] || echo "tests/tools/lint/old-files:$(where tests/tools/lint/old-files "$file"): there is no $file"
 	done
 }
 
-# A script of tests/ that counts checks must be in a folder that tests/run.sh takes whole. Otherwise another script must
-# call it, or CI or the soak must call its target of make.
+# A script of tests/ that counts checks must be in a folder that tests/scripts/run.sh takes whole. Otherwise another
+# script must call it, or CI or the soak must call its target of make.
 suite_rule() {
-	grep -l -x finish $scripts | grep '^tests/' | grep -v -e '^tests/quick/' -e '^tests/more/' | while read -r script; do
+	grep -l -x finish $scripts | grep '^tests/' | grep -v -e '^tests/scripts/quick/' -e '^tests/scripts/more/' | while read -r script; do
 		target=$(awk -F : -v script="$script" '/^[a-z-]*:/ { name = $1 } /^\t/ && index($0, script) { print name }' Makefile)
 		grep -h -v '^#' $scripts | grep -q -F "$script" ||
-			grep -h -v '^#' .ci/run tests/soak/soak.sh | grep -q -w -F "${target:-$script}" ||
-			echo "$script:1: neither .ci/run nor tests/soak/soak.sh runs it"
+			grep -h -v '^#' .ci/run tests/scripts/soak/soak.sh | grep -q -w -F "${target:-$script}" ||
+			echo "$script:1: neither .ci/run nor tests/scripts/soak/soak.sh runs it"
 	done
 }
 

@@ -19,7 +19,7 @@ import tempfile
 import judge
 import programs
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 LINES_MIN = 0.8  # the share of the changes that must name a line. eddy names none where it is not certain
 
 

@@ -1,4 +1,4 @@
-/* Draws priorities, delays and stalls. The numbers were tuned on the programs in tests/races/. */
+/* Draws priorities, delays and stalls. The numbers were tuned on the programs in tests/programs/races/. */
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/machine.h"
 

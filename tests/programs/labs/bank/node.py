@@ -1,7 +1,7 @@
 """A second solution of the lab bank: the coordinator repeats a commit until it is acknowledged, and reads take locks.
 
 A read locks all nodes against transfers. That lock is only in memory and expires, so the read counts only if each node
-still has it at the release. tests/labs/prove.sh plants a mistake by its name, or picks a variant that is right, too.
+still has it at the release. tests/programs/labs/prove.sh plants a mistake by its name, or picks a variant that is right, too.
 """
 import random
 from dataclasses import dataclass, field

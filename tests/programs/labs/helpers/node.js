@@ -1,5 +1,5 @@
 // A node for broadcast that uses all of the helper: it tells its two neighbours what they have not acknowledged.
-const helper = require("../../../workloads/lab-kit/javascript/helper.js");
+const helper = require("../../../../workloads/lab-kit/javascript/helper.js");
 
 /** @type {Set<number>} */
 const values = new Set();

@@ -1,6 +1,6 @@
 """A second solution of the lab register: ABD with numbered phases, a log on the disk, and messages that are repeated.
 
-tests/labs/prove.sh plants a mistake by its name, or picks a variant that is right, too.
+tests/programs/labs/prove.sh plants a mistake by its name, or picks a variant that is right, too.
 """
 import random
 from dataclasses import dataclass, field

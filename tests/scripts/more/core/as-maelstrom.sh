@@ -4,8 +4,8 @@
 # the files in the store. Runs that must fail in a certain way are simulated.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='as maelstrom: '
 bin=$(cd "$build/bin" && pwd) && cd "$scratch" && ln -s "$bin/eddy" maelstrom || exit 1
 run=store/latest

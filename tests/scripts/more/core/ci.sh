@@ -3,24 +3,24 @@
 # .ci/run on a small project of its own: which groups run, and what fails a run. Then the groups of the real one.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='ci: '
 root=$PWD
 unset MAKEFLAGS MAKELEVEL
 
-mkdir -p "$scratch/small/.ci" "$scratch/small/tests" && cd "$scratch/small" || exit 1
-cp "$root/.ci/run" .ci && cp "$root/tests/lib.sh" "$root/tests/parts.sh" "$root/tests/allowed-skips" tests || exit 1
+mkdir -p "$scratch/small/.ci" "$scratch/small/tests/scripts" && cd "$scratch/small" || exit 1
+cp "$root/.ci/run" .ci && (cd "$root/tests/scripts" && cp lib.sh parts.sh allowed-skips "$OLDPWD/tests/scripts") || exit 1
 printf 'all:\ntidy test test-more sanitize:\n\t@./suite\n' >Makefile
 echo '#!/bin/sh' >run.sh
-cat >tests/groups.sh <<'END'
+cat >tests/scripts/groups.sh <<'END'
 #!/bin/sh
 printf '%s\n' 'core tidy p/0' 'core test p/1' 'a test-more p/2' 'b test-more p/3' 'c sanitize p/4'
 END
 cat >suite <<'END'
 #!/bin/sh
-. tests/lib.sh
-. tests/parts.sh
+. tests/scripts/lib.sh
+. tests/scripts/parts.sh
 list_parts() { printf 'p/%s\n' 0 1 2 3 4; }
 part_p() {
 	[ "$1" != "${HANGS:-}" ] || { touch hanging && sleep 100000; }
@@ -31,7 +31,7 @@ part_p() {
 begin_suite "$@"
 run_suite 1
 END
-chmod +x run.sh suite tests/groups.sh
+chmod +x run.sh suite tests/scripts/groups.sh
 
 # Commits with fixed authors and dates have fixed names.
 each_group_comes_first() {
@@ -61,7 +61,7 @@ for part in 0 1 2 3 4; do
 	check "a failure of part $part fails the run" says 1 '^5 passed, 1 failed$' env FAILS=$part .ci/run
 done
 check 'a listed skip passes' says 0 '^2 passed, 0 failed, 1 skipped$' env SKIPS='x: no dotnet' .ci/run b
-check 'any other skip fails' says 1 '^FAILED +not in tests/allowed-skips: skipped x: no go$' env SKIPS='x: no go' .ci/run b
+check 'any other skip fails' says 1 '^FAILED +not in tests/scripts/allowed-skips: skipped x: no go$' env SKIPS='x: no go' .ci/run b
 check 'a group that hangs fails' says 1 '^FAILED +a:test-more: stopped at its limit' \
 	env HANGS=2 CI_GROUP_LIMIT_S=2 .ci/run a b
 check 'and the next one still runs' has_line '^---- b:test-more$'
@@ -77,7 +77,7 @@ check 'the list' says 0 '^core a b c $' unwrapped .ci/run --list
 # The real lists, in a tree of links in which tests can be added.
 mkdir -p "$scratch/real/tests" && cd "$scratch/real" && ln -s "$root"/tests/* tests &&
 	ln -s "$root/common" "$root/harness" "$root/nodes" "$root/workloads" . &&
-	rm tests/more tests/run.sh && cp -R "$root/tests/more" "$root/tests/run.sh" tests || exit 1
+	rm tests/scripts && cp -R "$root/tests/scripts" tests || exit 1
 
 # each_once SUITE COMMAND...: ONLY must choose each part that the command lists in exactly one group.
 each_once() {
@@ -88,20 +88,20 @@ each_once() {
 		while read -r parts; do ONLY=$parts "$@" --list; done | sort | diff expected -
 }
 
-with_script() { touch "tests/more/$1" && tests/groups.sh; }
+with_script() { touch "tests/scripts/more/$1" && tests/scripts/groups.sh; }
 
-tests/groups.sh >groups
-check 'each part of tidy is in one group' each_once tidy tests/lint/tidy.sh
-check 'each part of test-more is in one group' each_once test-more tests/run.sh more
+tests/scripts/groups.sh >groups
+check 'each part of tidy is in one group' each_once tidy tests/tools/lint/tidy.sh
+check 'each part of test-more is in one group' each_once test-more tests/scripts/run.sh more
 for suite in test sanitize portable; do
-	check "each part of $suite is in one group" each_once $suite tests/run.sh
+	check "each part of $suite is in one group" each_once $suite tests/scripts/run.sh
 done
 for group in $("$root/.ci/run" --list); do
 	check "tests/README.md says when to run $group" has_line "^\\|.*\\.ci/run[a-z -]* ${group}[ \`]" tests/README.md
 done
 check 'a new script is in the group of its folder' says 0 '^labs test-more more/new$' with_script labs/new.sh
 check 'a second one of that name is refused' says 1 "'more/new' in ports" with_script ports/new.sh
-check 'a script beside the folders is refused' says 1 '^tests/more/stray.sh is in no group' with_script stray.sh
-sed 's/echo determinism/&; echo novel/' "$root/tests/run.sh" >tests/run.sh
-check 'a new kind of part needs a row' says 1 'The part novel of sanitize is in no group' tests/groups.sh
+check 'a script beside the folders is refused' says 1 '^tests/scripts/more/stray.sh is in no group' with_script stray.sh
+sed 's/echo determinism/&; echo novel/' "$root/tests/scripts/run.sh" >tests/scripts/run.sh
+check 'a new kind of part needs a row' says 1 'The part novel of sanitize is in no group' tests/scripts/groups.sh
 finish

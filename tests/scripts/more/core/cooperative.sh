@@ -5,10 +5,10 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='cooperative: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 
 # changed NAME SED: makes a variant of the page's node.
 changed() { sed "$2" examples/cooperation/g_set.py >"$scratch/$1" && chmod +x "$scratch/$1"; }
@@ -95,11 +95,11 @@ sys.me = [getattr(sys, "me", 0), os.environ["EDDY_SEED"], sys.argv, sys.path, os
 	check 'neither it nor its children outlive eddy' leaves_nothing KILL 17 --cooperative --bin "$scratch/sleeping.py"
 fi
 if has node; then
-	check 'JavaScript' repeats 2 --cooperative --bin tests/vtime/cooperative.js
-	check 'JavaScript in real time' real --bin tests/vtime/cooperative.js
+	check 'JavaScript' repeats 2 --cooperative --bin tests/programs/vtime/cooperative.js
+	check 'JavaScript in real time' real --bin tests/programs/vtime/cooperative.js
 fi
 if has go; then
-	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
+	cp examples/cooperation/turns.go tests/programs/vtime/cooperative.go "$scratch"
 	check 'Go compiles' go build -o "$scratch/go" "$scratch/turns.go" "$scratch/cooperative.go"
 	check 'Go' repeats 3 --cooperative --bin "$scratch/go"
 fi

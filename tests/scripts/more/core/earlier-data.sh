@@ -1,15 +1,16 @@
 #!/bin/sh
 #
-# Stored runs, parts of sweeps, links of the playground and code of its editor must still open (tests/data/README.md).
-# The page's own scripts read them here, in Node.js, so this needs neither a browser nor emscripten.
+# Stored runs, parts of sweeps, links of the playground and code of its editor must still open
+# (tests/recorded/data/README.md). The page's own scripts read them here, in Node.js, so this needs neither a browser
+# nor emscripten.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='earlier data: '
-eddy=$build/bin/eddy stored=tests/data/playground page=harness/playground/page
+eddy=$build/bin/eddy stored=tests/recorded/data/playground page=harness/playground/page
 
-merge() { "$eddy" merge --seeds 2 "tests/data/parts/$1.part"; }
+merge() { "$eddy" merge --seeds 2 "tests/recorded/data/parts/$1.part"; }
 
 unpack_link() {
 	node -e "$(cat $page/link.js)
@@ -37,7 +38,7 @@ run_draft() {
 check 'a valid part' says 0 '^seeds 1\.\.2: 2 runs, 66 messages .*all valid$' merge valid
 check 'its version is named' has_line 'results of eddy 0\.2\+20270102'
 check 'a part with a failure' says 1 '^Value 1 was acknowledged, but is missing at n1$' merge invalid
-cp -R tests/data/runs "$scratch"
+cp -R tests/recorded/data/runs "$scratch"
 run=$scratch/runs/broadcast/a9c820c5
 check 'a stored run is explained' says 0 'was acknowledged, but is missing at' "$eddy" why "$run"
 check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"

@@ -1,11 +1,11 @@
 #!/bin/sh
 #
-# Programs that passed with earlier releases must pass with today's lab kit (tests/data/README.md).
+# Programs that passed with earlier releases must pass with today's lab kit (tests/recorded/data/README.md).
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='earlier programs: '
 
 # passes LANGUAGE FILE: the first stage of the lab that the file's folder names.
@@ -16,7 +16,7 @@ passes() {
 }
 
 # each LANGUAGE SUFFIX
-each() { for file in tests/data/programs/*/*."$2"; do check "${file#*/programs/}" passes "$1" "$file"; done; }
+each() { for file in tests/recorded/data/programs/*/*."$2"; do check "${file#*/programs/}" passes "$1" "$file"; done; }
 
 each c c
 each python py

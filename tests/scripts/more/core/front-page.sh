@@ -5,9 +5,9 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/quotes.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/quotes.sh
 about='front page: '
 eddy=$build/bin/eddy
 picture=docs/failed-run.svg

@@ -5,8 +5,8 @@
 # shellcheck disable=SC2046 # pkg-config prints words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='install: '
 tree=$(pwd)
 prefix=$scratch/prefix
@@ -65,12 +65,12 @@ check 'and passes once the file is mended' says 0 Valid eddy sim --replay scenar
 earlier_paths_compile() {
 	mkdir earlier && while read -r path name; do
 		printf '#include "%s"\nunsigned long size = sizeof(%s);\n' "$path" "$name" >"earlier/${path##*/}.c"
-	done <"$tree/tests/data/earlier-headers" &&
+	done <"$tree/tests/recorded/data/earlier-headers" &&
 		${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only earlier/*.c
 }
 
 check 'the earlier paths of headers' earlier_paths_compile
-check 'a node with such paths' says 0 'all valid' eddy sim -w lin-kv --node "$tree/tests/data/earlier-node.c" \
+check 'a node with such paths' says 0 'all valid' eddy sim -w lin-kv --node "$tree/tests/recorded/data/earlier-node.c" \
 	--node-count 3 --concurrency 2n --seeds 1..3
 
 # ---- mistakes ---------------------------------------------------------------

@@ -1,20 +1,20 @@
 #!/bin/sh
 #
-# The labs' helpers, with the nodes in tests/labs/helpers: in the simulator, and as ordinary programs. The tracer gives
-# their real timers and files a virtual clock, so that nothing here depends on the speed of the machine. With
-# ALL=1, as in `make soak`, it does more: the node in Go takes the whole lab.
+# The labs' helpers, with the nodes in tests/programs/labs/helpers: in the simulator, and as ordinary programs. The
+# tracer gives their real timers and files a virtual clock, so that nothing here depends on the speed of the machine.
+# With ALL=1, as in `make soak`, it does more: the node in Go takes the whole lab.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 
 # begin LANGUAGE SUFFIX: builds the node of this language as $program.
 begin() {
 	about="helper for $1: " me=$scratch/$1
 	program=$me/eddy-results/build/node/program
 	"$eddy" lab start broadcast --lang "$1" --out "$me" >/dev/null
-	sed 's|"\.\./.*/helper|"./helper|' "tests/labs/helpers/node.$2" >"$me/node.$2"
+	sed 's|"\.\./.*/helper|"./helper|' "tests/programs/labs/helpers/node.$2" >"$me/node.$2"
 	check 'builds' "$eddy" lab --in "$me" --stage 1
 	check 'without a word' test ! -s "$me/eddy-results/build/node.log"
 }
@@ -114,7 +114,7 @@ if command -v node >/dev/null; then
 	check 'and a pass does not show it' lacks Warning
 	check "a program for Maelstrom's library passes" demo_echo
 	check 'a file is named' says 1 '^Warning: node.js:3: require\("fs"\) is not' js_echo 'return require("fs")'
-	cp tests/data/earlier-helper "$scratch/echo-javascript/helper.js"
+	cp tests/recorded/data/earlier-helper "$scratch/echo-javascript/helper.js"
 	check 'an earlier helper still works' js_echo ''
 	check 'and what it lacks is named' says 1 '^Warning: node.js:.* by this earlier helper' js_echo 'await new Promise(() => {})'
 else
@@ -133,7 +133,7 @@ check 'but no comment' lacks 'clock_gettime is not'
 command -v go >/dev/null || skip_rest 'the helper for Go: no go'
 begin go go && simulated && ordinary
 if [ -n "${ALL:-}" ]; then
-	cp tests/labs/broadcast/break-*.txt "$me"
+	cp tests/programs/labs/broadcast/break-*.txt "$me"
 	check 'the lab can be solved' says 0 '^100 of 100' "$eddy" lab --in "$me"
 fi
 if bwrap --unshare-all --ro-bind / / --proc /proc env PATH=/usr/local/bin:/usr/bin:/bin go version >/dev/null 2>&1; then
@@ -143,7 +143,7 @@ else
 	echo "skipped ${about}the sandbox: no bubblewrap, no namespaces, or no Go in /usr"
 fi
 sed 's/s\.Go(func() { s.tell(neighbour) })/go func(string) { time.Sleep(time.Hour) }(neighbour)/' \
-	tests/labs/helpers/node.go >"$me/node.go"
+	tests/programs/labs/helpers/node.go >"$me/node.go"
 check "a goroutine of one's own is named" says 1 'use n.Go' "$eddy" lab --in "$me" --stage 2
 check 'with its sleep' grep -q '^Warning: node.go:[0-9]*: time.Sleep is not' "$said"
 finish

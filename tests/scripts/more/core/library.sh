@@ -4,8 +4,8 @@
 # shellcheck disable=SC2046 # lists of objects
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='library: '
 tree=$PWD built=$(cd "$build" && pwd) prefix="$scratch/a prefix"
 eddy=$prefix/bin/eddy
@@ -18,7 +18,7 @@ mkdir -p "$scratch/work/include" && cd "$scratch/work" || exit 1
 
 # ---- a user's project ---------------------------------------------------------
 
-cp "$tree/tests/library/own-names.c" .
+cp "$tree/tests/programs/library/own-names.c" .
 echo 'enum { OWN_GOSSIP };' >include/gossip.h
 printf '#include "gossip.h"\nint gossip = OWN_GOSSIP;\n' >own-header.c
 cat >Makefile <<'END'
@@ -69,7 +69,7 @@ takes_earlier_flags() {
 check 'the flags of an earlier release still work' takes_earlier_flags
 
 if [ -x "$built/eddy-symbols" ] && ! lacks_tracer; then
-	cp "$tree/tests/source/third.c" .
+	cp "$tree/tests/programs/source/third.c" .
 	pkg-config --cflags --libs eddy-node | xargs "${CC:-cc}" -g -o third third.c
 	check 'a program that was built so shows its state, with lines' says 1 'n0: count = 3, was 2 +handle_echo, third.c:' \
 		"$eddy" sim -w echo --node-count 1 --rate 10 --time-limit 1 --turn-limit 600 --bin ./third

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # Lints what is not written in C or sh, and checks the types of all Python and
-# JavaScript but for the files in tests/lint/old-files and the Python of tests.
+# JavaScript but for the files in tests/tools/lint/old-files and the Python of tests.
 
 # Lists of files are meant to be split.
 # shellcheck disable=SC2046,SC2086
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/lint/files.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/tools/lint/files.sh
 about='lint: '
 
 ./run.sh --deps lint >/dev/null 2>&1 || skip_rest 'the lint of other languages: no pyflakes, mypy or TypeScript'
@@ -41,18 +41,18 @@ typed_python() {
 
 # All JavaScript but that of the pages is for Node.js.
 typed_node_js() {
-	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts \
+	typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts \
 		$(find_files -name '*.js' | not_old |
 			grep -v -E '^harness/((report|play|playground)/page/|playground/([^/]*$|interpreter/))' |
-			grep -v -e /exercises/ -e /solutions/ -e ^tests/data/programs/)
+			grep -v -e /exercises/ -e /solutions/ -e ^tests/recorded/data/programs/)
 }
 
 # The code of the playground's editor finds the helper beside itself, and so do the programs of earlier releases.
 typed_exercises() {
 	mkdir "$scratch/exercises"
 	cp workloads/lab-kit/javascript/helper*.js harness/playground/exercises/*.js harness/playground/solutions/*.js \
-		tests/data/programs/*/*.js "$scratch/exercises"
-	typed_js --lib es2020 --moduleResolution node tests/lint/node.d.ts "$scratch"/exercises/*.js
+		tests/recorded/data/programs/*/*.js "$scratch/exercises"
+	typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts "$scratch"/exercises/*.js
 }
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
@@ -61,7 +61,7 @@ fits_node_12() {
 	for target in es2019 esnext; do
 		tsc --allowJs --checkJs --skipLibCheck --useDefineForClassFields --lib es2019,es2020.bigint \
 			--target $target --moduleResolution node --outDir "$scratch/$target" \
-			tests/lint/node.d.ts $files || return
+			tests/tools/lint/node.d.ts $files || return
 	done
 	diff -r "$scratch/es2019" "$scratch/esnext"
 }
@@ -90,17 +90,17 @@ check 'types of JavaScript for Node.js' typed_node_js
 check 'what students get runs on Node.js 12' fits_node_12
 each js node --check
 if command -v go >/dev/null; then
-	cp examples/cooperation/turns.go tests/vtime/cooperative.go "$scratch"
-	for files in "$scratch/*.go" tests/vtime/set.go tests/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
-		tests/labs/glomers/node.go tests/races/ids.go tests/source/echo.go tests/source/later.go \
-		tests/unanswered/forgets.go; do
+	cp examples/cooperation/turns.go tests/programs/vtime/cooperative.go "$scratch"
+	for files in "$scratch/*.go" tests/programs/vtime/set.go tests/programs/vtime/udp_set.go tests/bench/echo.go tests/bench/flood.go \
+		tests/programs/labs/glomers/node.go tests/programs/races/ids.go tests/programs/source/echo.go tests/programs/source/later.go \
+		tests/programs/unanswered/forgets.go; do
 		check "go vet ${files##*/}" env GOCACHE="$scratch/cache" go vet $files
 	done
 	cp -R workloads/lab-kit/go "$scratch/kit"
 	mkdir "$scratch/kit/solution"
-	cp tests/labs/helpers/node.go "$scratch/kit/solution"
+	cp tests/programs/labs/helpers/node.go "$scratch/kit/solution"
 	check "go vet of the labs' helper" env -C "$scratch/kit" GOCACHE="$scratch/cache" go vet ./...
-	check 'gofmt' test -z "$(gofmt -l examples/libraries workloads tests/labs tests/races tests/source tests/unanswered 2>&1)"
+	check 'gofmt' test -z "$(gofmt -l examples/libraries workloads tests/programs/labs tests/programs/races tests/programs/source tests/programs/unanswered 2>&1)"
 else
 	echo 'skipped the lint of .go: no go'
 fi

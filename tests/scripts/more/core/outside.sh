@@ -4,13 +4,13 @@
 # docs/reference/own-workload.md: with its two nodes, and with nodes that are subtly wrong.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 about='outside: '
 root=$(pwd)
 programs=${eddy%/eddy}
-. tests/outside/lib.sh
+. tests/programs/outside/lib.sh
 
 # ---- the workload in sh -----------------------------------------------------------
 
@@ -96,7 +96,7 @@ fi
 
 "$eddy" lab start queue/lab --out solved >/dev/null
 check 'its lab fails the empty node' says 1 '^0 of 100 points' "$eddy" lab --in solved
-cp "$root/tests/outside/queue_node.py" solved/node.py
+cp "$root/tests/programs/outside/queue_node.py" solved/node.py
 check 'and passes a right one' says 0 '^100 of 100 points' "$eddy" lab --in solved
 
 # queue BUG FLAG...: simulates that node with a bug, or with "none".

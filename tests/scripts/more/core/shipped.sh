@@ -4,8 +4,8 @@
 # then compiles and checks in each command. REWRITE=1 renews the list.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 
 cksum nodes/*.c nodes/*/*.c tests/broken/*.c | LC_ALL=C sort -k 3 >"$scratch/shipped"
 [ -z "${REWRITE:-}" ] || cp "$scratch/shipped" harness/make/shipped

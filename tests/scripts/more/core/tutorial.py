@@ -42,7 +42,7 @@ from pathlib import Path
 
 from tutorial_code import as_typed, difference, new_definitions, patched
 
-TESTS = Path(__file__).resolve().parents[2]
+TESTS = Path(__file__).resolve().parents[3]
 FAILURES = TESTS.parent / "harness/playground/tutorial"
 COLUMNS = 110
 LINES = r"(?:(?!```).*\n)*"
@@ -80,7 +80,7 @@ def matched_lines(pattern: str, output: str) -> str:
 def excerpt(output: str, patterns: list[str], with_rows: bool) -> str:
     if not with_rows:
         return "".join(matched_lines(pattern, output) for pattern in patterns)
-    output = subprocess.check_output(["sed", "-E", "-f", TESTS / "without-source.sed"], input=output, text=True)
+    output = subprocess.check_output(["sed", "-E", "-f", TESTS / "scripts/without-source.sed"], input=output, text=True)
     screen = UP_TO_LAST_ROW.match(output)
     if not screen:
         sys.exit(f"{output}\nThe page quotes rows, but the command prints none")
@@ -110,7 +110,7 @@ class Reader:
         if "eddy sim " in command and "store/latest" not in command:  # nothing may come from an earlier run
             for file in [*self.folder.glob("store/scenario-*"), *self.folder.glob("store/latest")]:
                 file.unlink()
-        words = [sys.executable, TESTS / "terminal.py", str(COLUMNS), "sh", "-c", f"exec 2>&1; {command}"]
+        words = [sys.executable, TESTS / "tools/terminal.py", str(COLUMNS), "sh", "-c", f"exec 2>&1; {command}"]
         ended = subprocess.run(words, cwd=self.folder, stdout=subprocess.PIPE, text=True)
         if ended.returncode != status:
             sys.exit(f"$ {command}{ended.stdout}\nexit status {ended.returncode}, expected {status}")

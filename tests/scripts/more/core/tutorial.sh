@@ -1,15 +1,15 @@
 #!/bin/sh
 #
-# Follows the chapters of the tutorial, or those whose numbers are given. tests/more/core/tutorial.py says how a chapter is
-# written.
+# Follows the chapters of the tutorial, or those whose numbers are given. tests/scripts/more/core/tutorial.py says how a
+# chapter is written.
 #
 #	REWRITE=1	writes the code, the outputs and the pictures of the pages anew, and the scenarios of their failures
-#	CHALLENGES=1	also runs their commands `eddy glomers`, which take minutes. tests/more/nodes/plain.sh always gives
+#	CHALLENGES=1	also runs their commands `eddy glomers`, which take minutes. tests/scripts/more/nodes/plain.sh always gives
 #			these challenges to the plain nodes, with which the chapters end
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='tutorial: '
 has python3 || skip_rest "${about}all"
 
@@ -25,11 +25,11 @@ status=$? run=$(readlink simulated/latest)
 exit 255
 END
 chmod +x "$scratch/bin/maelstrom"
-export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1 NODES="$PWD/nodes" DISGUISE="$PWD/tests/maelstrom/disguise.py"
+export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1 NODES="$PWD/nodes" DISGUISE="$PWD/tests/recorded/maelstrom/disguise.py"
 
 # shellcheck disable=SC2046 # a list of flags
 check 'the program for charts builds' "${CC:-cc}" -I. -o "$scratch/bin/tutorial_chart" \
-	tests/more/core/tutorial_chart.c "$build/libharness.a" "$build/libcommon.a" \
+	tests/scripts/more/core/tutorial_chart.c "$build/libharness.a" "$build/libcommon.a" \
 	$(sed -n 's/^pkg_libs := //p' "$build/config.mk")
 
 no_challenges=yes no_debugger=''
@@ -42,7 +42,7 @@ for chapter; do
 		continue
 	fi
 	mkdir "$scratch/$chapter"
-	check "chapter $chapter" python3 -B tests/more/core/tutorial.py docs/tutorial/"$chapter"-*.md "$scratch/$chapter" \
+	check "chapter $chapter" python3 -B tests/scripts/more/core/tutorial.py docs/tutorial/"$chapter"-*.md "$scratch/$chapter" \
 		${REWRITE:+--rewrite} ${no_challenges:+--skip 'eddy glomers'} ${no_debugger:+--skip 'eddy debug'}
 done
 finish

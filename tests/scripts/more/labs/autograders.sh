@@ -4,10 +4,10 @@
 # used. Programs that install packages or change the kernel's settings are replaced by ones that do nothing.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
-. tests/class/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
+. tests/programs/class/lib.sh
 about='autograders: '
 kit=workloads/lab-kit
 secret=a-secret-for-this-test
@@ -92,12 +92,12 @@ gradescope() {
 		(t["number"], t["score"], t["max_score"], t["status"]) for t in r["tests"]] == [
 		("1", 60, 60, "passed"), ("2", 40, 40, "passed")]'
 
-	mkdir "$scratch/in-c" && cp tests/labs/*.h "$scratch/in-c"
-	sed 's|"\.\./|"|' tests/labs/echo/node.c >"$scratch/in-c/node.c"
+	mkdir "$scratch/in-c" && cp tests/programs/labs/*.h "$scratch/in-c"
+	sed 's|"\.\./|"|' tests/programs/labs/echo/node.c >"$scratch/in-c/node.c"
 	check 'a solution in C' hand_in "$scratch/in-c"
 	check 'gets the points for its node' holds "$results" 'r["score"] == 60'
 
-	cp -R "$solved" "$scratch/nosy" && cp tests/class/nosy_user.py "$scratch/nosy/node.py"
+	cp -R "$solved" "$scratch/nosy" && cp tests/programs/class/nosy_user.py "$scratch/nosy/node.py"
 	check 'a nosy node' hand_in "$scratch/nosy"
 	check 'gets no points for it' holds "$results" 'r["score"] == 40 and r["tests"][0]["status"] == "failed"'
 	check 'and past no guard' grep 'could: \.' "$scratch/stdout"

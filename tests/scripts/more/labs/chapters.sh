@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # Follows the chapter of each lab, or of those that are named, in a new student's folder. Its commands must print the
-# lines that it quotes (tests/quotes.sh). A figure must equal the messages.svg that the preceding command wrote.
+# lines that it quotes (tests/scripts/quotes.sh). A figure must equal the messages.svg that the preceding command wrote.
 # REWRITE=1 draws the figures anew.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
-. tests/quotes.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
+. tests/scripts/quotes.sh
 least_words=1200
 
 # follow STEP: runs its command. It must print what is quoted, or succeed if nothing is.

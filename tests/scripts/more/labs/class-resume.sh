@@ -3,11 +3,11 @@
 # An interrupted grading keeps its marks, and the same command ends with those of a grading in one go.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='an interrupted grading: '
-. tests/class/lib.sh
+. tests/programs/class/lib.sh
 class=$scratch/class marks=$scratch/marks
 
 mkdir "$class"

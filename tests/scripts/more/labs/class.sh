@@ -3,12 +3,12 @@
 # `eddy lab grade` on classes as learning platforms export them, and as students make them.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
-. tests/class/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
+. tests/programs/class/lib.sh
 about='a class: '
-archives=$PWD/tests/class/archives.py
+archives=$PWD/tests/programs/class/archives.py
 
 # begin NAME: makes a class, and goes there.
 begin() {

@@ -3,9 +3,9 @@
 # `eddy lab` as students and teachers meet it: hints, wrong answers, bad input, a class, and the hand-out.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='eddy lab: '
 
 # begin LAB LANGUAGE [FOLDER]: starts a lab in $me.
@@ -137,7 +137,7 @@ begin members python
 answer 4 break-4.txt 'even the correct program' 'op 1 0 members nil'
 
 begin unique-ids javascript
-right=tests/labs/unique-ids/judge-4.edn
+right=tests/programs/labs/unique-ids/judge-4.edn
 answer 4 judge-4.edn 'weaker model forbids' "$(sed 's/:value 6/:value 7/' $right)"
 answer 4 judge-4.edn 'no partner' "$(sed 4d $right)"
 answer 4 judge-4.edn 'out of order' "$(cat $right $right)"
@@ -153,7 +153,7 @@ else
 fi
 
 begin unique-ids python "$scratch/judged"
-cp tests/labs/unique-ids/judge-4.edn "$me"
+cp tests/programs/labs/unique-ids/judge-4.edn "$me"
 check 'a failed build stage leaves the other tasks their points' says 1 '^15 of 100' "$eddy" lab --in "$me"
 check 'and its own run in place' grep -q 'not written yet' "$me/eddy-results/runs/latest/messages.jsonl"
 
@@ -212,7 +212,7 @@ check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name histo
 check 'a failed stage has a cause' says 1 'It needs the faults? in row' linked --bug 4 --minimise-budget 3600
 has_true_cause() (
 	export XDG_CACHE_HOME="$scratch/cache" # other tests show their failures in this directory, too
-	linked --bug 4 --minimise-budget 3600 | tests/more/verdicts/causes.py "$build" -
+	linked --bug 4 --minimise-budget 3600 | tests/scripts/more/verdicts/causes.py "$build" -
 )
 check 'and it is true' has_true_cause
 check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \
@@ -267,7 +267,7 @@ rows() {
 
 # The nosy student tries each guard, on this test's own files and listener. Its reason names what it could do.
 begin echo python "$class/nosy"
-grade() { python3 tests/labs/nosy.py "$class" "$scratch/$1" "$eddy" lab grade "$class" --lab echo --seeds secret \
+grade() { python3 tests/programs/labs/nosy.py "$class" "$scratch/$1" "$eddy" lab grade "$class" --lab echo --seeds secret \
 	--out "$scratch/$1" --confine "$1" --junit "$scratch/class.xml"; }
 check 'a class, with limits' says 0 '^6 of 6 submissions' grade limits
 rows limits

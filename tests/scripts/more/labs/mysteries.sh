@@ -3,10 +3,10 @@
 # Break stages with a teacher's own programs.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
-. tests/class/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
+. tests/programs/class/lib.sh
 about="a teacher's programs: "
 
 # programs WRONG RIGHT [FLAG...]: the lab becomes one break stage with these programs.
@@ -34,7 +34,7 @@ cat >"$lab/wrong.js" <<'END'
 const helper = require("./helper");
 helper.run({echo: (src, body) => helper.reply(src, body, {type: "echo_ok", echo: body.echo.replace("one", "two")})});
 END
-cp tests/labs/*.h "$lab/hidden" && sed 's|"\.\./|"|' tests/labs/echo/node.c >"$lab/hidden/right.c"
+cp tests/programs/labs/*.h "$lab/hidden" && sed 's|"\.\./|"|' tests/programs/labs/echo/node.c >"$lab/hidden/right.c"
 cat >"$lab/wrong" <<'END'
 #!/usr/bin/env python3
 import json, sys

@@ -3,9 +3,9 @@
 # The sandbox of `eddy lab` keeps nodes, incarnations and seeds apart: with either fork server, and without.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='the sandbox: '
 
 bwrap --unshare-all --ro-bind / / --proc /proc unshare --user /usr/bin/python3 -V >/dev/null 2>&1 ||
@@ -25,12 +25,12 @@ printf '%s\n' 'week 1 Neighbours' 'build 100 apart' \
 "$eddy" lab start "$lab" --out "$me" >/dev/null
 mark() { "$eddy" lab --in "$me" --lab "$lab" --confine sandbox --jobs 1 -v; }
 
-cp tests/class/neighbour.py "$me/node.py"
+cp tests/programs/class/neighbour.py "$me/node.py"
 check 'forked nodes find no trace of each other' mark
 
 # Programs in other languages are executed in the forked process. A script stands for them.
 cp -R "$me" "$scratch/other" && chmod -R a+rX "$scratch/other"
-neighbour() { sed "s/^INIT = .*/INIT = '$1'/" tests/class/neighbour.py; }
+neighbour() { sed "s/^INIT = .*/INIT = '$1'/" tests/programs/class/neighbour.py; }
 execute() {
 	printf '#!/bin/sh\n%s\n' "$1" >"$scratch/other/program" && chmod 755 "$scratch/other/program" &&
 		"$eddy" sim -q -w echo --node-count 3 --time-limit 3 --nemesis kill --nemesis-interval 1 --minimise-budget 0 \

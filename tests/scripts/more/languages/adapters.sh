@@ -5,16 +5,16 @@
 # shellcheck disable=SC2016,SC2086 # scripts that are written; flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 ./run.sh --deps languages >/dev/null 2>&1
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has_python 8 || skip_rest 'adapters: no python3 from 3.8 on'
 mkdir "$scratch/bin" && ln -s "$eddy" "$scratch/bin/eddy" || exit 1
 export XDG_CACHE_HOME=$scratch/cache PATH=$scratch/bin:$PATH
 unset ADAPTER_MODE RUST_BACKTRACE
-sources=$project_root/tests/adapters
+sources=$project_root/tests/programs/adapters
 cd "$scratch" && cp "$sources/adapter.py" adapter || exit 1
 
 # script NAME LINE...: writes a script that does these lines, and then becomes the adapter.
@@ -151,7 +151,7 @@ if has rustc; then
 	rustc -g --edition 2021 -o panics "$sources/panics.rs"
 	check 'Rust' keeps_panic ./panics panics.rs
 	check 'with a long backtrace' with_backtrace keeps_panic ./panics panics.rs
-	check 'a scenario of an earlier release replays' says 255 'out of luck' eddy sim "$project_root/tests/data/traced/panic"
+	check 'a scenario of an earlier release replays' says 255 'out of luck' eddy sim "$project_root/tests/recorded/data/traced/panic"
 	check 'as it was recorded' lacks 'was recorded as'
 	sed '1s/:out-of-luck.*/:out-of-time/' panic >other
 	check 'but another reason is noticed' says 255 'was recorded as' eddy sim other

@@ -3,10 +3,10 @@
 # What eddy proposes for a program that it cannot start works when it is typed.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='advice: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 
 # shellcheck disable=SC2016 # backquotes of the message
 follow() { sh -c "$(sed -n 's/.*Run `\([^`]*\)`.*/\1/p' "$said")"; }

@@ -3,11 +3,11 @@
 # --bin and `eddy glomers` with source in C, Go and Rust, and the source lines in the report of a data race.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='building: '
 ./run.sh --deps languages >/dev/null 2>&1
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 root=$PWD
 export XDG_CACHE_HOME="$scratch/cache"
@@ -117,7 +117,7 @@ shows_both_accesses() { says "$@" && [ "$(grep -c -E '^  \| +(count\+\+|return c
 
 if has go; then
 	mkdir -p 1 module/cmd/a module/small
-	tee 1/ids.go <"$root/tests/races/ids.go" >module/cmd/a/ids.go
+	tee 1/ids.go <"$root/tests/programs/races/ids.go" >module/cmd/a/ids.go
 	printf 'module node\n\ngo 1.18\n' >module/go.mod
 	printf 'package small\nfunc One() int { return 1 }\n' >module/small/small.go
 	printf 'package main\nimport "node/small"\nfunc init() { count = small.One() }\n' >module/cmd/a/more.go
@@ -134,7 +134,7 @@ if has go; then
 
 	# This one echoes, and counts without a lock.
 	sed 's/^\tif m.Body\["type"\] == "generate" {/\tif m.Body["echo"] != nil { next("")/
-		s/body\["id"\] = .*/body["echo"] = m.Body["echo"]/' "$root/tests/races/ids.go" >1/ids.go
+		s/body\["id"\] = .*/body["echo"] = m.Body["echo"]/' "$root/tests/programs/races/ids.go" >1/ids.go
 	check 'a further test finds a race' shows_both_accesses 0 'race detector: run . fails' \
 		"$eddy" glomers 1 1 --search 600 -- bare
 	check 'its command repeats it' shows_both_accesses 255 'data race' sh -c "$("$eddy" why | sed -n 's/^Replay  *//p')"
@@ -154,7 +154,7 @@ fi
 
 if has cargo; then
 	forget
-	mkdir -p crate/src/bin && cp "$root/tests/races/ids.rs" crate/src/main.rs
+	mkdir -p crate/src/bin && cp "$root/tests/programs/races/ids.rs" crate/src/main.rs
 	printf '[package]\nname = "ids"\nversion = "0.1.0"\nedition = "2021"\n[profile.dev]\ndebug = 0\n' >crate/Cargo.toml
 	check 'a Cargo project repeats' repeats 2 -w unique-ids --bin crate -- right
 	check 'it has debug information' grep -q -F src/main.rs/@/ "$(programs)"

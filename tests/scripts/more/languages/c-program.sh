@@ -4,13 +4,13 @@
 # was checked. one-verdict.sh has the verdicts.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 about='a program in C: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 needs_tracing
-cp nodes/echo.c nodes/crdts/g-set.c tests/data/linked/* "$scratch" && cp -R tests/maelstrom/echo-crash "$scratch" && cd "$scratch" || exit 1
+cp nodes/echo.c nodes/crdts/g-set.c tests/recorded/data/linked/* "$scratch" && cp -R tests/recorded/maelstrom/echo-crash "$scratch" && cd "$scratch" || exit 1
 export XDG_CACHE_HOME="$scratch/cache"
 
 # with_code CODE: node.c is echo.c with this code in line 12.

@@ -3,9 +3,9 @@
 # Each command that takes the source of a node in C runs its checked build without a flag.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 about='errors in C: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 can_trace && traces=yes || traces=

@@ -3,8 +3,8 @@
 # The checked build of a program with its own main() finds the use of a freed JSON value, and names both lines.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='errors in C, with an own main(): '
 eddy=$(cd "$build/bin" && pwd)/eddy
 needs_tracing

@@ -1,13 +1,14 @@
 #!/bin/sh
 #
-# The checked build names each mistake of tests/checked/mistakes.c with its lines, and accuses no right program.
+# The checked build names each mistake of tests/programs/checked/mistakes.c with its lines, and accuses no right
+# program.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='checked build: '
 eddy=$(cd "$build/bin" && pwd)/eddy
-cp tests/checked/*.c "$scratch" && cd "$scratch" || exit 1
+cp tests/programs/checked/*.c "$scratch" && cd "$scratch" || exit 1
 
 # simulate PROGRAM [ARGUMENT...]
 simulate() {

@@ -3,10 +3,10 @@
 # `eddy debug` with the real gdb, Delve and pdb: they stop at the row, print what the run had, and leave it unchanged.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='debug: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 unchanged='all messages so far were those of the run'
 
 # typing 'COMMAND;...' ARGUMENT...
@@ -28,7 +28,7 @@ raft() {
 	rm -rf store
 	"$eddy" sim -w lin-kv --node-count 3 --concurrency 2n --rate 2 --time-limit 30 --nemesis partition \
 		--partitions majority --nemesis-interval 2 --latency 5 --store store -q "$@"
-	"$eddy" why --transcript | "$root/tests/more/verdicts/rows.py" /dev/stdin | grep -v -e 'lost(' -e underway |
+	"$eddy" why --transcript | "$root/tests/scripts/more/verdicts/rows.py" /dev/stdin | grep -v -e 'lost(' -e underway |
 		sed -n -E "s/^([0-9]+) .*->n[0-9,n]+$kind\\{(.*[,{])?$field:([0-9]+).*/\\1 \\3/p" | tail -n 1 >wanted
 	read -r row term <wanted && [ "$term" -ge 2 ]
 }
@@ -54,7 +54,7 @@ check 'a program that has changed' says 1 'did not repeat the run.* where the ru
 rm store/minimised/latest/replay.json
 check 'a run of an earlier release' says 254 'Simulate it again' "$eddy" debug
 
-check 'a Raft' raft append_entries term --bin "$root/tests/search/raft.py" --cooperative --turn-limit 600
+check 'a Raft' raft append_entries term --bin "$root/tests/programs/search/raft.py" --cooperative --turn-limit 600
 read -r row term <wanted
 check 'has its term' says 0 "^\\($term, 'leader'\\)" typing 'p self.current_term, self.role;c' --sender "$row"
 check 'and goes on unchanged' has_line "$unchanged"

@@ -3,10 +3,10 @@
 # A screen has whole functions, for both ends of its finding. Its marks and values do not mislead.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='functions: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 
 # fails 'FLAGS' OPERATION...: the output of this scenario is then in $said.
 fails() {

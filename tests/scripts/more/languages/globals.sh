@@ -3,8 +3,8 @@
 # `eddy sim` takes a C node with global variables, as the labs allow them. Each incarnation has its own.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='global variables: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 cp docs/tutorial/steps/2.1/unique-ids.c "$scratch/original.c" && cd "$scratch" && mkdir tmp || exit 1

@@ -1,19 +1,20 @@
 #!/bin/sh
 #
-# `eddy glomers`, mostly in its long form, with the ordinary programs in tests/labs/glomers. With ALL=1, as in `make soak`, our own
-# nodes and the program in Go also take every challenge, and each mistake of that program must lose one.
+# `eddy glomers`, mostly in its long form, with the ordinary programs in tests/programs/labs/glomers. With ALL=1, as in
+# `make soak`, our own nodes and the program in Go also take every challenge, and each mistake of that program must lose
+# one.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='glomers: '
 root=$PWD nodes=$(dirname "$eddy")
 python=$(python3 -c 'import sys; print(sys.executable)')
 cd "$scratch" || exit 1
 
 glomers() { "$eddy" lab --lab glomers --search 0 --stage-limit 1200 "$@"; }
-in_python() { glomers --stage "$1" ${3:+--search "$3" --jobs 1} --bin "$python" -- -S "$root/tests/labs/glomers/node.py" "$2"; }
+in_python() { glomers --stage "$1" ${3:+--search "$3" --jobs 1} --bin "$python" -- -S "$root/tests/programs/labs/glomers/node.py" "$2"; }
 
 # refuses PATTERN WORDS...
 refuses() {
@@ -45,7 +46,7 @@ check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+
 check 'sending once passes 3b' in_python 3b once
 check 'but not 3c' says 1 'was acknowledged .*, but the final read at n. lacks it' in_python 3c once
 check 'the short command, with words for the program' says 1 'n. -> n. .* lost \(partition\)' \
-	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
+	"$eddy" glomers 3c "$python" "$root/tests/programs/labs/glomers/node.py" once
 check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v
 check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/results.json
 check 'a failure keeps its messages' test -s eddy-results/glomers/3c-test/latest/messages.jsonl
@@ -146,7 +147,7 @@ check 'a further test that finishes no run says so' says 0 'a swarm: no run has 
 simulate() {
 	program=$1 mistake=$2
 	shift 2
-	"$eddy" sim --node-count 2 --jobs 1 "$@" --bin "$python" -- -S "$root/tests/labs/glomers/$program" "$mistake"
+	"$eddy" sim --node-count 2 --jobs 1 "$@" --bin "$python" -- -S "$root/tests/programs/labs/glomers/$program" "$mistake"
 }
 in_txn() {
 	simulate txn.py "$@" -w txn-rw-register --consistency-models read-committed --time-limit 3 --rate 10 \
@@ -169,7 +170,7 @@ check 'retries that arrive in vain are shown' says 1 'writes: ..9.: 1, .8.: 1..(
 	in_txn strings --strict --minimise-budget 0
 cat >one-write <<EOF
 format 2
-run -w txn-rw-register --node-count 2 --consistency-models read-committed --strict --bin '$python' -- -S '$root/tests/labs/glomers/txn.py' alone
+run -w txn-rw-register --node-count 2 --consistency-models read-committed --strict --bin '$python' -- -S '$root/tests/programs/labs/glomers/txn.py' alone
 op 0 0 txn [[:w 1 1]]
 op 1 0 txn [[:r 1 nil]]
 EOF
@@ -208,7 +209,7 @@ while read -r stage node arguments; do
 	rm -r "$stage"
 done <challenges
 
-if ! CGO_ENABLED=0 go build -o go "$root/tests/labs/glomers/node.go"; then
+if ! CGO_ENABLED=0 go build -o go "$root/tests/programs/labs/glomers/node.go"; then
 	echo "skipped ${about}the program in Go: no go"
 	finish
 	exit

@@ -3,8 +3,8 @@
 # A C node that uses a message after its handler has returned is told about node_defer().
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='a kept message: '
 eddy=$build/bin/eddy
 

@@ -3,8 +3,8 @@
 # The commands that authors give `eddy glomers` either run, or get the command that does. None fails a right program.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='launchers: '
 root=$PWD eddy=$(cd "$build/bin" && pwd)/eddy
 has_python 10 || skip_rest "${about}no python3 from 3.10 on"

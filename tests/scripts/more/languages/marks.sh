@@ -3,11 +3,11 @@
 # The marks beside the lines are true: they agree with gcov and with Go's coverage, and they show callbacks and races.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='marks: '
-. tests/source/lib.sh
-marks="$root/tests/more/languages/marks.py"
+. tests/programs/source/lib.sh
+marks="$root/tests/scripts/more/languages/marks.py"
 
 # A node is killed in the end, so it must write its counts after each step.
 cat >dump.c <<'EOF'
@@ -83,13 +83,13 @@ if has gcov && has gcc; then
 		with_gcov nodes/kafka-plain.c kafka $faults --strict # or the inspection is off the record
 		with_gcov nodes/txn-rw-register-plain.c txn-rw-register $faults --consistency-models read-committed
 		with_gcov nodes/consensus/lin-kv-plain.c lin-kv --node-count 3 --concurrency 6
-		with_gcov tests/source/third.c echo --node-count 1
-		with_gcov tests/source/shapes.c echo --node-count 2
+		with_gcov tests/programs/source/third.c echo --node-count 1
+		with_gcov tests/programs/source/shapes.c echo --node-count 2
 	}
 fi
 if has go; then
-	with_cover tests/source/echo.go echo --node-count 1 --rate 10 --time-limit 1
-	with_cover tests/source/later.go echo --node-count 2 --rate 10 --time-limit 1
+	with_cover tests/programs/source/echo.go echo --node-count 1 --rate 10 --time-limit 1
+	with_cover tests/programs/source/later.go echo --node-count 2 --rate 10 --time-limit 1
 	with_cover tests/bench/flood.go broadcast --node-count 2 --rate 5 --time-limit 1
 
 	about='marks: '

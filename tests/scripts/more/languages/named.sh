@@ -3,9 +3,9 @@
 # eddy tests the program that the user named, says what it did not check, and starts nothing because a folder says so.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 about='the named program: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 needs_tracing

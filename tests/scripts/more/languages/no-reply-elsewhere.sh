@@ -3,11 +3,11 @@
 # Programs without our runtime that never reply, wait for ever, or lose a thread to an exception.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='no reply elsewhere: '
 needs_tracing
-. tests/unanswered/lib.sh
+. tests/programs/unanswered/lib.sh
 
 short='--rate 10 --time-limit 3 --seed 1'
 

@@ -4,10 +4,10 @@
 # of that table, or with ALL=1 all of it. An argument chooses cells by a regular expression.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 
 needs_tracing
 { has_python 9 && has gdb; } || skip_rest 'one verdict: it needs Python 3.9 and gdb'
-XDG_CACHE_HOME=$scratch/cache tests/more/languages/one_verdict.py "$build" "$scratch" "$@"
+XDG_CACHE_HOME=$scratch/cache tests/scripts/more/languages/one_verdict.py "$build" "$scratch" "$@"

@@ -1,11 +1,11 @@
 #!/bin/sh
 #
-# Each change that eddy shows of a made-up node is in the log that this node writes itself (tests/oracle/oracle.py).
-# PROGRAMS=n tries so many of each kind.
+# Each change that eddy shows of a made-up node is in the log that this node writes itself
+# (tests/tools/oracle/oracle.py). PROGRAMS=n tries so many of each kind.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='oracle: '
 ./run.sh --deps oracle >&2
 [ -x "$build/eddy-symbols" ] || skip_rest "${about}eddy was built without libdw"
@@ -16,7 +16,7 @@ programs=${PROGRAMS:-4} first=1
 
 # agrees COMPILER WAY: each kind gets seeds of its own.
 agrees() {
-	check "$2, with $1" env CC="$1" tests/oracle/oracle.py "$build/bin/eddy" "$2" "$first..$((first + programs - 1))"
+	check "$2, with $1" env CC="$1" tests/tools/oracle/oracle.py "$build/bin/eddy" "$2" "$first..$((first + programs - 1))"
 	first=$((first + programs))
 }
 
@@ -27,5 +27,5 @@ for compiler in gcc clang; do
 	done
 done
 agrees cc python
-check 'a number that looks like the size of a block' tests/oracle/oracle.py "$build/bin/eddy" binary 5583..5583
+check 'a number that looks like the size of a block' tests/tools/oracle/oracle.py "$build/bin/eddy" binary 5583..5583
 finish

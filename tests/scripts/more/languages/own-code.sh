@@ -3,11 +3,11 @@
 # The screen has the code that the user wrote: no copied library, nothing derived, and no note about what is not there.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='own code: '
 needs_tracing
-. tests/unanswered/lib.sh
+. tests/programs/unanswered/lib.sh
 
 echoes_badly() { shows "$1" sim echo "$2" --node-count 1 --time-limit 1 --seed 1 -- "$3"; }
 has_starred() { has_line "^ +$(line_of "$1" "$2") \\* \\|" shown; }
@@ -70,7 +70,7 @@ fi
 
 # Both streams go to the terminal here.
 check 'a program in C builds' build_threads cc -o in-c
-check 'and fails' says 1 'written in C' python3 "$root/tests/terminal.py" 120x50 \
+check 'and fails' says 1 'written in C' python3 "$root/tests/tools/terminal.py" 120x50 \
 	sh -c 'eddy sim echo ./in-c --node-count 1 --rate 10 --time-limit 1 --seed 1 -- wrong 2>&1'
 check 'its note follows the code' awk '/written in C/ { noted = 1 } / \| / { code = 1; if (noted) exit 1 } END { exit !code }' "$said"
 check 'and is wrapped' lacks '^eddy: .{110}'

@@ -4,11 +4,11 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='processors: '
 ./run.sh --deps languages >/dev/null 2>&1
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has_python 8 || skip_rest "${about}no python3 from 3.8 on"
 export XDG_CACHE_HOME="$scratch/cache"
@@ -37,7 +37,7 @@ check 'or two with races' counts 2 --replay "$scratch/old" --races calls
 "$eddy" sim -q $one --node echo --record "$scratch/linked" >/dev/null
 check 'that of a linked node has no machine to keep' counts 4 --replay "$scratch/linked" --bin "$counter"
 
-pool='--node-count 2 --time-limit 3 --nemesis-interval 100 --minimise=false --bin tests/vtime/pool.py'
+pool='--node-count 2 --time-limit 3 --nemesis-interval 100 --minimise=false --bin tests/programs/vtime/pool.py'
 check 'a pool of workers passes' sim -q $pool --store "$scratch/pool"
 check 'but not with one worker' expect 1 sim -q $pool --processors 1
 
@@ -48,7 +48,7 @@ check 'a stored run keeps its machine' says 0 ' merge .* pool\.py:[0-9]+' why "$
 # ---- causes
 
 has go || finish
-go build -o "$scratch/relay" tests/costs/relay.go
+go build -o "$scratch/relay" tests/programs/costs/relay.go
 relay="-q -w broadcast --node-count 2 --time-limit 3 --rate 10 --latency 20 --bin $scratch/relay"
 "$eddy" sim $relay --store "$scratch/go" >/dev/null
 values=$(grep -c ':type :invoke,.* :f :broadcast' "$scratch/go/latest/history.edn")
@@ -59,7 +59,7 @@ check 'and none is unknown' lacks 'unknown'
 check 'a write that changes its key is no repeat' lacks 'Repeats[^.]* write'
 check 'half of the values go back' has_line "already had them: $values of $((2 * values)); $values went back .* $values relay\\."
 if [ -x "$build_path/eddy-symbols" ]; then
-	lines=$(grep -n -E '// (FIRST|SECOND|THIRD)$' tests/costs/relay.go | cut -d : -f 1 | paste -s -d , - | sed 's/,/, /g')
+	lines=$(grep -n -E '// (FIRST|SECOND|THIRD)$' tests/programs/costs/relay.go | cut -d : -f 1 | paste -s -d , - | sed 's/,/, /g')
 	check 'a row names all its lines' has_line " write_ok relay\\.go:$lines "
 fi
 

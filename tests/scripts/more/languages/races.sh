@@ -1,24 +1,24 @@
 #!/bin/sh
 #
-# --races with the programs of tests/races/: swarms find each race, it replays, and right programs pass.
+# --races with the programs of tests/programs/races/: swarms find each race, it replays, and right programs pass.
 # ALL=1, as in the soak, gives whole swarms also to races at locks and to the right programs.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='races: '
 ./run.sh --deps languages >/dev/null 2>&1
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 
 # ids_in TOOL: builds the program in the language of this tool, and prints the flags that run it, up to its argument.
 ids_in() {
 	case $1 in
-	python3) echo '--bin tests/races/ids.py --' ;;
-	go) go build -o "$scratch/go" tests/races/ids.go && echo "--bin $scratch/go --" ;;
-	rustc) rustc -O -o "$scratch/rust" tests/races/ids.rs && echo "--bin $scratch/rust --" ;;
-	javac) javac -XDstringConcat=inline -d "$scratch" tests/races/Ids.java && echo "--bin java -- -cp $scratch Ids" ;;
+	python3) echo '--bin tests/programs/races/ids.py --' ;;
+	go) go build -o "$scratch/go" tests/programs/races/ids.go && echo "--bin $scratch/go --" ;;
+	rustc) rustc -O -o "$scratch/rust" tests/programs/races/ids.rs && echo "--bin $scratch/rust --" ;;
+	javac) javac -XDstringConcat=inline -d "$scratch" tests/programs/races/Ids.java && echo "--bin java -- -cp $scratch Ids" ;;
 	esac
 }
 
@@ -64,7 +64,7 @@ for tool in go python3 javac rustc; do
 done
 
 has node && check 'messages come together' found $busy --time-limit 2 --transit 5000 --races calls \
-	--bin tests/races/ids.js -- await
+	--bin tests/programs/races/ids.js -- await
 
 if has rustc; then
 	rust=$(ids_in rustc)
@@ -79,7 +79,7 @@ if has rustc; then
 fi
 check 'only for traced programs' says 254 'for a traced program' ids --node unique-ids --races calls
 
-if has go && go build -race -o "$scratch/detecting" tests/races/ids.go 2>/dev/null; then
+if has go && go build -race -o "$scratch/detecting" tests/programs/races/ids.go 2>/dev/null; then
 	check "Go's detector" says 255 'its race detector has found' ids --swarm --seeds 1..100 --bin "$scratch/detecting" -- bare
 	check 'its report is shown' grep -q 'races/ids.go:' "$said"
 	check 'it is silent on the right one' ids -q $busy --time-limit 2 --races calls --bin "$scratch/detecting" -- right
@@ -87,7 +87,7 @@ else
 	echo "skipped ${about}Go's detector: go build -race fails"
 fi
 
-if ${CC:-cc} -g -fsanitize=thread -pthread -o "$scratch/count" tests/races/count.c $(pkg-config --cflags --libs jansson) \
+if ${CC:-cc} -g -fsanitize=thread -pthread -o "$scratch/count" tests/programs/races/count.c $(pkg-config --cflags --libs jansson) \
 	2>/dev/null && "$scratch/count" </dev/null 2>/dev/null; then
 	counting="-w echo --node-count 1 --rate 50 --time-limit 2 --bin $scratch/count"
 	check 'ThreadSanitizer' says 255 'races/count.c:' "$eddy" sim $counting

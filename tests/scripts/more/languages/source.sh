@@ -3,10 +3,10 @@
 # A failure names the lines of the program, in each language: who sent a message, what ran, and where threads wait.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='source: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 
 # names_sender FILE FLAG...
 names_sender() {
@@ -106,7 +106,7 @@ turned_off() { EDDY_SOURCE=off echoes 1 --bin ./in-c && lacks 'threads\.c|No sou
 check 'EDDY_SOURCE=off' turned_off
 # No replay of this node ends, so shrinking uses up the time on any machine.
 too_late() {
-	EDDY_SHOW_WITHIN=1 refuses 'no time' --turn-limit 1000000 --bin "$root/tests/vtime/moody.py" -- once "$PWD/has-run"
+	EDDY_SHOW_WITHIN=1 refuses 'no time' --turn-limit 1000000 --bin "$root/tests/programs/vtime/moody.py" -- once "$PWD/has-run"
 }
 has python3 && check 'a deadline that has passed' too_late
 touch -d tomorrow threads.c

@@ -3,10 +3,10 @@
 # A screen follows the call stack at a message, a crash or a wait. It leaves out what lies deep, and libraries.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='the stack: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 
 tells() { tr -s ' \n' '  ' <"$said" | grep -E "$1" || { cat "$said" && return 1; }; }
 builds() { cc -g -o deep "$1" -ljansson; }

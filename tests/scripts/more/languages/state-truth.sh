@@ -3,11 +3,11 @@
 # The lines under the rows are true however the variables are called, say what they lack, and leave out the noise.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='true state: '
 ./run.sh --deps oracle >&2
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 needs_tracing
 
 # fails SCENARIO FLAG...: leaves the changes in the file `changes`, and the note above the rows in `note`.

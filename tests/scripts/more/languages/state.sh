@@ -3,10 +3,10 @@
 # Under each row stands what its step has changed in the variables of a node, in C and in Python.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='state: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 
 # shapes FLAG...: simulates two nodes, and leaves all their changes in the file `changes`.
 shapes() {

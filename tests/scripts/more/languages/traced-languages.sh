@@ -5,11 +5,11 @@
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='traced: '
 ./run.sh --deps languages >/dev/null 2>&1
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 
 # Debian has neither tsx nor .NET. They are fetched into the cache of the user, if the machine has the means.

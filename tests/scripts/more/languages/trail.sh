@@ -3,17 +3,17 @@
 # The screen shows the step that went wrong, and not the read that witnesses it. Its commands need no argument.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='trail: '
-. tests/source/lib.sh
+. tests/programs/source/lib.sh
 mkdir bin && ln -s "$eddy" bin/eddy
 export NO_COLOR=1 PATH="$PWD/bin:$PATH"
 
 # fails 'FLAGS': n1 gets one element, and a terminal must show the failure.
 fails() {
 	printf 'format 2\nrun -w g-set --node-count 2 --turn-limit 600 %s\nop 0.5 1 add 7\nconclude\n' "$1" >scenario
-	says 1 '^Next: ' python3 "$root/tests/terminal.py" 110x200 eddy sim scenario --store kept
+	says 1 '^Next: ' python3 "$root/tests/tools/terminal.py" 110x200 eddy sim scenario --store kept
 }
 
 tells() { tr -s ' \n' '  ' <"$said" | grep -E "$1"; }
@@ -73,7 +73,7 @@ for flag in --node --bin; do
 	check 'says when it was written' tells 'n1 -> n0 hello .written at 0\.[23][0-9]+ s, waited in the startup queue'
 done
 
-check 'without a cache' says 1 '^Diagram ' env XDG_CACHE_HOME=/dev/null python3 "$root/tests/terminal.py" 110 \
+check 'without a cache' says 1 '^Diagram ' env XDG_CACHE_HOME=/dev/null python3 "$root/tests/tools/terminal.py" 110 \
 	eddy sim -w echo --node broken:echo-wrong
 check 'the screen keeps its paths' has_line '^Diagram '
 

@@ -6,12 +6,12 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='algorithms: '
 eddy=$build/bin/eddy
 
-check 'the catalogue agrees with the records' tests/catalogue.py "$eddy"
+check 'the catalogue agrees with the records' tests/tools/catalogue.py "$eddy"
 
 # One line for each command: what eddy says|its arguments.
 "$eddy" list --json | python3 -c '

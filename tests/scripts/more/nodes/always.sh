@@ -4,8 +4,8 @@
 # is slow. SEEDS (10) is the number of runs at each rate.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='always: '
 eddy=$build/bin/eddy
 

@@ -4,8 +4,8 @@
 # latencies come from the clients' history. With --table it only prints the figures. SEED (1) chooses the runs.
 
 set -u
-cd "$(dirname "$(readlink -f "$0")")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='balancer: '
 
 # Prints the latency of each operation in a history, in milliseconds.

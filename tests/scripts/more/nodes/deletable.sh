@@ -7,13 +7,13 @@
 # Lists of files are meant to be split.
 # shellcheck disable=SC2046,SC2086
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='deletable: '
 
 # built SUFFIX: prints the objects (o) or dependency files (d) of all that `make` builds from the tree's sources.
 built() {
-	find common harness nodes workloads tests/broken tests/labs -name '*.c' | while read -r source; do
+	find common harness nodes workloads tests/broken tests/programs/labs -name '*.c' | while read -r source; do
 		[ ! -e "$build/obj/${source%.c}.$1" ] || echo "$build/obj/${source%.c}.$1"
 	done
 }

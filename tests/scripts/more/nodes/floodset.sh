@@ -5,8 +5,8 @@
 # messages. The flags and times are those of tests/scenarios/consensus/two-crashes.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='floodset: '
 flags=$(grep '^run ' tests/scenarios/consensus/two-crashes)
 round_times=(2.9745 3.2745 3.5745)

@@ -4,8 +4,8 @@
 # workload has the figures of today's nodes; REWRITE=1 writes it anew.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='kafka-isr: '
 eddy=$build/bin/eddy
 
@@ -16,5 +16,5 @@ for source in tests/broken/kafka-isr-*.c; do
 		--store "$scratch/store"
 	check "$scenario, unbroken" says 0 '^Valid' "$eddy" sim --replay "$scenario" --node kafka-isr
 done
-check 'the table of the nodes' env REWRITE="${REWRITE:-}" tests/more/nodes/kafka_table.py "$eddy"
+check 'the table of the nodes' env REWRITE="${REWRITE:-}" tests/scripts/more/nodes/kafka_table.py "$eddy"
 finish

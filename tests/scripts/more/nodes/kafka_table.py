@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the nodes of the workload kafka in simulations, for the table in workloads/kafka/README.md.
 
-    tests/more/nodes/kafka_table.py EDDY     prints the table, and fails if the page has another; REWRITE=1 writes it
+    tests/scripts/more/nodes/kafka_table.py EDDY     prints the table, and fails if the page has another; REWRITE=1 writes it
 
 It runs in the root of the tree. The page says what the columns mean.
 """

@@ -3,8 +3,8 @@
 # The fault `lie`, as a user meets it: PBFT withstands it, and Raft and Paxos are caught.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 eddy=$build/bin/eddy
 
 sim() { "$eddy" sim --concurrency 2n --rate 20 --time-limit 3 --nemesis lie --minimise-budget 0 --node "$@"; }
@@ -33,7 +33,7 @@ check 'real processes lie' says 0 ', false [1-9]' unwrapped "$eddy" test --bin "
 if command -v python3 >/dev/null; then
 	check 'a stored run' sim lin-kv-pbft --node-count 7 --nemesis-interval 0.3 --store "$scratch/sim"
 	check 'the same two lie, have no clients, and the page says how to sign' \
-		tests/more/lies.py "$scratch/sim/latest" 2
+		tests/scripts/more/lies.py "$scratch/sim/latest" 2
 else
 	echo 'skipped signatures in Python: no python3'
 fi

@@ -4,13 +4,13 @@
 # and the manual. Works on a copy of the tree with its build, so that only a few files are compiled.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='a new node: '
 has python3 || skip_rest "${about}all"
 
-mkdir -p "$scratch/tests" "$scratch/build" && cp -a Makefile run.sh common docs harness nodes workloads "$scratch" &&
-	cp -a tests/broken tests/labs tests/catalogue.py tests/run.sh tests/lib.sh tests/parts.sh "$scratch/tests" &&
+mkdir -p "$scratch/build" && cp -a Makefile run.sh common docs harness nodes workloads "$scratch" &&
+	copy_paths "$scratch" tests/broken tests/programs/labs tests/tools/catalogue.py tests/scripts/*.sh &&
 	(cd "$build" && cp -a config.mk obj main gen bin broken ./*.a "$scratch/build") || exit 1
 cd "$scratch" || exit 1
 export BUILD=build MAKEFLAGS='' MAKELEVEL=0 XDG_CACHE_HOME="$scratch/cache"
@@ -59,13 +59,13 @@ check 'it builds' make all build/gen/nodes.json
 check 'its name is enough' says 0 '^Valid' "$eddy" sim parrot
 check 'a swarm draws its faults' draws_its_faults parrot "$(seq 20)"
 check 'and keeps to its reach' lacks ' --node-count ([4-9]|[0-9][0-9])' runs
-check "it is in the tests' swarms" says 0 '^ok +swarm: echo:parrot$' tests/run.sh swarm/echo
+check "it is in the tests' swarms" says 0 '^ok +swarm: echo:parrot$' tests/scripts/run.sh swarm/echo
 check 'its workload lists it' says 0 '^  nodes .*, parrot$' "$eddy" list echo
 check 'the list has its source' says 0 '^  source +Polly 1719$' "$eddy" list parrot
 check "the playground's menu has its cluster" has_line '"play": .* --node parrot -w echo --node-count 2 ' build/gen/nodes.json
 
-check 'the manual is outdated' says 1 'make renew' tests/catalogue.py "$eddy"
-check 'it can be renewed' env REWRITE=1 tests/catalogue.py "$eddy"
+check 'the manual is outdated' says 1 'make renew' tests/tools/catalogue.py "$eddy"
+check 'it can be renewed' env REWRITE=1 tests/tools/catalogue.py "$eddy"
 check 'the catalogue has it under its topic' has_line '^\| \[parrot\]\(\.\./parrot.c\) \| repeats \(Polly 1719\) ' nodes/gossip/README.md
 check 'the list has its reach' says 0 'up to 3 nodes .*a perch is short' unwrapped "$eddy" list parrot
 check 'it says what a kill does' has_line 'after a kill it stays dead'

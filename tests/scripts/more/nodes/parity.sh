@@ -4,8 +4,8 @@
 # to tolerate every series of kills. SEEDS (5) is the number of runs for each check.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='parity: '
 eddy=$build/bin/eddy
 

@@ -5,10 +5,10 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='paused: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 ln -s "$eddy" "$scratch/maelstrom"
 clients='0 1 2 3 4 5 6 7 8 9 10 11'
 

@@ -4,8 +4,8 @@
 # the further tests finds anything.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='plain: '
 eddy=$build/bin/eddy
 

@@ -4,8 +4,8 @@
 # nodes must avoid it as far as docs/maelstrom.md says.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='the end of a run: '
 
 sweep() { "$build/bin/eddy" sim --node-count 3 --time-limit 10 --seeds 20 --store "$scratch/store" "$@"; }

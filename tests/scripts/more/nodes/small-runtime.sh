@@ -1,11 +1,11 @@
 #!/bin/sh
 #
 # The six plain nodes and the steps of chapters 1 to 6, unchanged, on the single-file runtime that chapter 8 builds.
-# tests/more/core/tutorial.sh follows the chapter itself.
+# tests/scripts/more/core/tutorial.sh follows the chapter itself.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='small runtime: '
 root=$PWD real=$(cd "$build/bin" && pwd) runtime=$PWD/docs/tutorial/steps/8.10
 eddy=$real/eddy

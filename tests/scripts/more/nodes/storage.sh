@@ -4,8 +4,8 @@
 # in Python, what their pages show, and how eddy check tells them from the models.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='storage: '
 eddy=$build/bin/eddy
 
@@ -52,7 +52,7 @@ done
 
 if command -v python3 >/dev/null; then
 	for checker in linearizable converged bank saga; do
-		check "brute force: $checker" python3 tests/more/storage_histories.py "$eddy" "$scratch" $checker
+		check "brute force: $checker" python3 tests/scripts/more/storage_histories.py "$eddy" "$scratch" $checker
 	done
 	for workload in register bank; do
 		check "$workload in Python" "$eddy" test --store "$scratch" -w $workload --node-count 3 --time-limit 3 \

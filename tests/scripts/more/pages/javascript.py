@@ -21,7 +21,7 @@ def node_js(*arguments, stdin):
 
 
 def in_worker(**job):
-    return json.loads(node_js(ROOT / "tests/more/pages/wasm.js", BUILD / "wasm", stdin=json.dumps(job)))
+    return json.loads(node_js(ROOT / "tests/scripts/more/pages/wasm.js", BUILD / "wasm", stdin=json.dumps(job)))
 
 
 @cache

@@ -3,8 +3,8 @@
 # links.svg of unusual clusters. Chapter 3 of the tutorial has the usual topologies.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='links.svg: '
 picture=$scratch/store/latest/links.svg
 

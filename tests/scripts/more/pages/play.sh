@@ -3,8 +3,8 @@
 # Clicks on the page of `eddy play`, in Chromium. An argument chooses tests, as playing.py says.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 
 ./run.sh --deps pages >/dev/null 2>&1 || skip_rest 'the page of eddy play: no Chromium with its driver'
-tests/more/pages/play_clicks.py "$build" "$scratch" "$@"
+tests/scripts/more/pages/play_clicks.py "$build" "$scratch" "$@"

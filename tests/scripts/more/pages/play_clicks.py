@@ -275,7 +275,7 @@ def test_find_a_failure(page: Page) -> None:
 def python_node(page: Page) -> AbstractContextManager[None]:
     if sys.platform != "linux":
         raise SkipTest("only Linux traces programs")
-    return page.playing(*BROADCAST, "--bin", ROOT / "tests/more/pages/play_node.py", "--turn-limit", "600")
+    return page.playing(*BROADCAST, "--bin", ROOT / "tests/scripts/more/pages/play_node.py", "--turn-limit", "600")
 
 
 def shows_log_and_ring(page: Page, state: str) -> None:

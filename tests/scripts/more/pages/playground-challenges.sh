@@ -4,8 +4,8 @@
 # says. The first solution of each workload also takes the further tests; with ALL_TESTS=1 all do.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/emscripten.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/emscripten.sh
 
-tests_playground tests/more/pages/challenges.py "$@"
+tests_playground tests/scripts/more/pages/challenges.py "$@"

@@ -4,13 +4,13 @@
 # tests, as playing.py says.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/emscripten.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/emscripten.sh
 
 need_emscripten
 if builds_playground; then
-	tests/more/pages/javascript.py "$build" "$scratch" "${1:-}"
+	tests/scripts/more/pages/javascript.py "$build" "$scratch" "${1:-}"
 else
 	fail 'the playground builds without a warning'
 	finish

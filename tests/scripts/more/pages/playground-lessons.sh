@@ -3,8 +3,8 @@
 # Tests what the playground teaches, in Chromium. An argument chooses tests, as playing.py says.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/emscripten.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/emscripten.sh
 
-tests_playground tests/more/pages/playground_lessons.py "$@"
+tests_playground tests/scripts/more/pages/playground_lessons.py "$@"

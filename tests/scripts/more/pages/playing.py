@@ -19,7 +19,7 @@ from typing import Any
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from named_tests import run_named
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[4]
 BUILD = Path(sys.argv[1]).resolve()
 EDDY = BUILD / "bin/eddy"
 HANG_S = 600

@@ -20,7 +20,7 @@ function programWith(code) {
   /** @type {Record<string, string>} */
   const sources = {};
   for (const part of ["workloads/lab-kit/javascript", "harness/playground/interpreter/guest"]) {
-    const path = `${__dirname}/../../../${part}`;
+    const path = `${__dirname}/../../../../${part}`;
     for (const name of fs.readdirSync(path)) {
       if (name.endsWith(".js")) sources[name] = String(fs.readFileSync(`${path}/${name}`));
     }

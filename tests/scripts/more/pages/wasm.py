@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares eddy in WebAssembly with the native one, for wasm.sh.
 
-usage: tests/more/pages/wasm.py BUILD SCRATCH TEST
+usage: tests/scripts/more/pages/wasm.py BUILD SCRATCH TEST
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ SEEDS = range(1, 1 + int(os.environ.get("SEEDS") or 3))
 LOAD = "--concurrency 2n --rate 20 --time-limit 10 --latency 10 --latency-dist exponential --nemesis-interval 2"
 EXITS = "-- --mistake exit"  # for echo-crashes, whose usual mistake has no defined effect
 CRASH = re.compile(r"eddy: node .* of virtual time")
-STALE = Path("tests/golden/lin-kv/stale/history.edn")
+STALE = Path("tests/recorded/golden/lin-kv/stale/history.edn")
 
 # The first request is stopped as if it were late. The second must get a new worker.
 AFTER_TIMEOUT = """(async (head, request) => {
@@ -48,7 +48,7 @@ class Tests:
     def __init__(self, build: Path, scratch: Path) -> None:
         self.build, self.scratch = build, scratch
         self.failed = False
-        command = ["node", "tests/more/pages/wasm.js", str(build / "wasm")]
+        command = ["node", "tests/scripts/more/pages/wasm.js", str(build / "wasm")]
         self.worker = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
 
     def native(self, *words: str) -> dict[str, Any]:
@@ -114,7 +114,7 @@ class Tests:
             self.compare_partitioned(workloads.get(node) or workload_of(node), f"broken:{node}")
 
     def labs(self) -> None:
-        for lab in sorted(path.parent.name for path in Path("tests/labs").glob("*/node.c")):
+        for lab in sorted(path.parent.name for path in Path("tests/programs/labs").glob("*/node.c")):
             self.compare_partitioned(workload_of(lab), f"lab:{lab}")
 
     def compare_partitioned(self, workload: str, node: str) -> None:
@@ -123,7 +123,7 @@ class Tests:
             self.compare_run(f"-w {workload} --node {node} {LOAD} --nemesis partition --seed {seed} {arguments}")
 
     def histories(self) -> None:
-        for path in sorted(Path("tests/golden").glob("*/*/history.edn")):
+        for path in sorted(Path("tests/recorded/golden").glob("*/*/history.edn")):
             self.compare_history("-".join(path.parts[2:]), path.read_bytes(), "--edn")
         packed = gzip.compress(STALE.read_bytes())
         self.compare_history("packed.gz", packed, "--json", "-w", "lin-kv")

@@ -4,14 +4,14 @@
 # node. BUILT: another build directory, whose playground is compared as it is.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/emscripten.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/emscripten.sh
 about='wasm: '
 
 built=${BUILT:-$build}
 
-compare() { tests/more/pages/wasm.py "$built" "$scratch" "$1"; }
+compare() { tests/scripts/more/pages/wasm.py "$built" "$scratch" "$1"; }
 
 # on_system RELEASE: asks for the playground's packages where there are none, and os-release(5) has these lines.
 on_system() {

@@ -1,11 +1,12 @@
 #!/bin/sh
 #
 # Tests `make release`, which builds all programs for Linux on arm64 with Debian's gcc, as `make` does there. The
-# emulated eddy of that archive must repeat a run of this one. tests/more/release/release.sh tries the other archive.
+# emulated eddy of that archive must repeat a run of this one. tests/scripts/more/release/release.sh tries the other
+# archive.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='arm64: '
 archive=$scratch/eddy-linux-aarch64.tar.gz
 home=$scratch/home

@@ -4,9 +4,9 @@
 # that of macOS and the BSDs, and mawk is Debian's. All must give the same results.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/lint/files.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/tools/lint/files.sh
 
 # Other scripts do not depend on the awk. If one begins to, it needs a check below.
 users() {

@@ -7,8 +7,8 @@
 # `make test-more`, it takes one, and is skipped if something cannot be had.
 
 set -u
-cd "$(dirname "$(readlink -f "$0")")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='cross: '
 mkdir -p "$build/cross" && cross=$(cd "$build/cross" && pwd) || exit 1
 export ZIG_GLOBAL_CACHE_DIR="$scratch/zig" ZIG_LOCAL_CACHE_DIR="$scratch/zig"

@@ -3,8 +3,8 @@
 # Checks on Linux what eddy does for the sake of macOS.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='for macOS: '
 eddy=$build/bin/eddy
 

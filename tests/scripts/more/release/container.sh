@@ -1,11 +1,11 @@
 #!/bin/sh
 #
 # What can be checked of the Dockerfile, the dev container and the workflows without building an image, which
-# tests/debian/image.sh does. actionlint is $ACTIONLINT, or on the PATH, or installed by micromamba or Go.
+# tests/tools/debian/image.sh does. actionlint is $ACTIONLINT, or on the PATH, or installed by micromamba or Go.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='container: '
 root=$PWD
 
@@ -27,7 +27,7 @@ has_the_packages_of_the_build() {
 
 # Each folder of tests/ whose files `make` compiles by default, and all that .dockerignore lets in, must be there.
 has_the_sources() {
-	for folder in tests/broken tests/labs; do
+	for folder in tests/broken tests/programs/labs; do
 		grep -x -F "!$folder" .dockerignore || return
 	done
 	sed -n 's/^!//p' .dockerignore | xargs ls -d
@@ -43,7 +43,8 @@ dev_container_fits() {
 	END
 }
 
-# The entry point calls an eddy that prints its arguments. tests/more/languages/building.sh tests what eddy builds from them.
+# The entry point calls an eddy that prints its arguments. tests/scripts/more/languages/building.sh tests what eddy
+# builds from them.
 mkdir "$scratch/bin" || exit 1
 printf '#!/bin/sh\nprintf "<%%s>" "$@"\n' >"$scratch/bin/eddy" && chmod +x "$scratch/bin/eddy"
 

@@ -5,8 +5,8 @@
 # shellcheck disable=SC2016,SC2046 # programs of awk and zsh; pkg-config prints words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='manual: '
 tree=$(pwd)
 export share=$scratch/share

@@ -7,9 +7,9 @@
 # shellcheck disable=SC2016 # commands for the shell in the other system
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/debian/roots.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/tools/debian/roots.sh
 about='packages: '
 root=$scratch/root
 apt='apt-get install -qq -y --no-install-recommends'
@@ -66,7 +66,7 @@ use_release() {
 # sources as one file, compiles some, takes the other objects from this build, and links all programs.
 use_clone() {
 	mkdir "$root/tmp/built" && cp -R "$build/obj" "$build/main" "$root/tmp/built" && (
-		cd "$root/tmp/built/obj" && rm -rf tests/unit tests/fuzz &&
+		cd "$root/tmp/built/obj" && rm -rf tests/unit tests/tools/fuzz &&
 			find . -name '*.o' | sed 's/^..//; s/o$/c/' | sort >"$scratch/sources" &&
 			find .. -name '*.d' -delete && rm harness/main.o harness/cluster/compile/*.o nodes/echo.o
 	) || return

@@ -2,7 +2,7 @@
 #
 # Types the commands of the manual, page by page, each page in a new folder. Takes the pages that are named, or all.
 #
-# - A command behind "$ " runs as it stands, and must print the lines under it (tests/quotes.sh).
+# - A command behind "$ " runs as it stands, and must print the lines under it (tests/scripts/quotes.sh).
 # - A command in an indented block must succeed, or find a failure if it names a broken node or says "# fails". It is
 #   made quick: a test is simulated, and a sweep that must succeed has only three seeds.
 # - Some commands cannot run here: those with a placeholder in capitals, and those on pages that need further software or
@@ -11,9 +11,9 @@
 #   its commands have no placeholders.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/quotes.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/scripts/quotes.sh
 root=$PWD built=$(cd "$build" && pwd)
 tested_elsewhere=" docs/real-servers.md $(echo docs/reference/{specs,why}.md examples/{libraries,servers,specs}/*.md) "
 
@@ -91,7 +91,7 @@ can_make() { # COMMAND
 
 # ---- all of them ------------------------------------------------------------
 
-# runs_here PAGE COMMAND. Those for a project's adapter run in tests/more/languages/adapters.sh.
+# runs_here PAGE COMMAND. Those for a project's adapter run in tests/scripts/more/languages/adapters.sh.
 runs_here() {
 	[[ $1 == *.c ]] ||
 		[[ $tested_elsewhere != *" $1 "* && ! ${2%%#*} =~ \ [A-Z]{3,}([\ .]|$) && $2 != 'eddy lab'* &&
@@ -137,7 +137,7 @@ follow() { # PAGE
 	done
 }
 
-# The chapters of the labs have tests/more/labs/chapters.sh.
+# The chapters of the labs have tests/scripts/more/labs/chapters.sh.
 [ $# -gt 0 ] || set -- README.md {docs,docs/reference,examples,harness,nodes,tests}/*.md examples/*/*.md \
 	{nodes,tests,workloads}/*/README.md nodes/*/*/README.md nodes/*.c nodes/*/*.c
 for page; do

@@ -1,11 +1,12 @@
 #!/bin/sh
 #
-# Tests the archive of `make release` for this machine, and the versions that tell releases apart. tests/more/ports/arm64.sh
-# has the other archive, and tests/more/release/packages.sh compiles a node with this one in a fresh Debian.
+# Tests the archive of `make release` for this machine, and the versions that tell releases apart.
+# tests/scripts/more/ports/arm64.sh has the other archive, and tests/scripts/more/release/packages.sh compiles a node
+# with this one in a fresh Debian.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='release: '
 root=$scratch/root
 home="$root/any where"

@@ -3,8 +3,8 @@
 # How `make coverage` counts, on a node that is small enough to count by eye.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 
 cat >"$scratch/counts" <<'END'
         -:    0:Source:nodes/a.c
@@ -30,7 +30,7 @@ cat >"$scratch/counts" <<'END'
         -:    0:Source:nodes/b.c
     #####:    1:not_selected(void)
 END
-awk -f tests/coverage/coverage.awk "$scratch/counts" >"$scratch/report"
+awk -f tests/tools/coverage/coverage.awk "$scratch/counts" >"$scratch/report"
 
 listed=$(sed -n 's/^[^:]*:\([0-9]*\):.*/\1/p' "$scratch/report" | xargs)
 check 'it lists what never ran, but no refusal' test "$listed" = '7 11 13 14 15'

@@ -3,8 +3,8 @@
 # The mutation tool, on an echo node with one needless statement.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='mutation: '
 
 cat >"$scratch/echo.c" <<'END'
@@ -30,7 +30,7 @@ END
 needless='handle: node_random(n, 2): dropped'
 list=$scratch/list
 
-mutate() { tests/mutation/mutate.py echo echo --file "$scratch/echo.c" --seeds 1..2 "$@"; }
+mutate() { tests/tools/mutation/mutate.py echo echo --file "$scratch/echo.c" --seeds 1..2 "$@"; }
 
 printf '%s\n' "$needless" 'handle: if (value != NULL): always' '	No reply changes.' >"$list"
 check 'wrong and hanging mutants are caught' says 0 '7 of 7 mutants: 2 survived, 4 caught, 1 compiled to' \
@@ -42,6 +42,6 @@ check 'a survivor needs a reason' says_text 1 "no reason is listed: $needless" m
 check 'only the named mutants run' has_line '2 of 7 mutants'
 check 'a caught mutant must leave the list' has_line 'but caught: .*never'
 check 'so must one that is gone' has_line 'no longer exists: gone'
-check 'the original must pass' says 1 'fails its swarm' tests/mutation/mutate.py unique-ids echo --seeds 1..2
+check 'the original must pass' says 1 'fails its swarm' tests/tools/mutation/mutate.py unique-ids echo --seeds 1..2
 check 'errors in C are reported with their lines' says 0 'shown for 1 of 1 errors, 1 of 1 leaks' mutate --errors-in-c
 finish

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
-# A short `make specs`, if this machine has TLC. tests/quick/tla.sh needs none.
+# A short `make specs`, if this machine has TLC. tests/scripts/quick/tla.sh needs none.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 
 if [ -n "${TLA2TOOLS:-}" ]; then
-	check 'make specs' env SEEDS=3 tests/specs/specs.sh
+	check 'make specs' env SEEDS=3 tests/scripts/specs/specs.sh
 else
-	tests/specs/specs.sh --list | cut -d / -f 1 | sort -u | sed 's/.*/skipped specs: &: no TLC in TLA2TOOLS/'
+	tests/scripts/specs/specs.sh --list | cut -d / -f 1 | sort -u | sed 's/.*/skipped specs: &: no TLC in TLA2TOOLS/'
 fi
 finish

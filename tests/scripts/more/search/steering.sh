@@ -4,9 +4,9 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/vtime/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/vtime/lib.sh
 about='steering: '
 file=$scratch/steered
 
@@ -72,9 +72,9 @@ stands() {
 }
 check 'a linked follower stands for election' stands --node lin-kv-plain
 if has python3; then
-	check 'a cooperative one' stands --bin tests/search/raft.py --cooperative
+	check 'a cooperative one' stands --bin tests/programs/search/raft.py --cooperative
 	if can_trace; then
-		check 'a traced one' stands --bin tests/search/raft.py
+		check 'a traced one' stands --bin tests/programs/search/raft.py
 	fi
 fi
 

@@ -4,8 +4,8 @@
 # continues where it stopped, and gives the work of a lost machine to another one.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='eddy-sweep: '
 
 command -v parallel >/dev/null || skip_rest 'eddy-sweep: no GNU parallel'

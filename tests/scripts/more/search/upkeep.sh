@@ -5,9 +5,9 @@
 # that uses this build.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/gallery/patches.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/tools/gallery/patches.sh
 about='upkeep: '
 if [ -z "${COMPILE:-}" ]; then
 	exec make test-more ONLY=more/upkeep # which comes back with the compiler's flags
@@ -70,7 +70,7 @@ check 'of two files none is guessed' says 1 'fits at nodes/sample_a.c:5 and node
 check 'nor of two places in a file' says 1 'fits at nodes/sample.c:6 and nodes/sample.c:14' \
 	plant_after '1{x;p;x};1,8H;8{p;x;s/^\n//}'
 cp "$scratch/sample.patch" "$scratch/original"
-check 'such a patch is not rewritten' says 1 'Plant the bug again' tests/gallery/plant.py "$scratch/sample.patch"
+check 'such a patch is not rewritten' says 1 'Plant the bug again' tests/tools/gallery/plant.py "$scratch/sample.patch"
 check 'and stays as it is' cmp "$scratch/sample.patch" "$scratch/original"
 rm nodes/sample*.c
 
@@ -78,7 +78,7 @@ rm nodes/sample*.c
 
 # Cheap bugs that most seeds miss. QUICK=1 and patch(1) show what exact seeds and exact patches would cost.
 sample=(chain-does-not-wait gfs-same-version raft-forwarded-is-undone)
-gallery() { tests/gallery/gallery.sh --brief "$@"; }
+gallery() { tests/tools/gallery/gallery.sh --brief "$@"; }
 quickly() { QUICK=1 gallery "$@"; }
 fits_exactly() { patch -f -s -p1 -F0 --dry-run <"$(patch_of "$1")"; }
 changes() { for name in "${sample[@]}"; do grep '^[-+]' "$(patch_of "$name")" | grep -v -e '^--- ' -e '^+++ '; done; }
@@ -104,7 +104,7 @@ shift_draws() {
 		patch_link build/bin build
 }
 
-check 'the sample is up to date' tests/renew.sh "${sample[@]}"
+check 'the sample is up to date' tests/tools/renew.sh "${sample[@]}"
 changes >"$scratch/changes"
 
 for name in "${sample[@]}"; do edit_context "$name"; done
@@ -119,25 +119,25 @@ check 'but fails no test' says 0 'took a sweep.*make renew NAME=' gallery "${sam
 
 # ---- make renew -------------------------------------------------------------------
 
-check 'it renews the seeds' says 0 '^renewed .*: seed [0-9]' tests/renew.sh "${sample[@]}"
+check 'it renews the seeds' says 0 '^renewed .*: seed [0-9]' tests/tools/renew.sh "${sample[@]}"
 check 'and the context' has_line "^moved +tests/broken/${sample[0]}.patch"
 check 'and lists the files' has_line "^changed tests/broken/${sample[0]}.patch"
 check 'the patches fit exactly again' test "$(failing fits_exactly)" -eq 0
 check 'and plant the same bugs' diff <(changes) "$scratch/changes"
 check 'which their known seeds show' quickly "${sample[@]}"
-check 'a second time it has nothing to do' says 0 "^0 of ${#sample[@]} parts" tests/renew.sh "${sample[@]}"
+check 'a second time it has nothing to do' says 0 "^0 of ${#sample[@]} parts" tests/tools/renew.sh "${sample[@]}"
 
 name=${sample[0]} patch=tests/broken/${sample[0]}.patch
 sed -i 's/^Bug: .*/Bug: in other words/' "$patch" && cp "$patch" "$scratch/original"
-check 'a changed patch is tried again' says 0 '^1 of 2 parts' tests/renew.sh "${sample[@]:0:2}"
+check 'a changed patch is tried again' says 0 '^1 of 2 parts' tests/tools/renew.sh "${sample[@]:0:2}"
 check 'what holds stays as it is' cmp "$patch" "$scratch/original"
 check 'the table follows' has_line "^\\| .$name.* in other words" tests/broken/README.md
 
 # The name is put together, or this script would itself be a part of `make renew`.
-printf '#!/bin/sh\n[ -z "$%s" ] || echo new >figure\necho "1 passed, 0 failed"\n' REWRITE >tests/quick/figure.sh
-chmod +x tests/quick/figure.sh
-check 'it finds a new test that rewrites' says 0 '^changed figure$' env ONLY=quick/figure tests/renew.sh
-check 'it knows the others' says 0 '^unit/test_raft_scenarios$' tests/renew.sh --list
+printf '#!/bin/sh\n[ -z "$%s" ] || echo new >figure\necho "1 passed, 0 failed"\n' REWRITE >tests/scripts/quick/figure.sh
+chmod +x tests/scripts/quick/figure.sh
+check 'it finds a new test that rewrites' says 0 '^changed figure$' env ONLY=quick/figure tests/tools/renew.sh
+check 'it knows the others' says 0 '^unit/test_raft_scenarios$' tests/tools/renew.sh --list
 
 # ---- what must still fail ---------------------------------------------------------
 
@@ -146,8 +146,8 @@ with_patch() { sed "$1" "$scratch/original" >"$patch" && SEEDS=30 "${@:2}"; }
 
 no_faults='/^Run:/s/$/ --nemesis none/'
 check 'a bug that no seed shows' says 1 "^FAILED  $name: not found in seeds 1..30" with_patch "$no_faults" gallery "$name"
-check 'is not renewed' says 1 'not found in seeds 1..30' with_patch "$no_faults" tests/renew.sh "$name"
-check 'nor skipped the next time' says 1 '^1 of 1 parts' with_patch "$no_faults" tests/renew.sh "$name"
+check 'is not renewed' says 1 'not found in seeds 1..30' with_patch "$no_faults" tests/tools/renew.sh "$name"
+check 'nor skipped the next time' says 1 '^1 of 1 parts' with_patch "$no_faults" tests/tools/renew.sh "$name"
 check 'with QUICK=1 the remedy is named' says 1 "not found.*make renew NAME=$name" with_patch "$no_faults" quickly "$name"
 check 'a bug that is reported otherwise' says 1 'fails, but not as never' \
 	with_patch 's/^Found: .*/Found: x: never/' quickly "$name"
@@ -159,7 +159,7 @@ rm -r build/bin && ln -s "$built/bin" build
 
 # ---- make soak --------------------------------------------------------------------
 
-soak() { SWARM=100 tests/soak/soak.sh "$@"; }
+soak() { SWARM=100 tests/scripts/soak/soak.sh "$@"; }
 commit() { git add -A && git -c user.name=test -c user.email=test@example.org commit -q -m "$1"; }
 
 git init -q . && printf '%s\n' '/*' '!/.gitignore' '!/version' >.gitignore && commit first || exit 1
@@ -168,8 +168,8 @@ check 'its table shows what is left' says 1 '^all +3 +1 +0 +0 +2 ' soak --table 
 check 'it continues' says 0 '^2 of 3 parts have yet to pass' soak swarm/pn-counter swarm/unique-ids
 check 'and then has nothing to do' says 0 '^0 of 3 parts' soak swarm/pn-counter swarm/unique-ids
 check 'a few parts are not the whole' lacks 'whole soak'
-check 'AGAIN=1 repeats a part' says 0 '^1 of 1 parts' env AGAIN=1 SWARM=100 tests/soak/soak.sh swarm/pn-counter
-check 'other numbers of seeds are another version' says 1 '^all +1 +0 +0 +1 +0 ' tests/soak/soak.sh --table swarm/pn-counter
+check 'AGAIN=1 repeats a part' says 0 '^1 of 1 parts' env AGAIN=1 SWARM=100 tests/scripts/soak/soak.sh swarm/pn-counter
+check 'other numbers of seeds are another version' says 1 '^all +1 +0 +0 +1 +0 ' tests/scripts/soak/soak.sh --table swarm/pn-counter
 echo 2 >version
 check 'so is a changed tree' says 1 '^all +1 +0 +0 +1 +0 ' soak --table swarm/pn-counter
 commit second

@@ -5,10 +5,10 @@
 # shellcheck disable=SC2086,SC2016,SC2317 # flags that are words; scripts for awk; functions that `check` calls
 
 set -u
-cd "$(dirname "$(readlink -f "$0")")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='disk: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has python3 || skip_rest "${about}Python is missing"
 
@@ -28,14 +28,14 @@ restarts() {
 	} >"$scratch/restarts"
 	program=$1
 	shift 2
-	"$@" "$eddy" sim -q --replay "$scratch/restarts" --seed 1 --log-stderr --bin "tests/files/$program" \
+	"$@" "$eddy" sim -q --replay "$scratch/restarts" --seed 1 --log-stderr --bin "tests/programs/files/$program" \
 		-- "$scratch/outside" >"$said" 2>&1
 	grep -q '^hash ' "$said" && lacks Traceback
 }
 
 loses_only_unsafe() {
 	restarts syncs.py 20 "$@" || return
-	tests/files/syncs.py --unsafe | sort >"$scratch/unsafe"
+	tests/programs/files/syncs.py --unsafe | sort >"$scratch/unsafe"
 	sed -n 's/^n0: lost //p' "$said" | sort -u | diff "$scratch/unsafe" -
 }
 
@@ -67,12 +67,12 @@ crash() {
 	program=$1
 	shift
 	"$eddy" sim $run --time-limit 15 --rate 20 --concurrency 4 --nemesis kill,disk --nemesis-interval 2 --jobs 1 \
-		--minimise-budget 0 --scenario "$scratch/scenario" --bin "tests/files/$program" "$@"
+		--minimise-budget 0 --scenario "$scratch/scenario" --bin "tests/programs/files/$program" "$@"
 }
 
 # aimed CALL FLAG...: a kill waits for that call of the second addition.
 aimed() {
-	printf '%s\n' 'format 2' "run $run --seed 1 --bin tests/files/keeper.py --nemesis kill --disk-model ordered" \
+	printf '%s\n' 'format 2' "run $run --seed 1 --bin tests/programs/files/keeper.py --nemesis kill --disk-model ordered" \
 		'end 9' 'op 1 0 add 1' 'op 3 0 add 2' 'final 20 0 read nil' "fault 2 start kill one {\"n0\" [0 $1]}" \
 		'fault 4 stop kill' >"$scratch/aimed"
 	shift
@@ -109,7 +109,7 @@ check 'and a failure without a loss' says 0 'n0 loses power before it writes set
 check 'an exempt file is named' says 0 'power failures take nothing back: .*/outside/set' \
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"
 
-old="$eddy sim --replay tests/files/old-journal.scenario --minimise-budget 0"
+old="$eddy sim --replay tests/programs/files/old-journal.scenario --minimise-budget 0"
 check 'an old scenario keeps its result' says 0 '^hash 5137d5355c578162 ' $old
 check 'and is told of the present model' has_line 'disk of earlier releases'
 check 'in which it fails' says 1 'the removal of set-journal is undone' unwrapped $old --disk-model ordered

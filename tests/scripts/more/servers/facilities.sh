@@ -3,10 +3,10 @@
 # What servers ask of their computer: the clock's steps, disks, interfaces, random numbers and asynchronous I/O.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='facilities: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 
 log=$scratch/store/echo/latest/node-logs/n0.log
@@ -48,7 +48,7 @@ loses_only_hasty() {
 }
 
 # shellcheck disable=SC2086 # the compiler may have flags
-check 'the program compiles' ${CC:-cc} -D_GNU_SOURCE -pthread -o "$scratch/facilities" tests/vtime/facilities.c
+check 'the program compiles' ${CC:-cc} -D_GNU_SOURCE -pthread -o "$scratch/facilities" tests/programs/vtime/facilities.c
 
 compare clock
 

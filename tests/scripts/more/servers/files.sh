@@ -5,16 +5,16 @@
 # shellcheck disable=SC2086,SC2016 # flags that are words; scripts for another shell
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='files: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 
 # keep FLAG... -- WAY [FILE]
 keep() {
 	"$eddy" sim -w g-set --node-count 1 --time-limit 15 --rate 20 --nemesis kill,disk --nemesis-interval 3 --jobs 1 \
-		--turn-limit 600 --minimise-budget 3600 --scenario "$scratch/scenario" --bin tests/files/keeper.py "$@"
+		--turn-limit 600 --minimise-budget 3600 --scenario "$scratch/scenario" --bin tests/programs/files/keeper.py "$@"
 }
 
 # caught WAY: one of 30 seeds fails, and passes if the power does not.
@@ -37,7 +37,7 @@ if has python3; then
 	check 'its scenario shows the loss' says 1 'the power fails: set loses writes' "$eddy" sim --replay "$scratch/scenario" --trace
 	check 'and names its writeback' grep -q '^run .* --writeback 30 ' "$scratch/scenario"
 
-	old="$eddy sim -q --replay tests/files/old-write.scenario"
+	old="$eddy sim -q --replay tests/programs/files/old-write.scenario"
 	check 'an old scenario keeps the harsh disk' says 1 '^hash 83a8b49e91aea8e5 ' $old
 	check 'writeback saves its write' $old --writeback 30
 	check 'unless it comes too late' expect 1 $old --writeback 120
@@ -126,7 +126,7 @@ assert open('text').read() == before
 os.execl('${eddy%eddy}g-set', 'g-set')"
 	done
 	check '--node-files: ten seeds' sim -q -w unique-ids --node-count 1 --time-limit 1 --seeds 1..10 --jobs 1 \
-		--node-files "$folder" --bin tests/vtime/ids.py "open('$scratch/starts', 'a').write('x')"
+		--node-files "$folder" --bin tests/programs/vtime/ids.py "open('$scratch/starts', 'a').write('x')"
 	check '--node-files: start from a snapshot' grep -qx xx "$scratch/starts"
 	check '--node-files: in Docker' in_docker prepared "$is_same" --seeds 1..3
 fi

@@ -1,15 +1,16 @@
 #!/bin/sh
 #
-# One short case of a real PostgreSQL: write skew, and its cure. tests/soak/databases.sh has the sweeps and the chapter.
+# One short case of a real PostgreSQL: write skew, and its cure. tests/scripts/soak/databases.sh has the sweeps and the
+# chapter.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
+cd "$(dirname "$0")/../../../.." || exit 1
 [ "$(id -u)" -ne 0 ] || export TEST_OUT=/tmp TMPDIR=/tmp # the user nobody must reach them
-. tests/lib.sh
+. tests/scripts/lib.sh
 about='PostgreSQL: '
-. tests/vtime/lib.sh
-. tests/vtime/servers.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/vtime/servers.sh
 needs_tracing
 [ "$(id -u)" -ne 0 ] || may_change_user || skip_rest "${about}as root it takes CAP_SYS_PTRACE and an open TMPDIR"
 find_postgres || skip_rest "${about}Debian's packages are missing"

@@ -4,15 +4,15 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
+cd "$(dirname "$0")/../../../.." || exit 1
 [ "$(id -u)" -ne 0 ] || export TEST_OUT=/tmp TMPDIR=/tmp # the user nobody must reach them
-. tests/lib.sh
+. tests/scripts/lib.sh
 about='processes: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has python3 || { finish; exit; }
 
-program=$PWD/tests/vtime/processes.py
+program=$PWD/tests/programs/vtime/processes.py
 SHM_DEVICE=$(stat -c %d /dev/shm/)
 export SHM_DEVICE TMPDIR="$scratch/tmp" OUTSIDE="$scratch/outside"
 mkdir "$TMPDIR" "$OUTSIDE"

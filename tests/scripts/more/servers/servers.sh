@@ -1,14 +1,14 @@
 #!/bin/sh
 #
-# Short runs of the real servers of examples/servers/README.md. tests/soak/servers.sh has the swarms.
+# Short runs of the real servers of examples/servers/README.md. tests/scripts/soak/servers.sh has the swarms.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='servers: '
-. tests/vtime/lib.sh
-. tests/vtime/servers.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/vtime/servers.sh
 needs_tracing
 find_servers || { echo "skipped ${about}Debian's packages are missing" && finish; exit; }
 

@@ -4,14 +4,14 @@
 # minimising in few runs, none of which takes all the budget, and a hint for a slow start.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='steps: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has_python 9 || skip_rest 'steps: no Python 3.9'
 run=$scratch/store/latest
-node="-w txn-list-append --bin $PWD/tests/more/servers/stepper.py --consistency-models serializable"
+node="-w txn-list-append --bin $PWD/tests/scripts/more/servers/stepper.py --consistency-models serializable"
 
 # skew ARGUMENT FLAG...: two transactions at n1 each read what the other one writes. Two equal ones come before them, or
 # after them if `last` is set.

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # `eddy sim --bin` in a container: under a filter that refuses what Docker's default profile does, and under an emulator.
-# tests/more/languages/traced-languages.sh tries each language under that filter.
+# tests/scripts/more/languages/traced-languages.sh tries each language under that filter.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='traced as in Docker: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has python3 || { finish; exit; }
 
@@ -16,7 +16,7 @@ has python3 || { finish; exit; }
 same_inside() { repeats 1 "$@" && in_docker says 0 "$hash" sim -q "$@"; }
 
 fixed_addresses() {
-	${CC:-cc} -pthread "$@" -o "$scratch/addresses" tests/vtime/addresses.c &&
+	${CC:-cc} -pthread "$@" -o "$scratch/addresses" tests/programs/vtime/addresses.c &&
 		prints_the_same addresses "$scratch/addresses"
 }
 
@@ -34,15 +34,15 @@ done
 check 'snapshots of Python' in_docker as_in_sweep $(set_in python3)
 has ruby && check 'snapshots of Ruby' in_docker as_in_sweep $(set_in ruby)
 check 'they are used' in_docker starts_twice
-check 'a bug is found' in_docker says 1 'workload:lost' sim -w broadcast --bin tests/vtime/broadcast.py --rate 20 \
+check 'a bug is found' in_docker says 1 'workload:lost' sim -w broadcast --bin tests/programs/vtime/broadcast.py --rate 20 \
 	--node-count 2 --time-limit 3 --latency 50 --seeds 1..50 -- --hasty
-check 'an older profile, without pidfd' tests/vtime/forbid.py docker,pidfd_open,pidfd_send_signal \
+check 'an older profile, without pidfd' tests/programs/vtime/forbid.py docker,pidfd_open,pidfd_send_signal \
 	"$eddy" sim -w g-set --turn-limit 600 --nemesis kill $(set_in cc) -- --data-dir data
 
 emulator=qemu-$(uname -m)
 has "$emulator" && check 'emulation is named as the cause' says 255 "the cause is emulation \($emulator\)" \
 	"$emulator" "$eddy" sim -w g-set $(set_in cc)
-check 'but not otherwise' says 255 'with Yama' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set $(set_in cc)
+check 'but not otherwise' says 255 'with Yama' tests/programs/vtime/forbid.py ptrace "$eddy" sim -w g-set $(set_in cc)
 check "the tests' probe sees a refusal, too" says 1 'cannot trace' \
-	tests/vtime/forbid.py ptrace /bin/sh -c '. tests/lib.sh && can_trace'
+	tests/programs/vtime/forbid.py ptrace /bin/sh -c '. tests/scripts/lib.sh && can_trace'
 finish

@@ -1,14 +1,14 @@
 #!/bin/sh
 #
 # What makes `eddy sim --bin` fast must change no run: the shim, and the snapshots that restarts of Python begin from.
-# tests/more/languages/traced-languages.sh tries the shim in each language.
+# tests/scripts/more/languages/traced-languages.sh tries the shim in each language.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='traced, fast: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 has python3 || { finish; exit; }
 
@@ -38,8 +38,8 @@ check 'Raft under all faults runs as without the shim' same_without_shim $raft \
 	--nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
 check 'so does a pipeline' same_without_shim --time-limit 5 --bin sh -- -c "cat | $build_path/bin/g-set | cat"
 check 'and threads that begin late, under races' same_without_shim -w echo --node-count 1 --time-limit 1 \
-	--init-timeout 10000 --races calls --bin tests/vtime/calls.py hot_descriptors
-${CC:-cc} -O2 -fexceptions -pthread -o "$scratch/interrupted" tests/vtime/interrupted.c
+	--init-timeout 10000 --races calls --bin tests/programs/vtime/calls.py hot_descriptors
+${CC:-cc} -O2 -fexceptions -pthread -o "$scratch/interrupted" tests/programs/vtime/interrupted.c
 check 'signals and cancellation find a thread at its own instruction' prints_the_same interrupted "$scratch/interrupted"
 
 # The first two restarts of a node are new processes, and later ones are copies. In a later seed of a sweep all are.

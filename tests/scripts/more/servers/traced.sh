@@ -4,16 +4,16 @@
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='traced: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 needs_tracing
 
 export TMPDIR="$scratch/tmp"
 mkdir "$TMPDIR"
 
-ids() { sim -q -w unique-ids --node-count 3 --time-limit 8 --nemesis kill --bin tests/vtime/ids.py "$@"; }
+ids() { sim -q -w unique-ids --node-count 3 --time-limit 8 --nemesis kill --bin tests/programs/vtime/ids.py "$@"; }
 
 raft="-w lin-kv --bin $build/bin/lin-kv --concurrency 2n --rate 20"
 check 'Raft under all faults' repeats 3 $raft --nemesis partition,loss,duplicate,slow,pause,kill,clock,disk -- --data-dir data
@@ -26,7 +26,7 @@ check 'a wrapper and a pipeline' repeats 2 --bin sh -- -c "cat | ${eddy%eddy}g-s
 check 'snapshots of C' as_in_sweep $(set_in cc)
 has ruby && check 'snapshots of Ruby' as_in_sweep $(set_in ruby)
 if has ruby; then
-	check 'an exception in a thread of Ruby' says 255 'exited with status 1' calls --bin tests/vtime/dies.rb
+	check 'an exception in a thread of Ruby' says 255 'exited with status 1' calls --bin tests/programs/vtime/dies.rb
 	check 'it is shown' grep -q 'the real cause (RuntimeError)' "$said"
 fi
 check 'no program' says 255 'a text without "#!": build it' sim --bin README.md --seeds 1..2
@@ -61,9 +61,9 @@ if has python3; then
 	check 'a kill from outside' says 255 'killed by signal 9' calls killed
 	for call in ptrace process_vm_readv; do
 		check "a system that forbids $call" says 255 "trace programs \($call: " \
-			tests/vtime/forbid.py $call "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
+			tests/programs/vtime/forbid.py $call "$eddy" sim -w g-set $(set_in cc) --seeds 1..2
 	done
-	check 'cooperation works there' tests/vtime/forbid.py ptrace "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \
+	check 'cooperation works there' tests/programs/vtime/forbid.py ptrace "$eddy" sim -w g-set --node-count 1 --turn-limit 600 \
 		--cooperative --bin examples/cooperation/g_set.py
 
 	check 'snapshots of Python' as_in_sweep $(set_in python3)
@@ -74,7 +74,7 @@ if has python3; then
 	done
 	check 'runs that differ' says 0 'second run: .*init_ok' ids --quiet=false --seeds 1..1 'os.readlink("/proc/self")'
 
-	broadcast='-w broadcast --bin tests/vtime/broadcast.py --rate 20'
+	broadcast='-w broadcast --bin tests/programs/vtime/broadcast.py --rate 20'
 	check 'a bug is found and minimised' says 1 'minimised .* still workload:lost' \
 		sim $broadcast --node-count 2 --time-limit 3 --latency 50 --seeds 1..50 -- --hasty
 	check 'it is explained' grep -q -e 'It needs ' -e 'It fails without any fault' "$said"

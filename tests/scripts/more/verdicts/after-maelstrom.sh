@@ -1,15 +1,15 @@
 #!/bin/sh
 #
 # Tests the way from `maelstrom test` to the wrong line: all of Maelstrom's workloads, a terminal, the page,
-# `./run.sh --compare` and `eddy sim RUN`. tests/quick/stores.sh has the rest.
+# `./run.sh --compare` and `eddy sim RUN`. tests/scripts/quick/stores.sh has the rest.
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='after Maelstrom: '
 root=$(pwd) bin=$(cd "$build/bin" && pwd)
-eddy=$bin/eddy runs=$root/tests/maelstrom
+eddy=$bin/eddy runs=$root/tests/recorded/maelstrom
 export XDG_CACHE_HOME="$scratch/cache" NO_COLOR=1
 cd "$scratch" || exit 1
 has python3 || skip_rest 'all of it'
@@ -82,10 +82,10 @@ done
 
 # ---- terminals, logs in JSON, and pages -------------------------------------------------
 
-on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
+on_terminal() { unwrapped python3 "$root/tests/tools/terminal.py" 100 "$eddy" "$@"; }
 check 'check explains as why does' says 1 'INVALID Value 1 was .* missing at n1 .* lost .partition.* for Maelstrom, too' \
 	on_terminal check "$runs/broadcast-lost"
-check 'also a bare history' says 1 'The acknowledged adds sum to ' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
+check 'also a bare history' says 1 'The acknowledged adds sum to ' on_terminal check "$root/tests/recorded/golden/g-counter/drop/history.edn"
 for command in check compare; do
 	check "$command sums up a pass" says 0 ': VALID .* operations succeeded.* Next: ' on_terminal $command "$runs/echo-values"
 done

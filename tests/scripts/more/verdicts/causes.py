@@ -2,11 +2,11 @@
 """causes.py BUILD [PATTERN | -]: holds what eddy says of failures against replays.
 
 Whatever a cause blames must be needed: this script takes its line out of the scenario, and replays the rest. That run
-must part from the failing one where eddy says. tests/gallery/rows.py checks the rows.
+must part from the failing one where eddy says. tests/tools/gallery/rows.py checks the rows.
 
-It tries the runs of tests/causes/mistakes, each broken node of the cases, each bug of the Raft in Python from its
-scenario, the examples of docs/reference/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
-With `-` it checks the output of `eddy lab` on stdin instead, for `tests/labs/prove.sh --causes`.
+It tries the runs of tests/programs/causes/mistakes, each broken node of the cases, each bug of the Raft in Python from its
+scenario, the examples of docs/reference/why.md, and the stores of Maelstrom in tests/recorded/golden/. PATTERN picks some by name.
+With `-` it checks the output of `eddy lab` on stdin instead, for `tests/programs/labs/prove.sh --causes`.
 """
 import glob
 import os
@@ -19,14 +19,14 @@ import tempfile
 from collections import Counter
 from functools import partial
 
-sys.path.insert(0, os.path.abspath(os.path.join(os.path.dirname(__file__), "../../gallery")))
+sys.path.insert(0, os.path.abspath(os.path.join(os.path.dirname(__file__), "../../../tools/gallery")))
 sys.path.append(os.path.abspath(os.path.join(os.path.dirname(__file__), "..")))
 import rows
 from named_tests import run_named
 from screen import Screen
 from stored import Run, from_edn, is_client
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../../.."))
 EDDY = os.path.abspath(os.path.join(sys.argv[1], "bin/eddy"))
 UNHURRIED = ["--minimise-budget", "3600"]  # the clock must not decide how far a run is minimised
 RELIEF = "(the run is valid|this failure is gone)"
@@ -174,8 +174,8 @@ def sweep(flags, wanted=()):
 
 
 def listed_mistakes():
-    node = f"--cooperative --turn-limit 600 --bin {shlex.quote(ROOT)}/tests/causes/node.py --"
-    for block in re.findall(r"^-w .*\n(?:\t.*\n)*", open(f"{ROOT}/tests/causes/mistakes").read(), re.M):
+    node = f"--cooperative --turn-limit 600 --bin {shlex.quote(ROOT)}/tests/programs/causes/node.py --"
+    for block in re.findall(r"^-w .*\n(?:\t.*\n)*", open(f"{ROOT}/tests/programs/causes/mistakes").read(), re.M):
         flags, *wanted = [line.strip() for line in block.splitlines()]
         yield flags, sweep, shlex.split(flags.replace("NODE", node)), wanted
 
@@ -189,7 +189,7 @@ def point_of_no_return(second):
         lines += [f"fault {i}.5 start {kind} triggered {nodes}", f"fault {i}.501 stop {kind}"]
     with open("long", "w") as file:
         file.write("\n".join(lines) + "\n")
-    flags = ["--bin", f"{ROOT}/tests/causes/node.py", "--turn-limit", "600"]
+    flags = ["--bin", f"{ROOT}/tests/programs/causes/node.py", "--turn-limit", "600"]
     _, output = eddy("sim", "--replay", "long", "--store", "store", *flags, *UNHURRIED)
     check_explanation(output, "store/latest", Scenario("long", flags),
                       ["+ ^no return: n0 is killed", "+ 8 fail if they begin after it, and [0-6] if", "+ 7 other faults"])
@@ -210,13 +210,13 @@ def broken_nodes():
 
 
 def raft_bug(patch):
-    subprocess.run([f"{ROOT}/tests/gallery/plant.py", patch, "."], check=True)
-    shutil.copy(f"{ROOT}/tests/search/turns.py", "tests/search")
-    path, flags = patch.replace(".patch", ".scenario"), ["--bin", "tests/search/raft.py", "--turn-limit", "600"]
+    subprocess.run([f"{ROOT}/tests/tools/gallery/plant.py", patch, "."], check=True)
+    shutil.copy(f"{ROOT}/tests/programs/search/turns.py", "tests/programs/search")
+    path, flags = patch.replace(".patch", ".scenario"), ["--bin", "tests/programs/search/raft.py", "--turn-limit", "600"]
     status, output = eddy("sim", "--replay", path, "--store", "store", *flags, *UNHURRIED)
     assert status != 0 and "was recorded as" not in output, f"{output}\nthe scenario no longer shows the bug"
-    shutil.copy(f"{ROOT}/tests/search/raft.py", "tests/search/right.py")
-    assert eddy("sim", "--replay", path, "-q", *flags, "--bin", "tests/search/right.py")[0] == 0, "the right Raft fails"
+    shutil.copy(f"{ROOT}/tests/programs/search/raft.py", "tests/programs/search/right.py")
+    assert eddy("sim", "--replay", path, "-q", *flags, "--bin", "tests/programs/search/right.py")[0] == 0, "the right Raft fails"
     check_explanation(output, "store/latest", Scenario(path, flags), re.findall(r"^# ([+-] .*)", open(path).read(), re.M))
 
 
@@ -259,10 +259,10 @@ def all_trials():
     for second in 3, 13:
         yield f"a point of no return after {second} s", point_of_no_return, second
     yield from broken_nodes()
-    for patch in sorted(glob.glob(f"{ROOT}/tests/search/raft/*.patch")):
+    for patch in sorted(glob.glob(f"{ROOT}/tests/broken/raft/*.patch")):
         yield "Raft: " + os.path.basename(patch), raft_bug, patch
     yield "docs/reference/why.md", documented
-    for results in sorted(glob.glob(f"{ROOT}/tests/golden/*/*/results.edn")):
+    for results in sorted(glob.glob(f"{ROOT}/tests/recorded/golden/*/*/results.edn")):
         if re.search(r":valid\? false}\s*$", open(results).read()):
             yield os.path.relpath(results, ROOT), maelstrom_store, os.path.dirname(results)
 

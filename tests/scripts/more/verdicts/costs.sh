@@ -1,11 +1,11 @@
 #!/bin/sh
 #
 # Where the messages and the time go: in `eddy why`, `eddy glomers`, a lab, the report and the export.
-# tests/unit/test_costs.c checks the sums, and tests/more/pages/jaeger.sh the export in a viewer.
+# tests/unit/test_costs.c checks the sums, and tests/scripts/more/pages/jaeger.sh the export in a viewer.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='costs: '
 root=$PWD nodes=$(cd "$build/bin" && pwd)
 eddy=$nodes/eddy steps=$root/docs/tutorial/steps
@@ -51,7 +51,7 @@ check 'a real run has no causes' says 0 ' unknown [0-9]+ 100 % .* eddy knows cau
 check 'but its replies' has_line ' cas to lin-kv [^a-z]* k?B [0-9]+ cas_ok'
 check 'and says so' lacks ' timers '
 if has_python 8; then
-	"$root/tests/maelstrom/disguise.py" real/latest disguised "$@"
+	"$root/tests/recorded/maelstrom/disguise.py" real/latest disguised "$@"
 	check 'so does one of Maelstrom' says 0 '^Servers sent [0-9]+ messages.* unknown.* The slowest request' \
 		unwrapped "$eddy" why disguised
 fi
@@ -67,7 +67,7 @@ check 'nor without messages' says 1 'has no messages' "$eddy" why --zipkin x.jso
 needs_tracing
 has_python 8 || skip_rest "${about}lines and other programs: no python3 from 3.8 on"
 python=$(python3 -c 'import sys; print(sys.executable)')
-teller() { "$eddy" "$@" --bin "$python" -- -S "$root/tests/costs/teller.py" "$habit"; }
+teller() { "$eddy" "$@" --bin "$python" -- -S "$root/tests/programs/costs/teller.py" "$habit"; }
 
 # ---- lines
 
@@ -151,7 +151,7 @@ check 'and eddy why repeats it' says 0 '8 hops of 100 ms' unwrapped "$eddy" why
 # ---- a lab
 
 "$eddy" lab start broadcast --lang python --out lab >lab.txt
-sed 's/^MISTAKE = ""/MISTAKE = "no-batches"/' "$root/tests/labs/broadcast/node.py" >lab/node.py
+sed 's/^MISTAKE = ""/MISTAKE = "no-batches"/' "$root/tests/programs/labs/broadcast/node.py" >lab/node.py
 stage=$(awk '/^(build|break|repair|judge) / { n++ } /msgs-per-op/ { print n; exit }' "$root/workloads/broadcast/lab/stages")
 cd lab || exit 1
 check 'a missed budget has the costs' says 1 'messages between nodes for each operation; .* Servers sent [0-9]+ messages .* timers ' \

@@ -4,12 +4,12 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='endless: '
-. tests/vtime/lib.sh
-. tests/storms/lib.sh
-node=tests/storms/endless.py
+. tests/programs/vtime/lib.sh
+. tests/programs/storms/lib.sh
+node=tests/programs/storms/endless.py
 run="sim -w broadcast --bin $node --node-count 1 --rate 10 --turn-limit 600"
 out=$scratch/out err=$scratch/err
 
@@ -31,7 +31,7 @@ signalled() {
 
 check 'a challenge ends at the default limit' says 1 '^Challenge 3a .*: NO VERDICT' \
 	"$eddy" glomers 3a $node --out "$scratch/glomers" --junit "$scratch/junit" -- offers
-check 'it names the exchange' tests/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
+check 'it names the exchange' tests/scripts/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
 	'finding: too many messages' 'finding: "offer" (as in row' 'finding: The arrival of "offer" caused' \
 	'finding: --message-limit'
 check 'and its line' has_line "$(place REPEATS)"

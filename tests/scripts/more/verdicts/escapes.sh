@@ -1,16 +1,16 @@
 #!/bin/sh
 #
 # Whatever a node prints or sends, eddy prints text. tests/unit/test_safe_output.c has the escapes themselves, and
-# tests/more/verdicts/screen.sh eddy's own colours.
+# tests/scripts/more/verdicts/screen.sh eddy's own colours.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='escapes: '
-. tests/vtime/lib.sh
+. tests/programs/vtime/lib.sh
 has python3 || { finish; exit; }
 needs_tracing
-shouter=$PWD/tests/more/verdicts/shouter.py terminal=$PWD/tests/terminal.py
+shouter=$PWD/tests/scripts/more/verdicts/shouter.py terminal=$PWD/tests/tools/terminal.py
 cd "$scratch" || exit 1
 
 # shows_text COMMAND...: it shows what the node has shouted, in UTF-8 without control characters.

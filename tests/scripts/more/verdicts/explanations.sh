@@ -1,14 +1,15 @@
 #!/bin/sh
 #
-# A corpus of wrong programs, most of them in tests/causes/usual.py. Each has its verdict, its finding, and the rows
-# that show its mistake. If a mistake is that a message is never sent, the run must be shown whole, without that message.
+# A corpus of wrong programs, most of them in tests/programs/causes/usual.py. Each has its verdict, its finding, and the
+# rows that show its mistake. If a mistake is that a message is never sent, the run must be shown whole, without that
+# message.
 #
 # The checks read explanation.json. A few cases also compare their whole screen, which REWRITE=1 rewrites.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='explanation: '
 store=$scratch/store terminal=''
 whole='whole run'
@@ -17,7 +18,7 @@ whole='whole run'
 # It must lack any text that begins with "!".
 reports() {
 	cat "$scratch/report"
-	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
+	sed -E -f tests/scripts/without-state.sed -f tests/scripts/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
 	rest=$(cat "$scratch/line")
 	tr -s ' \n' '  ' <"$scratch/report" >>"$scratch/line" # what it must lack must not be in its source either
 	for text; do
@@ -32,7 +33,7 @@ reports() {
 holds() {
 	folder=$store/minimised/latest
 	[ -e "$folder" ] || folder=$store/latest
-	cat "$scratch/report" && tests/more/verdicts/explained.py "$folder/explanation.json" "$scratch/report" "$@"
+	cat "$scratch/report" && tests/scripts/more/verdicts/explained.py "$folder/explanation.json" "$scratch/report" "$@"
 }
 
 # simulate FLAG...: the run must be invalid, or end with $wanted. Otherwise it leaves nothing that a check accepts.
@@ -51,12 +52,12 @@ run_seed() {
 	rm -f "$scratch/minimised"
 	# shellcheck disable=SC2086 # flags that are words
 	simulate -w "$1" --seed 1 --node-count 1 --rate 20 --time-limit 2 --minimise-work 2 --jobs 1 \
-		--scenario "$scratch/minimised" $3 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- "$2" "$1"
+		--scenario "$scratch/minimised" $3 --cooperative --turn-limit 600 --bin tests/programs/causes/usual.py -- "$2" "$1"
 }
 
 # write_scenario WORKLOAD MISTAKE FLAGS: its other lines are on stdin.
 write_scenario() {
-	{ echo 'format 2' && echo "run -w $1 $3 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- $2 $1" && cat; } \
+	{ echo 'format 2' && echo "run -w $1 $3 --cooperative --turn-limit 600 --bin tests/programs/causes/usual.py -- $2 $1" && cat; } \
 		>"$scratch/scenario"
 }
 
@@ -87,12 +88,12 @@ replays() {
 }
 
 # with_screen FUNCTION WORKLOAD MISTAKE ...: the case runs on a terminal, and its screen must also be the one in
-# tests/causes/screens/. That leaves out the source and the state, which tests/more/languages/ checks.
+# tests/programs/causes/screens/. That leaves out the source and the state, which tests/scripts/more/languages/ checks.
 with_screen() {
-	screen=tests/causes/screens/$2-$3 terminal='env NO_COLOR=1 python3 tests/terminal.py 120'
+	screen=tests/programs/causes/screens/$2-$3 terminal='env NO_COLOR=1 python3 tests/tools/terminal.py 120'
 	"$@"
 	terminal=''
-	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" |
+	sed -E -f tests/scripts/without-state.sed -f tests/scripts/without-source.sed "$scratch/report" |
 		sed "s|$scratch/||g; s|$eddy|eddy|g" >"$scratch/screen"
 	[ -z "${REWRITE:-}" ] || cp "$scratch/screen" "$screen"
 	check "$2, $3: the whole screen" diff "$screen" "$scratch/screen"
@@ -672,11 +673,11 @@ explains zookeeper bare-errors '' 'finding: n0 answered children with a malforme
 
 # ---- retries that get nowhere, beside far more heartbeats
 
-# restarts MISTAKE: n1 of tests/causes/node.py asks n0 twice, and numbers its next request as the first again.
+# restarts MISTAKE: n1 of tests/programs/causes/node.py asks n0 twice, and numbers its next request as the first again.
 restarts() {
 	cat >"$scratch/scenario" <<-EOF
 		format 2
-		run -w unique-ids --node-count 3 --latency 5 --liveness 6 --cooperative --turn-limit 600 --bin tests/causes/node.py -- $1
+		run -w unique-ids --node-count 3 --latency 5 --liveness 6 --cooperative --turn-limit 600 --bin tests/programs/causes/node.py -- $1
 		end 1
 		op 0.1 1 generate nil
 		op 0.2 1 generate nil
@@ -701,7 +702,7 @@ check 'a retry that is refused' holds 'finding: A node fails the liveness check'
 for gap in 00000 00001 00005 00015; do
 	cat >"$scratch/scenario" <<-EOF
 		format 2
-		run -w g-counter --node-count 3 --latency 5 --transit 200 --cooperative --turn-limit 600 --bin tests/causes/node.py -- counter-without-cas
+		run -w g-counter --node-count 3 --latency 5 --transit 200 --cooperative --turn-limit 600 --bin tests/programs/causes/node.py -- counter-without-cas
 		end 1
 		op 0.1 0 add 1
 		conclude
@@ -715,7 +716,7 @@ done
 
 cat >"$scratch/scenario" <<-EOF
 	format 2
-	run -w broadcast --node-count 2 --cooperative --turn-limit 600 --bin tests/causes/usual.py -- sends-once broadcast
+	run -w broadcast --node-count 2 --cooperative --turn-limit 600 --bin tests/programs/causes/usual.py -- sends-once broadcast
 	op 0.2 0 broadcast 7
 	end 1
 	fault 0.1 start kill - {"n1" []}
@@ -728,7 +729,7 @@ check 'a trace delivers nothing to a dead node' reports 'drop n0 -> n1' '!delive
 # counts_under_kills COMMAND: in real time the kills may leave no operation that succeeds, so only the claim counts.
 counts_under_kills() {
 	"$eddy" "$1" -w unique-ids --node-count 1 --concurrency 10 --rate 20 --time-limit 4 --nemesis kill --seed 1 \
-		--nemesis-interval 0.5 --store "$store" --bin tests/causes/usual.py -- counts-requests unique-ids \
+		--nemesis-interval 0.5 --store "$store" --bin tests/programs/causes/usual.py -- counts-requests unique-ids \
 		>"$scratch/report" 2>&1
 	reports 'messages per operation' '!has decreased' && shift && reports "$@"
 }

@@ -3,8 +3,8 @@
 # Runs with several findings (harness/check/ranks.h), and nodes that are slow but make progress.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='findings: '
 root=$PWD
 PATH=$(cd "$build/bin" && pwd):$PATH
@@ -28,7 +28,7 @@ weak() { short -c read-uncommitted "$@"; }
 explains() {
 	kind=$1
 	shift
-	says 0 "Explain it: .*--fail-on $kind" env NO_COLOR=1 python3 "$root/tests/terminal.py" 110 \
+	says 0 "Explain it: .*--fail-on $kind" env NO_COLOR=1 python3 "$root/tests/tools/terminal.py" 110 \
 		eddy sim "$workload" "$node" --strict=false --node-count 2 --rate 20 --time-limit 3 "$@" &&
 		says 1 "still workload:$kind" sh -c "$(sed -n "s/.*Explain it: \(.*--fail-on $kind\)/\1/p" "$said")" &&
 		cp "$said" screen
@@ -66,7 +66,7 @@ done
 mistaken() {
 	workload=$1 mistake=$2
 	shift 2
-	unwrapped eddy sim "$workload" "$root/tests/more/verdicts/misleading.py" --rate 20 --time-limit 2 "$@" -- "$mistake"
+	unwrapped eddy sim "$workload" "$root/tests/scripts/more/verdicts/misleading.py" --rate 20 --time-limit 2 "$@" -- "$mistake"
 }
 check 'a read that is too low for a while is late' says 1 'late, not lost' mistaken g-counter low --node-count 1 --minimise=false
 check 'one that is too high' says 1 'final read' mistaken g-counter high --node-count 1 --minimise=false
@@ -98,7 +98,7 @@ check 'and so can its final state' explains unchecked --as-maelstrom
 instead_of_read 'node_now_ms(n) < 500' 'node_reply(n, m, json_pack("{s:s, s:i}", "type", "error", "code", 12))'
 check 'a refusal can be explained' explains refused --as-maelstrom
 check 'by its row' has_line '^> .* read  *error' screen
-workload=echo node=$root/tests/causes/usual.py
+workload=echo node=$root/tests/programs/causes/usual.py
 check 'and a request without a reply' explains unanswered --cooperative --turn-limit 600 -- skips-third echo
 check 'by its time-out' has_line '^> .* echo .* no reply' screen
 

@@ -4,12 +4,12 @@
 # choices from the seed passes all further tests of the Gossip Glomers, and a swarm of SEEDS runs on each workload.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='free choices: '
 root=$PWD
 eddy=$(cd "$build/bin" && pwd)/eddy
-node=$root/tests/findings/free.c
+node=$root/tests/programs/findings/free.c
 cd "$scratch" || exit 1
 
 passes() { says 0 'all valid' "$eddy" sim --node "$node" --jobs 1 --minimise=false "$@"; }

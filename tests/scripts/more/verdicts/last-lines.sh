@@ -4,9 +4,9 @@
 # and as much code as its window has room for. A pipe and `eddy why` get all of it.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='last lines: '
 root=$PWD nodes=$(dirname "$eddy")
 needs_tracing
@@ -22,7 +22,7 @@ shows() {
 	if [ "$window" = pipe ]; then
 		expect "$shows_status" eddy "$@" >shown 2>&1
 	else
-		expect "$shows_status" python3 "$root/tests/terminal.py" "$window" sh -c 'exec eddy "$@" 2>&1' sh "$@" >shown
+		expect "$shows_status" python3 "$root/tests/tools/terminal.py" "$window" sh -c 'exec eddy "$@" 2>&1' sh "$@" >shown
 	fi || { cat shown && return 1; }
 }
 
@@ -36,7 +36,7 @@ closes() {
 ends_with() { tail -n 1 shown | grep -E -e "$1"; }
 # The compiler prints before the verdict, and eddy cannot count its lines.
 fits() { [ "$(sed -n '/ on the workload /,$p' shown | wc -l)" -lt "$1" ] || { cat shown && return 1; }; }
-rows() { "$root/tests/more/verdicts/rows.py" "$1"; }
+rows() { "$root/tests/scripts/more/verdicts/rows.py" "$1"; }
 has_all_rows() { [ -s all-rows ] && rows shown | diff all-rows -; }
 code_lines() { grep -c -E '^ +[0-9]+ . \|' "$1"; }
 

@@ -3,8 +3,8 @@
 # Neither a word in a program's text, nor a stall of the machine, nor a pipe changes what eddy says of the program.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='no guessing: '
 root=$PWD eddy=$(cd "$build/bin" && pwd)/eddy
 cd "$scratch" || exit 1

@@ -4,11 +4,11 @@
 # keep their findings.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='no reply: '
 needs_tracing
-. tests/unanswered/lib.sh
+. tests/programs/unanswered/lib.sh
 
 # without NODE TYPE: writes the node without its reply to that request.
 without() { sed "/node_reply.*\"$2_ok\"/s/node_reply.*/(void)m;/" "$root/nodes/$1.c" >mute.c; }

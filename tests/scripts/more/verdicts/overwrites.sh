@@ -3,8 +3,8 @@
 # A survivor that acknowledges writes to a register must not go on showing the value that it had before.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='overwrites: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 needs_tracing

@@ -1,12 +1,12 @@
 #!/bin/sh
 #
 # Each promise in the READMEs of zookeeper, gfs, mapreduce, text, index and consumer-group is checked, or listed under
-# what the checker cannot see. A node in tests/promises/ breaks them one at a time, and says which verdict each of its
-# modes must get.
+# what the checker cannot see. A node in tests/programs/promises/ breaks them one at a time, and says which verdict each
+# of its modes must get.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='promises: '
 eddy=$build/bin/eddy
 
@@ -18,7 +18,7 @@ sim() { "$eddy" sim --minimise-budget 0 --jobs 1 "$@"; }
 runs() {
 	runs_status=$1 runs_pattern=$2
 	shift 2
-	says "$runs_status" "$runs_pattern" sim -w "$workload" --bin "tests/promises/$workload.py" --cooperative \
+	says "$runs_status" "$runs_pattern" sim -w "$workload" --bin "tests/programs/promises/$workload.py" --cooperative \
 		--turn-limit 600 "$@" -- "$mode"
 }
 
@@ -42,7 +42,7 @@ for workload in zookeeper gfs mapreduce text index consumer-group; do
 	mode=right
 	check "$workload: the right node passes" runs 0 'all valid$' --strict --seeds 1..3
 	check "$workload: the right node passes a swarm" runs 0 'all valid$' --swarm --seeds 1..5
-	"tests/promises/$workload.py" --list >"$scratch/modes"
+	"tests/programs/promises/$workload.py" --list >"$scratch/modes"
 	check "$workload: there are wrong modes" test -s "$scratch/modes"
 	while read -r mode verdict flags; do
 		# shellcheck disable=SC2086 # flags that are words

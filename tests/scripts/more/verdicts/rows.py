@@ -10,7 +10,7 @@ import re
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).absolute().parents[2] / "gallery"))
+sys.path.insert(0, str(Path(__file__).absolute().parents[3] / "tools/gallery"))
 sys.dont_write_bytecode = True
 from screen import PLACE
 

@@ -4,8 +4,8 @@
 # must fail, right ones of another design must pass, and slow ones are called late.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='rules: '
 root=$PWD
 eddy=$(cd "$build/bin" && pwd)/eddy

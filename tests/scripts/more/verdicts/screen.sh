@@ -4,9 +4,9 @@
 # whole report. All views have the same rows.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='screen: '
 root=$PWD nodes=$(dirname "$eddy") escape=$(printf '\033')
 lines_max=28  # without the source, unless tall-screens lists the check
@@ -16,10 +16,10 @@ cd "$scratch" || exit 1
 mkdir bin && ln -s "$eddy" bin/eddy # the length of its path must not break the lines
 export NO_COLOR=1 TERM=xterm XDG_CACHE_HOME="$scratch/cache" PATH="$scratch/bin:$PATH"
 
-on_terminal() { python3 "$root/tests/terminal.py" "${columns:-110}" eddy "$@"; }
+on_terminal() { python3 "$root/tests/tools/terminal.py" "${columns:-110}" eddy "$@"; }
 # A short screen leaves its paths to `eddy why`.
 next_step() { { cat shown && grep -q '^Next: ' shown && "$eddy" why; } | sed -n "s/^$1  *//p" | head -n 1; }
-rows() { "$root/tests/more/verdicts/rows.py" "$1"; }
+rows() { "$root/tests/scripts/more/verdicts/rows.py" "$1"; }
 
 # shows STATUS WORDS...: runs eddy on a terminal, and keeps what it shows.
 shows() {
@@ -32,8 +32,8 @@ shows() {
 }
 
 is_one_screen() {
-	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/more/verdicts/tall-screens")
-	sed -E -f "$root/tests/without-state.sed" -f "$root/tests/without-source.sed" shown >plain
+	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/scripts/more/verdicts/tall-screens")
+	sed -E -f "$root/tests/scripts/without-state.sed" -f "$root/tests/scripts/without-source.sed" shown >plain
 	[ "$(wc -l <plain)" -le "${own_max:-$lines_max}" ] &&
 		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
 		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' plain)" -le $around_max ] &&
@@ -72,7 +72,7 @@ once='-w broadcast --node broken:broadcast-once --node-count 3 --time-limit 5 --
 	check 'has the whole run, too' test -s 'my store/latest/report.html'
 	check 'a replay that minimises' one_screen 1 sim --replay store/scenario-broadcast-1 --minimise --store replayed-store
 	check 'stores the pages of the whole run, too' test -s replayed-store/latest/report.html
-	check 'a search' replays 1 sim --replay "$root/tests/explore/lin-kv-forgets"
+	check 'a search' replays 1 sim --replay "$root/tests/broken/explore/lin-kv-forgets"
 	check 'a real run' one_screen 1 test -w echo --bin "$nodes/../broken/echo-wrong" --seed 1 \
 		--node-count 1 --time-limit 1 --rate 200
 	check 'a crash' one_screen 255 test -w echo --bin "$nodes/../broken/echo-crashes" --seed 1 \
@@ -108,11 +108,11 @@ export NO_COLOR=1
 columns=110
 
 # eddy knows nothing of votes. They are shown because they are rare.
-"$root/tests/gallery/plant.py" "$root/tests/search/raft/vote-not-stored.patch" raft &&
-	cp "$root/tests/search/turns.py" raft/tests/search
+"$root/tests/tools/gallery/plant.py" "$root/tests/broken/raft/vote-not-stored.patch" raft &&
+	cp "$root/tests/programs/search/turns.py" raft/tests/programs/search
 cat >two-votes <<'EOF'
 format 2
-run -w lin-kv --bin raft/tests/search/raft.py --turn-limit 600 --cooperative --seed 76 --node-count 3 --concurrency 6 --time-limit 3 --recovery 1 --latency 1 --clients unique,chase,crowd,bursts,audit --nemesis partition,kill --partitions majorities-ring,flaky --adversary restart --nemesis-interval 0.5 --strict --key-count 1 --max-writes-per-key 4 --message-budget 5000
+run -w lin-kv --bin raft/tests/programs/search/raft.py --turn-limit 600 --cooperative --seed 76 --node-count 3 --concurrency 6 --time-limit 3 --recovery 1 --latency 1 --clients unique,chase,crowd,bursts,audit --nemesis partition,kill --partitions majorities-ring,flaky --adversary restart --nemesis-interval 0.5 --strict --key-count 1 --max-writes-per-key 4 --message-budget 5000
 end 0.722721802
 op 0.705122029 1 write [1 1]
 conclude
@@ -126,12 +126,12 @@ check 'shows both votes' test "$(rows shown | grep -c 'n[01]->n2request_vote.*}v
 check 'and no request that was passed on' lacks forward plain
 check 'and that the second one needs the kill' says 0 'there the reply is vote .term: 1, granted: false' unwrapped cat shown
 check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9],n[0-9]' on_terminal sim -w broadcast --node-count 5 \
-	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/causes/usual.py" \
+	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/programs/causes/usual.py" \
 	-- skips-one broadcast
 
 cat >repeats <<EOF
 format 2
-run -w g-set --node-count 1 --latency 5 --cooperative --turn-limit 600 --bin $root/tests/causes/node.py -- set-without-disk
+run -w g-set --node-count 1 --latency 5 --cooperative --turn-limit 600 --bin $root/tests/programs/causes/node.py -- set-without-disk
 end 3
 op 0.1 0 read nil
 op 2.2 0 add 7
@@ -202,7 +202,7 @@ compare_views() {
 # A slow machine may take longer to have enough rows.
 is_sliced_in_real_time() {
 	for seconds in 1 10 100; do
-		shows 1 test -w unique-ids --bin "$root/tests/more/verdicts/misleading.py" --node-count 1 --rate 500 \
+		shows 1 test -w unique-ids --bin "$root/tests/scripts/more/verdicts/misleading.py" --node-count 1 --rate 500 \
 			--time-limit $seconds --store 'my store' -- wraps && has_line ' are left out' shown && return
 	done
 }
@@ -234,7 +234,7 @@ check 'a node beyond its claims' shows 1 sim -w lin-kv --node lin-kv --seed 94 -
 check 'is told so first' says 0 'INVALID This run has faults that lin-kv does not claim to tolerate: lie\.' unwrapped cat shown
 check 'and sees a lie' has_line 'forged' shown
 
-check 'a sweep in which no cas succeeds' pipes 1 sim -w lin-kv --bin "$root/tests/vtime/shirker.py" --cooperative \
+check 'a sweep in which no cas succeeds' pipes 1 sim -w lin-kv --bin "$root/tests/programs/vtime/shirker.py" --cooperative \
 	--turn-limit 600 --node-count 1 --concurrency 4n --rate 30 --time-limit 30 --seeds 1..3 -- lin-kv no-cas
 check 'shows a refusal' has_line '^> .* n0  cas \{.*  error \{code: 22' shown
 
@@ -243,7 +243,7 @@ echoes() {
 	echoes_status=$1 mistake=$2
 	shift 2
 	pipes "$echoes_status" sim -w echo --node-count 1 --rate 20 --time-limit 10 "$@" --cooperative --turn-limit 600 \
-		--bin "$root/tests/causes/usual.py" -- "$mistake" echo
+		--bin "$root/tests/programs/causes/usual.py" -- "$mistake" echo
 }
 check 'a sweep with one time-out in a run without faults' echoes 0 skips-third --seeds 1..2
 check 'warns' has_line '^warning in 2 of 2 runs.* timed out' shown

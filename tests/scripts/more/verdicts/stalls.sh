@@ -4,8 +4,8 @@
 # tell from a busy machine. tests/unit/test_stalls.c has runs without a stall.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='stalls: '
 bin=$(cd "$build/bin" && pwd)
 eddy=$bin/eddy

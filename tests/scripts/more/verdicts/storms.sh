@@ -1,13 +1,13 @@
 #!/bin/sh
 #
-# More message storms and chatty nodes than tests/quick/storms.sh has, and minimising a storm.
+# More message storms and chatty nodes than tests/scripts/quick/storms.sh has, and minimising a storm.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='storms: '
-. tests/vtime/lib.sh
-. tests/storms/lib.sh
+. tests/programs/vtime/lib.sh
+. tests/programs/storms/lib.sh
 
 check 'with fresh msg_ids and latency' storms rpc "pass .message: 0. pass_ok $often" \
 	--node-count 3 --topology total --latency 100

@@ -3,15 +3,15 @@
 # A pass on a terminal says what it has shown, claims nothing else, and ends with a command that works.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='summary: '
 root=$PWD bin=$(cd "$build/bin" && pwd)
 has python3 || skip_rest 'the summary of a pass'
 cd "$scratch" || exit 1
 export NO_COLOR=1 XDG_CACHE_HOME="$scratch/cache"
 
-shows() { says 0 ': VALID' python3 "$root/tests/terminal.py" 110 "$bin/eddy" "$@"; }
+shows() { says 0 ': VALID' python3 "$root/tests/tools/terminal.py" 110 "$bin/eddy" "$@"; }
 next_ends() { expect "$1" sh -c "$(sed -n 's/--seeds 100/--seeds 20/; s/^Next: //p' "$said" | grep . || echo exit 9)"; }
 
 has_the_counts_of_stats() {

@@ -4,13 +4,13 @@
 # shellcheck disable=SC2086 # flags that are words
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
-. tests/labs/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+. tests/programs/labs/lib.sh
 about='trouble: '
-. tests/class/lib.sh
+. tests/programs/class/lib.sh
 root=$PWD
-moody=$root/tests/vtime/moody.py
+moody=$root/tests/programs/vtime/moody.py
 example=$root/workloads/echo/example.py
 
 # limited OPTION VALUE COMMAND...: runs the command under this limit of ulimit.

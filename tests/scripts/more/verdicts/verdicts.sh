@@ -4,8 +4,8 @@
 # why it cannot tell, and right nodes pass in slow networks and large clusters.
 
 set -u
-cd "$(dirname "$0")/../../.." || exit 1
-. tests/lib.sh
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
 about='verdicts: '
 
 sim() { "$build/bin/eddy" sim --minimise-budget 0 "$@"; }
@@ -14,7 +14,7 @@ sim() { "$build/bin/eddy" sim --minimise-budget 0 "$@"; }
 shirks() {
 	status=$1 pattern=$2 workload=$3 vice=$4
 	shift 4
-	check "$workload $vice $*" says "$status" "$pattern" sim -w "$workload" --bin tests/vtime/shirker.py --cooperative \
+	check "$workload $vice $*" says "$status" "$pattern" sim -w "$workload" --bin tests/programs/vtime/shirker.py --cooperative \
 		--node-count 1 --concurrency 4n --rate 30 --time-limit 30 "$@" -- "$workload" "$vice"
 }
 
@@ -45,7 +45,7 @@ shirks 1 'n0 refused \{"type":"transfer"' bank picky --as-maelstrom
 stored() {
 	stored_status=$1
 	shift
-	says "$stored_status" refused sim -w g-set --bin tests/vtime/shirker.py --cooperative --node-count 1 \
+	says "$stored_status" refused sim -w g-set --bin tests/programs/vtime/shirker.py --cooperative --node-count 1 \
 		--store "$scratch/store" "$@" -- g-set picky &&
 		expect "$stored_status" "$build/bin/eddy" check "$scratch/store/latest"
 }
@@ -100,7 +100,7 @@ printf '%s\n' 'format 2' 'run -w register --node register-abd --node-count 2 --l
 	'op 3.001 1 write [0 2]' 'op 4 0 read [0 nil]' 'fault 5 start kill - {"n0" []}' 'op 6 1 read [0 nil]' >"$scratch/four"
 check 'what a scenario tried' says 0 '^Tried: 3 of 4 operations succeeded, 2 of them overlapping; 1 fault\.$' \
 	sim --replay "$scratch/four"
-old=tests/data/1/scenarios
+old=tests/recorded/data/1/scenarios
 check 'a replay that ends otherwise' says 0 "recorded as 'workload:lost', but now ends as 'valid'" \
 	sim --replay $old/g-set-faults --node g-set -- --data-dir disk
 for scenario in "$old"/*-*; do
