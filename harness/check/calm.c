@@ -1,4 +1,4 @@
-/* The names are those that the nemesis writes into a history. */
+/* Follows the faults of a history by their rows in the table of faults. */
 #include "calm.h"
 
 #include <string.h>
@@ -6,34 +6,6 @@
 #define SETTLE_S     10
 #define SETTLE_S_MAX 1e9
 #define ROUNDS       4
-
-#define INSTANT (CALM_FOREIGN << 7) /* the bit of what does not last */
-
-static const struct {
-	const char *begin, *end;
-	unsigned bit;
-} kinds[] = {
-    {"start-partition", "stop-partition", CALM_PARTITION},
-    {"kill", "start", CALM_KILL},
-    {"pause", "resume", CALM_PAUSE},
-    {"start-duplicate", "stop-duplicate", CALM_DUPLICATE},
-    {"start-loss", "stop-loss", CALM_FOREIGN << 1},
-    {"start-slow", "stop-slow", CALM_FOREIGN << 2},
-    {"disturb-service", "restore-service", CALM_FOREIGN << 3},
-    {"start-disk", "stop-disk", CALM_FOREIGN << 4},
-    {"bump-clock", "reset-clock", CALM_FOREIGN << 5},
-    {"hold", "release-all", CALM_FOREIGN << 6},
-    {"start-lag", "stop-lag", CALM_FOREIGN << 8},
-    /* These act once, and nothing lasts. */
-    {"drop", "drop", INSTANT},
-    {"release", "release", INSTANT},
-    {"copy", "copy", CALM_DUPLICATE},
-    {"fire-timer", "fire-timer", INSTANT},
-    /* These end a part of a fault. Its usual end follows the last part. */
-    {"restart-one", "restart-one", INSTANT},
-    {"resume-one", "resume-one", INSTANT},
-    {"heal-link", "heal-link", INSTANT},
-};
 
 struct calm
 calm_begin(const struct check_options *options)
@@ -53,28 +25,45 @@ calm_begin(const struct check_options *options)
 bool
 calm_is_disturbed_by(const struct op *op)
 {
+	const struct fault *fault;
+
 	if (op->process != PROCESS_NEMESIS)
 		return false;
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (strcmp(op->f, kinds[i].begin) == 0)
-			return true;
-	return strncmp(op->f, "start-", strlen("start-")) == 0;
+	if ((fault = fault_of_function(op->f)) != NULL)
+		return strcmp(op->f, fault->start_f) == 0;
+	return fault_stops_one(op->f) || strncmp(op->f, "start-", strlen("start-")) == 0;
+}
+
+/* Returns the bit of the fault that a function of the nemesis begins or ends, and sets `ends`. 0: nothing lasts. */
+static unsigned
+bit_of(const char *f, bool *ends)
+{
+	const struct fault *fault = fault_of_function(f);
+
+	*ends = false;
+	if (fault_stops_one(f)) /* the usual stop follows the last of these */
+		return 0;
+	if (fault == NULL || fault->never_ends)
+		return CALM_FOREIGN;
+	if (fault == &faults[FAULT_COPY]) { /* a duplication that is over at once */
+		*ends = true;
+		return CALM_DUPLICATE;
+	}
+	if (fault->stop_f == NULL)
+		return 0;
+	*ends = strcmp(f, fault->stop_f) == 0;
+	return FAULT_BIT(fault - faults);
 }
 
 void
 calm_note(struct calm *calm, const struct op *op)
 {
-	unsigned bit = CALM_FOREIGN;
-	bool ends = false;
+	unsigned bit;
+	bool ends;
 
 	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0 || strcmp(op->f, "aftermath") == 0)
 		return;
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (strcmp(op->f, kinds[i].begin) == 0 || strcmp(op->f, kinds[i].end) == 0) {
-			bit = kinds[i].bit;
-			ends = strcmp(op->f, kinds[i].end) == 0;
-			break;
-		}
+	bit = bit_of(op->f, &ends);
 	if ((calm->ignored & bit) != 0)
 		return;
 	calm->lasting = ends ? calm->lasting & ~bit : calm->lasting | bit;

@@ -6,13 +6,20 @@
 #define CALM_H
 
 #include "check.h"
+#include "harness/network/fault_kinds.h"
 
 /* Kinds of faults, as bits of a set. Those that no checker asks about have no name. */
-enum { CALM_PARTITION = 1, CALM_KILL = 2, CALM_PAUSE = 4, CALM_DUPLICATE = 8, CALM_FOREIGN = 16 };
+enum {
+	CALM_PARTITION = FAULT_BIT(FAULT_PARTITION),
+	CALM_KILL = FAULT_BIT(FAULT_KILL),
+	CALM_PAUSE = FAULT_BIT(FAULT_PAUSE),
+	CALM_DUPLICATE = FAULT_BIT(FAULT_DUPLICATE),
+	CALM_FOREIGN = FAULT_BIT(FAULT_ROWS),
+};
 
 struct calm {
 	unsigned ignored;  /* the faults that excuse nothing */
-	unsigned lasting;  /* those that last now. CALM_FOREIGN is a fault of an unknown name: it never ends */
+	unsigned lasting;  /* those that last now. CALM_FOREIGN is an unknown fault, or one that never ends */
 	bool disturbed;    /* there has been a fault */
 	int64_t changed;   /* when one last began or ended; 0: none has */
 	int64_t settle_ns; /* the time that nodes get to recover, and to tell each other news */

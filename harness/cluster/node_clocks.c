@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "harness/network/fault_kinds.h"
 #include "harness/network/loop.h"
 
 #define MILLION 1000000

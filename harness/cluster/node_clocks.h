@@ -11,8 +11,6 @@
 
 #include <stdint.h>
 
-#define DRIFT_PPM_MAX 50000 /* parts per million, in either direction */
-
 /* Zero-initialise it before use. Times are nanoseconds unless their name says otherwise. */
 struct node_clocks {
 	int64_t since;     /* when the current drift began, on the loop's clock */

@@ -2,43 +2,24 @@
 #include "fault_words.h"
 
 #include "finding.h"
+#include "harness/network/fault_kinds.h"
 #include "harness/value/value_table.h"
 #include "single_words.h"
 
-/* The nodes or links stand between `before` and `after`. */
-static const struct wording {
-	const char *start, *stop; /* as in the history */
-	const char *before, *after, *healing;
-	bool follows_sending;
-} wordings[] = {
-    {"start-partition", "stop-partition", "a partition hits messages ", "", "the partition heals", false},
-    {"start-loss", "stop-loss", "the network loses messages of ", "", "the losses end", false},
-    {"start-duplicate", "stop-duplicate", "the network duplicates messages of ", "", "the duplication ends", false},
-    {"start-slow", "stop-slow", "the network delays and reorders messages of ", "", "the delays end", false},
-    {"disturb-service", "restore-service", "the services are slow or silent for ", "", "the services recover", false},
-    {"bump-clock", "reset-clock", "the clocks of ", " go wrong", "the clocks are reset", false},
-    {"start-disk", "stop-disk", "the disk is slow or fails at ", "", "the disks recover", false},
-    {"pause", "resume", "", "paused", "the paused nodes resume", true},
-    {"kill", "start", "", "killed", "the killed nodes restart", true},
-    {"start-lie", "stop-lie", "messages of ", " begin to be lies", "the lies end", false},
-    {"start-lag", "stop-lag", "the network will delay one request of ", " to a service", "the lag ends", false},
-    {"hold", "release-all", "the network holds back what is in flight ", "", "the network releases all it holds", true},
-    {"copy", "release-all", "the network keeps a copy of what is in flight ", "", NULL, true},
-    {"drop", "", "the network drops what is in flight ", "", NULL, true},
-    {"release", "", "the network releases what it holds ", "", NULL, false},
-    {0},
-};
-
-/* Returns the last row for any other operation. */
-static const struct wording *
-wording_of(const struct op *op)
+/* Returns the kind of fault that an operation starts or stops, or NULL. A timer has only the words of a single fault.
+ */
+static const struct fault *
+fault_of(const struct op *op)
 {
-	const struct wording *w = wordings;
+	const struct fault *fault = op->process == PROCESS_NEMESIS ? fault_of_function(op->f) : NULL;
 
-	while (w->start != NULL &&
-	       (op->process != PROCESS_NEMESIS || (strcmp(op->f, w->start) != 0 && strcmp(op->f, w->stop) != 0)))
-		w++;
-	return w;
+	return fault != &faults[FAULT_TIMER] ? fault : NULL;
+}
+
+static const char *
+or_nothing(const char *words)
+{
+	return words != NULL ? words : "";
 }
 
 /* A map from each node to its parameters, or to the set of nodes that it does not hear. */
@@ -61,7 +42,7 @@ fault_is_start(const struct op *op)
 
 	if (single_form_of(op) != FORM_OTHER)
 		return !single_is_stop(op);
-	if (wording_of(op)->start == NULL || fault_is_stop(op) || (targets = targets_of(op))->type != VALUE_MAP)
+	if (fault_of(op) == NULL || fault_is_stop(op) || (targets = targets_of(op))->type != VALUE_MAP)
 		return false;
 	for (size_t i = 0; i < targets->count; i += 2)
 		if (targets->items[i]->type != VALUE_STRING)
@@ -81,13 +62,17 @@ fault_is_aftermath(const struct op *op)
 bool
 fault_is_ended_by(const struct op *start, const struct op *op)
 {
-	return wording_of(start)->stop != NULL && strcmp(wording_of(start)->stop, op->f) == 0;
+	const struct fault *fault = fault_of(start);
+
+	return fault != NULL && fault->stop_f != NULL && strcmp(fault->stop_f, op->f) == 0;
 }
 
 bool
 fault_follows_sending(const struct op *op)
 {
-	return fault_is_aftermath(op) || (wording_of(op)->follows_sending && !fault_is_stop(op));
+	const struct fault *fault = fault_of(op);
+
+	return fault_is_aftermath(op) || (fault != NULL && fault->words.follows_sending && !fault_is_stop(op));
 }
 
 /* Returns the set of nodes that the map gives this value. */
@@ -120,7 +105,7 @@ group_words(struct arena *arena, const struct value *nodes, const struct value *
 
 /* Nodes with the same value are named together. */
 static const char *
-start_words(struct arena *arena, const struct wording *w, const struct value *targets)
+start_words(struct arena *arena, const struct fault *fault, const struct value *targets)
 {
 	struct value *values = value_collection(arena, VALUE_SET);
 	const char **groups = arena_zero(arena, targets->count * sizeof(*groups));
@@ -129,27 +114,28 @@ start_words(struct arena *arena, const struct wording *w, const struct value *ta
 		if (targets->items[i]->type != VALUE_SET || targets->items[i]->count > 0)
 			value_push(arena, values, targets->items[i]);
 	value_dedupe(values);
-	if (w == wordings && values->count == 2 &&
+	if (fault == &faults[FAULT_PARTITION] && values->count == 2 &&
 	    value_equal(values->items[0], nodes_with(arena, targets, values->items[1])) &&
 	    value_equal(values->items[1], nodes_with(arena, targets, values->items[0])))
 		return arena_printf(arena, "a partition separates %s from %s", words_names(arena, values->items[1]),
 		    words_names(arena, values->items[0]));
 	for (size_t i = 0; i < values->count; i++)
 		groups[i] = group_words(arena, nodes_with(arena, targets, values->items[i]), values->items[i]);
-	return arena_printf(arena, "%s%s%s", w->before, words_list(arena, groups, values->count), w->after);
+	return arena_printf(arena, "%s%s%s", or_nothing(fault->words.before), words_list(arena, groups, values->count),
+	    or_nothing(fault->words.after));
 }
 
 const char *
 fault_words(struct arena *arena, const struct history *history, const struct op *op)
 {
-	const struct wording *w = wording_of(op);
+	const struct fault *fault = fault_of(op);
 
 	if (single_form_of(op) != FORM_OTHER)
 		return single_words(arena, op);
 	if (fault_is_stop(op))
-		return w->healing;
+		return fault->words.healing;
 	/* Only the intent, which is its partner, says that a partition lets some messages through. */
-	return words_join(arena, start_words(arena, w, targets_of(op)), ", ",
+	return words_join(arena, start_words(arena, fault, targets_of(op)), ", ",
 	    op->pair >= 0 && value_is_keyword(op_partner(history, op)->value, "flaky")
 		? "but lets some messages through"
 		: NULL);

@@ -1,7 +1,7 @@
 /* A history may come from anywhere, so the shape of each value is checked. */
 #include "single_words.h"
 
-#include "harness/network/net.h"
+#include "harness/network/fault_kinds.h"
 #include "words.h"
 
 enum { SRC, DEST, NUMBER, ID, MESSAGE_ITEMS };
@@ -41,14 +41,9 @@ is_message(const struct value *value)
 static const char *
 interception_words(const struct op *op)
 {
-	static const struct {
-		const char *f, *words;
-	} verbs[] = {{"drop", "drops"}, {"hold", "holds back"}, {"copy", "keeps a copy of"}, {"release", "releases"}};
+	const struct fault *fault = fault_of_function(op->f);
 
-	for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++)
-		if (is(op, verbs[i].f))
-			return verbs[i].words;
-	return NULL;
+	return fault != NULL && is(op, fault->start_f) ? fault->words.one_message : NULL;
 }
 
 enum single_form
@@ -56,9 +51,9 @@ single_form_of(const struct op *op)
 {
 	if (op->process != PROCESS_NEMESIS)
 		return FORM_OTHER;
-	if (is(op, "start-partition") && is_link(op->value))
+	if (is(op, faults[FAULT_PARTITION].start_f) && is_link(op->value))
 		return FORM_CUT;
-	if (is(op, "heal-link") && is_link(op->value))
+	if (is(op, faults[FAULT_PARTITION].stop_one_f) && is_link(op->value))
 		return FORM_HEAL;
 	if (interception_words(op) != NULL && is_message(op->value))
 		return FORM_MESSAGE;
@@ -66,11 +61,11 @@ single_form_of(const struct op *op)
 		return FORM_NO_EFFECT;
 	if (!names_nodes(op->value, 1))
 		return FORM_OTHER;
-	if (is(op, "fire-timer") && op->value->items[1]->type == VALUE_INT)
+	if (is(op, faults[FAULT_TIMER].start_f) && op->value->items[1]->type == VALUE_INT)
 		return FORM_TIMER;
-	if (is(op, "restart-one"))
+	if (is(op, faults[FAULT_KILL].stop_one_f))
 		return FORM_RESTART;
-	return is(op, "resume-one") ? FORM_RESUME : FORM_OTHER;
+	return is(op, faults[FAULT_PAUSE].stop_one_f) ? FORM_RESUME : FORM_OTHER;
 }
 
 bool

@@ -403,7 +403,25 @@ write_faults(const struct options *o, const struct flag *flag, struct buffer *li
 	flag_put_list(o, flag, names, line);
 }
 
-const struct flag_type flag_faults = {.parse = parse_faults, .write = write_faults};
+/* Appends the names of the faults that only a simulation has, or those of the others. */
+static void
+list_some_faults(struct buffer *help, const char *separator, bool simulated)
+{
+	for (int i = 0; i < FAULT_KINDS; i++)
+		if (faults[i].simulated == simulated) {
+			buffer_printf(help, "%s%s", separator, faults[i].name);
+			separator = ", ";
+		}
+}
+
+static void
+list_faults(struct buffer *help)
+{
+	list_some_faults(help, ": ", false);
+	list_some_faults(help, "; in `eddy sim` also ", true);
+}
+
+const struct flag_type flag_faults = {.parse = parse_faults, .write = write_faults, .list = list_faults};
 
 static bool
 parse_partitions(struct parsing *p, const struct flag *flag, const char *value)

@@ -36,6 +36,8 @@ struct flag_type {
 	 * does not define a simulation, or another flag is written in its place.
 	 */
 	void (*write)(const struct options *, const struct flag *, struct buffer *line);
+	/* Appends the values that the flag takes to its help. NULL: the help names them itself. */
+	void (*list)(struct buffer *help);
 };
 
 /* Any row may have one of these types. Each sets the member at the row's `offset`. */

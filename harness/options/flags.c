@@ -158,8 +158,7 @@ const struct flag flags[] = {
 	.help = "clients begin at this time, and first do the workload's example, such as a write and a read"},
     {"nemesis", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_faults, .metavar = "FAULTS", .offset = AT(test.nemesis.faults),
 	.maelstrom = MAELSTROM_HAS, .summary = {IN_RUN, "partition, loss, duplicate, pause, kill, ..."},
-	.help = "faults to inject, separated by commas: partition, loss, duplicate, slow, service, lag, pause, kill, "
-		"lie; in `eddy sim` also clock, disk"},
+	.help = "faults to inject, separated by commas"},
     {"partitions", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_partitions, .metavar = "KINDS",
 	.offset = AT(test.nemesis.partitions), .initial = "one,minority-third,majority,majorities-ring",
 	.needs = NEEDS_DRAWN_RUN | NEEDS_PARTITIONS, .help = "kinds of partitions; also one-way, flaky"},

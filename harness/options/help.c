@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "flag_types.h"
 #include "flags.h"
 
 #define WIDTH  100
@@ -66,6 +67,8 @@ static void
 describe(const struct flag *flag, enum help help, struct buffer *text)
 {
 	buffer_append_string(text, help == HELP_SHORT ? flag->summary.text : flag->help);
+	if (help != HELP_SHORT && flag->type->list != NULL)
+		flag->type->list(text);
 	if (help == HELP_ALL && flag->alias != NULL)
 		buffer_printf(text, "; also spelled --%s", flag->alias);
 	if (flag->initial != NULL && flag->otherwise != NULL)

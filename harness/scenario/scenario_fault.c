@@ -167,7 +167,8 @@ scenario_read_fault(struct scenario_reader *r)
 		return false;
 	if (map == NULL || map->type != VALUE_MAP)
 		return line_bad(r, "expected a map from nodes to parameters");
-	if (faults[event.kind].start == NULL ? !read_partition(r, &event, map) : !read_targets(r, &event, map))
+	if (event.kind == FAULT_PARTITION || event.kind >= FAULT_KINDS ? !read_partition(r, &event, map)
+								       : !read_targets(r, &event, map))
 		return false;
 	return add_event(r, &event);
 }

@@ -86,7 +86,7 @@ scenario_read_single(struct scenario_reader *r, const struct single_verb *verb, 
 	r->cursor = r->end;
 	*single = (struct single_fault){.verb = verb, .src = words[0], .dest = words[count > 1 ? 1 : 0]};
 	event->kind = verb->kind;
-	event->start = verb->stop_f == NULL;
+	event->start = !verb->stops;
 	event->single = single;
 	if (verb->object == SINGLE_MESSAGE)
 		return read_message(r, single, words[2]);

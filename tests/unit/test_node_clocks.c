@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "harness/cluster/node_clocks.h"
+#include "harness/network/fault_kinds.h"
 #include "harness/network/loop.h"
 #include "harness/value/random.h"
 

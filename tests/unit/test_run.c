@@ -1,6 +1,8 @@
 /* Whole simulated tests: verdicts, faults, protocol errors, determinism, sweeps, and the output. */
 #include "runs.h"
 
+#include "harness/check/calm.h"
+#include "harness/explain/fault_words.h"
 #include "harness/report/report.h"
 #include "harness/run/faults/fault.h"
 
@@ -184,15 +186,18 @@ test_all_faults(void **state)
 	run_free(&run);
 
 	for (int i = 0; i < 3; i++) {
-		char text[512];
+		char text[512], kinds[256] = "";
 
+		for (int kind = 0; kind < FAULT_KINDS; kind++)
+			if (kind != FAULT_LIE)
+				snprintf(
+				    kinds + strlen(kinds), sizeof(kinds) - strlen(kinds), ",%s", faults[kind].name);
 		snprintf(text, sizeof(text),
 		    "-w lin-kv --node lin-kv --node-count 5 --concurrency 2n --time-limit 20 "
-		    "--rate 20 --latency 5 --latency-dist exponential --nemesis "
-		    "partition,loss,duplicate,slow,service,lag,clock,disk,pause,kill --partitions "
+		    "--rate 20 --latency 5 --latency-dist exponential --nemesis %s --partitions "
 		    "one,majority,minority-third,majorities-ring,one-way,flaky --nemesis-interval 1.5 "
 		    "--seed %d -- --data-dir disk",
-		    5 + i / 2);
+		    kinds + 1, 5 + i / 2);
 		simulate(&run, text);
 		assert_int_equal(run_exit_status(&run) & ~1, 0); /* :stats may be invalid where little succeeds */
 		assert_true(verdict_of(value_get(run.results, "workload")) == VERDICT_VALID);
@@ -205,6 +210,35 @@ test_all_faults(void **state)
 	}
 	assert_true(hashes[0] == hashes[1]);
 	assert_true(hashes[0] != hashes[2]);
+}
+
+/* The explanations and the checkers know each kind of fault from its row alone. */
+static void
+test_each_fault_has_words_and_an_end(void **state)
+{
+	(void)state;
+	for (int kind = 0; kind < FAULT_KINDS; kind++) {
+		struct calm calm = calm_begin(&(struct check_options){0});
+		struct arena arena = {0};
+		int starts = 0, stops = 0;
+		struct run run;
+		char text[256];
+
+		snprintf(text, sizeof(text), "-w g-set --node g-set --time-limit 20 --nemesis %s --nemesis-interval 1",
+		    faults[kind].name);
+		simulate(&run, text);
+		for (const struct op *op = run.history.ops; op < run.history.ops + run.history.count; op++) {
+			calm_note(&calm, op);
+			starts += fault_is_start(op);
+			stops += fault_is_stop(op);
+			if (fault_is_start(op) || fault_is_stop(op))
+				assert_true(strlen(fault_words(&arena, &run.history, op)) > 0);
+		}
+		assert_true(starts > 0 && stops > 0);
+		assert_int_equal(calm.lasting != 0, kind == FAULT_LIE);
+		arena_free(&arena);
+		run_free(&run);
+	}
 }
 
 /* An invariant that a node asserts counts only once the node has stored it: it may be killed, or its disk fail, before.
@@ -557,6 +591,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_right_nodes_are_valid),
 	    cmocka_unit_test(test_wrong_nodes_are_not),
+	    cmocka_unit_test(test_each_fault_has_words_and_an_end),
 	    cmocka_unit_test(test_same_seed_same_hash),
 	    cmocka_unit_test(test_kills),
 	    cmocka_unit_test(test_long_kills),

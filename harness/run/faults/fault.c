@@ -1,267 +1,8 @@
-/* The table of faults: how each kind draws its parameters, begins, ends, and appears in the history. */
+/* Applies the events of faults to the network and the nodes, and says what the history records of them. */
 #include "fault.h"
 
 #include "common/toolkit/array.h"
 #include "harness/cluster/cluster.h"
-#include "harness/cluster/node_clocks.h"
-#include "harness/network/liar.h"
-
-static void
-draw_loss(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 20, 100, 300, 700);
-}
-
-static bool
-lose(const struct fault_world *world, const struct fault_target *target)
-{
-	net_lose(world->net, world->nodes[target->node], (int)target->values[0]);
-	return true;
-}
-
-/* The longest delays make copies arrive when every node has forgotten the original. */
-static void
-draw_duplicate(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 50, 200, 500, 1000);
-	values[1] = ONE_OF(random, 0, 10, 200, 3000);
-}
-
-static bool
-duplicate(const struct fault_world *world, const struct fault_target *target)
-{
-	net_duplicate(world->net, world->nodes[target->node], (int)target->values[0], target->values[1]);
-	return true;
-}
-
-static void
-draw_slow(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 5, 50, 300, 2000);
-}
-
-static bool
-slow_down(const struct fault_world *world, const struct fault_target *target)
-{
-	net_slow(world->net, world->nodes[target->node], target->values[0]);
-	return true;
-}
-
-static void
-draw_service(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 0, 1, 1);
-	values[1] = values[0] == 1 ? 0 : ONE_OF(random, 50, 300, 2000);
-}
-
-static bool
-disturb_services(const struct fault_world *world, const struct fault_target *target)
-{
-	net_disturb_services(world->net, world->nodes[target->node], target->values[0] == 1, target->values[1]);
-	return true;
-}
-
-/* Long enough for other operations to pass, but far from any time-out. */
-static void
-draw_lag(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 10, 20, 40);
-	values[1] = (int64_t)random_below(random, NET_LAG_TYPES);
-}
-
-static bool
-lag(const struct fault_world *world, const struct fault_target *target)
-{
-	net_lag(world->net, world->nodes[target->node], target->values[0], (enum net_lag_type)target->values[1]);
-	return true;
-}
-
-static void
-draw_lie(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 200, 500, 700, 1000);
-	values[1] = ONE_OF(
-	    random, LIAR_GARBLE, LIAR_GARBLE, LIAR_TWIN, LIAR_TWIN, LIAR_TWIN, LIAR_REPLAY, LIAR_RARE, LIAR_RARE);
-}
-
-static bool
-lie(const struct fault_world *world, const struct fault_target *target)
-{
-	net_lie(world->net, world->nodes[target->node], (int)target->values[0], (int)target->values[1]);
-	return true;
-}
-
-/* ---- faults of nodes ----------------------------------------------------- */
-
-static bool
-kill_node(const struct fault_world *world, const struct fault_target *target)
-{
-	if (target->values[KILL_BEFORE_MESSAGE] > 0)
-		net_unsend(world->net, world->nodes[target->node], target->values[KILL_BEFORE_MESSAGE]);
-	return cluster_kill(world->cluster, target->node);
-}
-
-static bool
-start_node(const struct fault_world *world, int node)
-{
-	return cluster_revive(world->cluster, node, NULL, NULL);
-}
-
-static bool
-pause_node(const struct fault_world *world, const struct fault_target *target)
-{
-	return cluster_pause(world->cluster, target->node);
-}
-
-static bool
-resume_node(const struct fault_world *world, int node)
-{
-	return cluster_resume(world->cluster, node);
-}
-
-/* ---- faults of clocks and disks ------------------------------------------ */
-
-static int64_t
-either_way(struct random *random, int64_t value)
-{
-	return random_below(random, 2) == 0 ? value : -value;
-}
-
-static void
-draw_clock(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = either_way(random, ONE_OF(random, 0, 200, 5000, 60000, 100000000));
-	values[1] = either_way(random, ONE_OF(random, 0, 100, 5000, DRIFT_PPM_MAX));
-}
-
-static bool
-disturb_clocks(const struct fault_world *world, const struct fault_target *target)
-{
-	cluster_disturb_clocks(world->cluster, target->node, target->values[0], target->values[1]);
-	return true;
-}
-
-static void
-draw_disk(struct random *random, int64_t values[FAULT_VALUES])
-{
-	values[0] = ONE_OF(random, 0, 2, 20, 200);
-	values[1] = ONE_OF(random, 0, 1, 20, 300);
-}
-
-static bool
-disturb_disk(const struct fault_world *world, const struct fault_target *target)
-{
-	cluster_disturb_disk(world->cluster, target->node, (int)target->values[0], target->values[1]);
-	return true;
-}
-
-/* ---- the table ----------------------------------------------------------- */
-
-const struct fault faults[FAULT_ROWS] = {
-    [FAULT_PARTITION] = {.name = "partition", .start_f = "start-partition", .stop_f = "stop-partition"},
-    [FAULT_LOSS] = {.name = "loss",
-	.start_f = "start-loss",
-	.stop_f = "stop-loss",
-	.values = {"permille"},
-	.ranges = {{0, 1000}},
-	.draw = draw_loss,
-	.start = lose},
-    [FAULT_DUPLICATE] = {.name = "duplicate",
-	.start_f = "start-duplicate",
-	.stop_f = "stop-duplicate",
-	.values = {"permille", "delay-ms"},
-	.ranges = {{0, 1000}, {0, FAULT_DELAY_MS_MAX}},
-	.draw = draw_duplicate,
-	.start = duplicate},
-    [FAULT_SLOW] = {.name = "slow",
-	.start_f = "start-slow",
-	.stop_f = "stop-slow",
-	.values = {"delay-ms"},
-	.ranges = {{0, FAULT_DELAY_MS_MAX}},
-	.draw = draw_slow,
-	.start = slow_down},
-    [FAULT_SERVICE] = {.name = "service",
-	.start_f = "disturb-service",
-	.stop_f = "restore-service",
-	.values = {"silent", "delay-ms"},
-	.ranges = {{0, 1}, {0, FAULT_DELAY_MS_MAX}},
-	.draw = draw_service,
-	.start = disturb_services},
-    [FAULT_CLOCK] = {.name = "clock",
-	.simulated = true,
-	.start_f = "bump-clock",
-	.stop_f = "reset-clock",
-	.values = {"jump-ms", "drift-ppm"},
-	.ranges = {{-FAULT_JUMP_MS_MAX, FAULT_JUMP_MS_MAX}, {-DRIFT_PPM_MAX, DRIFT_PPM_MAX}},
-	.draw = draw_clock,
-	.start = disturb_clocks},
-    [FAULT_DISK] = {.name = "disk",
-	.simulated = true,
-	.start_f = "start-disk",
-	.stop_f = "stop-disk",
-	.values = {"errors-permille", "sync-ms"},
-	.ranges = {{0, 1000}, {0, FAULT_DELAY_MS_MAX}},
-	.stalls = true,
-	.draw = draw_disk,
-	.start = disturb_disk},
-    [FAULT_PAUSE] = {.name = "pause",
-	.start_f = "pause",
-	.stop_f = "resume",
-	.stop_spec = "all",
-	.did = "paused",
-	.undid = "resumed",
-	.was_so = "already-running",
-	.stalls = true,
-	.start = pause_node,
-	.stop = resume_node},
-    [FAULT_KILL] = {.name = "kill",
-	.start_f = "kill",
-	.stop_f = "start",
-	.stop_spec = "all",
-	.values = {"before-message", "before-change"},
-	.ranges = {{0, FAULT_MESSAGES_MAX}, {0, FAULT_CHANGES_MAX}},
-	.optional = 2,
-	.did = "killed",
-	.undid = "started",
-	.was_so = "already-running",
-	.stalls = true,
-	.start = kill_node,
-	.stop = start_node},
-    [FAULT_LIE] = {.name = "lie",
-	.start_f = "start-lie",
-	.stop_f = "stop-lie",
-	.values = {"permille", "tactic"},
-	.ranges = {{0, 1000}, {0, LIAR_TACTICS - 1}},
-	.optional = 1,
-	.draw = draw_lie,
-	.start = lie},
-    [FAULT_LAG] = {.name = "lag",
-	.start_f = "start-lag",
-	.stop_f = "stop-lag",
-	.values = {"delay-ms", "type"},
-	.ranges = {{0, FAULT_DELAY_MS_MAX}, {0, NET_LAG_TYPES - 1}},
-	.draw = draw_lag,
-	.start = lag},
-    [FAULT_HOLD] = {.name = "hold",
-	.start_f = "hold",
-	.stop_f = "release-all",
-	.case_of = FAULT_BIT(FAULT_SLOW),
-	.interception = INTERCEPT_HOLD},
-    [FAULT_COPY] = {.name = "copy",
-	.start_f = "copy",
-	.stop_f = "release-all",
-	.case_of = FAULT_BIT(FAULT_DUPLICATE),
-	.interception = INTERCEPT_COPY},
-    [FAULT_DROP] = {.name = "drop",
-	.start_f = "drop",
-	.case_of = FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_PARTITION),
-	.interception = INTERCEPT_DROP},
-    [FAULT_RELEASE] = {.name = "release",
-	.start_f = "release",
-	.case_of = FAULT_BIT(FAULT_SLOW) | FAULT_BIT(FAULT_DUPLICATE),
-	.interception = INTERCEPT_RELEASE},
-    [FAULT_TIMER] = {.name = "timer", .simulated = true, .start_f = "fire-timer"},
-};
 
 bool
 faults_allow(unsigned kinds, enum fault_kind kind)
@@ -382,6 +123,43 @@ outcome(const struct fault *fault, const struct fault_target *target, struct are
 	return map;
 }
 
+bool
+fault_start_at(const struct fault_world *world, enum fault_kind kind, const struct fault_target *target)
+{
+	const char *node = world->nodes[target->node];
+	const int64_t *values = target->values;
+
+	switch (kind) {
+	case FAULT_KILL:
+		if (values[KILL_BEFORE_MESSAGE] > 0)
+			net_unsend(world->net, node, values[KILL_BEFORE_MESSAGE]);
+		return cluster_kill(world->cluster, target->node);
+	case FAULT_PAUSE:
+		return cluster_pause(world->cluster, target->node);
+	case FAULT_CLOCK:
+		cluster_disturb_clocks(world->cluster, target->node, values[0], values[1]);
+		return true;
+	case FAULT_DISK:
+		cluster_disturb_disk(world->cluster, target->node, (int)values[0], values[1]);
+		return true;
+	default:
+		faults[kind].disturb(world->net, node, values);
+		return true;
+	}
+}
+
+bool
+fault_stop_at(const struct fault_world *world, enum fault_kind kind, int node)
+{
+	const struct fault_target nothing = {.node = node};
+
+	if (kind == FAULT_KILL)
+		return cluster_revive(world->cluster, node, NULL, NULL);
+	if (kind == FAULT_PAUSE)
+		return cluster_resume(world->cluster, node);
+	return fault_start_at(world, kind, &nothing);
+}
+
 static const struct value *
 begin(const struct fault_world *world, const struct fault_event *event, struct arena *arena)
 {
@@ -391,18 +169,10 @@ begin(const struct fault_world *world, const struct fault_event *event, struct a
 	for (int i = 0; i < event->target_count; i++) {
 		const struct fault_target *target = &event->targets[i];
 
-		fault->start(world, target);
+		fault_start_at(world, event->kind, target);
 		value_put_string(arena, map, world->nodes[target->node], outcome(fault, target, arena));
 	}
 	return map;
-}
-
-static bool
-undo(const struct fault *fault, const struct fault_world *world, int node)
-{
-	const struct fault_target nothing = {.node = node};
-
-	return fault->stop != NULL ? fault->stop(world, node) : fault->start(world, &nothing);
 }
 
 static const struct value *
@@ -412,7 +182,7 @@ end(const struct fault_world *world, const struct fault_event *event, struct are
 	struct value *map = value_collection(arena, VALUE_MAP);
 
 	for (int i = 0; i < world->node_count; i++) {
-		const char *word = undo(fault, world, i) ? fault->undid : fault->was_so;
+		const char *word = fault_stop_at(world, event->kind, i) ? fault->undid : fault->was_so;
 
 		if (word != NULL)
 			value_put_string(arena, map, world->nodes[i], value_keyword(arena, word));
@@ -428,13 +198,4 @@ fault_apply(const struct fault_world *world, const struct fault_event *event, st
 	if (faults[event->kind].case_of != 0)
 		return apply_interception(world, event, arena);
 	return event->start ? begin(world, event, arena) : end(world, event, arena);
-}
-
-unsigned
-fault_bit(const char *name)
-{
-	for (int kind = 0; name != NULL && kind < FAULT_KINDS; kind++)
-		if (strcmp(name, faults[kind].name) == 0)
-			return FAULT_BIT(kind);
-	return 0;
 }

@@ -6,17 +6,17 @@
 #include "harness/cluster/cluster.h"
 
 static const struct single_verb verbs[] = {
-    {"kill", SINGLE_NODE, FAULT_KILL, NULL},
-    {"restart", SINGLE_NODE, FAULT_KILL, "restart-one"},
-    {"pause", SINGLE_NODE, FAULT_PAUSE, NULL},
-    {"resume", SINGLE_NODE, FAULT_PAUSE, "resume-one"},
-    {"timer", SINGLE_NODE, FAULT_TIMER, NULL},
-    {"cut", SINGLE_LINK, FAULT_PARTITION, NULL},
-    {"heal", SINGLE_LINK, FAULT_PARTITION, "heal-link"},
-    {"drop", SINGLE_MESSAGE, FAULT_DROP, NULL},
-    {"hold", SINGLE_MESSAGE, FAULT_HOLD, NULL},
-    {"copy", SINGLE_MESSAGE, FAULT_COPY, NULL},
-    {"release", SINGLE_MESSAGE, FAULT_RELEASE, NULL},
+    {"kill", SINGLE_NODE, FAULT_KILL, false},
+    {"restart", SINGLE_NODE, FAULT_KILL, true},
+    {"pause", SINGLE_NODE, FAULT_PAUSE, false},
+    {"resume", SINGLE_NODE, FAULT_PAUSE, true},
+    {"timer", SINGLE_NODE, FAULT_TIMER, false},
+    {"cut", SINGLE_LINK, FAULT_PARTITION, false},
+    {"heal", SINGLE_LINK, FAULT_PARTITION, true},
+    {"drop", SINGLE_MESSAGE, FAULT_DROP, false},
+    {"hold", SINGLE_MESSAGE, FAULT_HOLD, false},
+    {"copy", SINGLE_MESSAGE, FAULT_COPY, false},
+    {"release", SINGLE_MESSAGE, FAULT_RELEASE, false},
 };
 
 const struct single_verb *
@@ -47,7 +47,7 @@ no_effect(const struct value *reason)
 static struct single_outcome
 done(const struct fault_event *event, const struct value *value)
 {
-	const char *f = event->start ? faults[event->kind].start_f : event->single->verb->stop_f;
+	const char *f = event->start ? faults[event->kind].start_f : faults[event->kind].stop_one_f;
 
 	return (struct single_outcome){.f = f, .value = value, .has_effect = true};
 }
@@ -78,10 +78,10 @@ apply_to_node(const struct fault_world *world, const struct fault_event *event, 
 {
 	const struct fault *fault = &faults[event->kind];
 
-	if (event->start && !fault->start(world, &event->targets[0]))
+	if (event->start && !fault_start_at(world, event->kind, &event->targets[0]))
 		return no_effect(
 		    value_printf(arena, "%s is not running, and cannot be %s", event->single->src, fault->did));
-	if (!event->start && !fault->stop(world, event->targets[0].node))
+	if (!event->start && !fault_stop_at(world, event->kind, event->targets[0].node))
 		return nothing_to_stop;
 	return done_to_node(event, value_keyword(arena, event->start ? fault->did : fault->undid), arena);
 }

@@ -27,7 +27,7 @@ struct single_verb {
 	const char *name; /* in a scenario */
 	enum single_object object;
 	enum fault_kind kind;
-	const char *stop_f; /* in the history; NULL: it is a start */
+	bool stops; /* it ends a fault of that kind */
 };
 
 struct single_fault {
