@@ -46,6 +46,7 @@
 
 #include "node_about.h"      /* what a node promises */
 #include "node_claims.h"     /* invariants across nodes */
+#include "node_errors.h"     /* Maelstrom's error codes, such as ERROR_NOT_SUPPORTED */
 #include "node_limits.h"     /* the constants NODE_..._MAX and NODE_..._MS, and limits of your own */
 #include "node_options.h"    /* command-line options */
 #include "node_signatures.h" /* signatures, for clusters in which nodes may lie */
@@ -159,25 +160,10 @@ void node_reply(struct node *, const struct message *, json_t *body);
 /* Replies with a body that has only a type. */
 void node_reply_type(struct node *, const struct message *, const char *type);
 
-/* Maelstrom's error codes. A definite error promises that the operation has not happened and never will. */
-enum error {
-	ERROR_TIMEOUT = 0,                  /* indefinite: the operation may have happened, or may still happen */
-	ERROR_NODE_NOT_FOUND = 1,           /* definite */
-	ERROR_NOT_SUPPORTED = 10,           /* definite */
-	ERROR_TEMPORARILY_UNAVAILABLE = 11, /* definite */
-	ERROR_MALFORMED_REQUEST = 12,       /* definite */
-	ERROR_CRASH = 13,                   /* indefinite */
-	ERROR_ABORT = 14,                   /* definite */
-	ERROR_KEY_DOES_NOT_EXIST = 20,      /* definite */
-	ERROR_KEY_ALREADY_EXISTS = 21,      /* definite */
-	ERROR_PRECONDITION_FAILED = 22,     /* definite */
-	ERROR_TXN_CONFLICT = 30,            /* definite */
-};
-
-/* Returns whether a code is marked definite above; other codes are indefinite. */
-bool error_is_definite(int code);
-
-/* Replies with an error; its text is formatted as by printf(3). */
+/*
+ * Replies with an error; its text is formatted as by printf(3). A definite error promises that the operation has not
+ * happened and never will: node_errors.h says which codes are definite.
+ */
 void node_error(struct node *, const struct message *, enum error, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
 /* Returns the body of such a reply (a new reference). If the text is not UTF-8, its bytes beyond ASCII become '?'. */

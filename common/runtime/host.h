@@ -24,6 +24,7 @@
 
 #include "buffer.h"
 #include "node.h"
+#include "storing.h"
 
 /* A node logs a message that has no route and wants no reply between these two texts. Labs look for them. */
 #define NODE_DROPPED      "dropped "
@@ -98,19 +99,6 @@ void node_withdraw_replies(struct node *, int64_t now_ms, size_t from);
 
 /* Returns the lines to send, each with its newline. Remove with buffer_consume() what you have sent. */
 struct buffer *node_output(struct node *);
-
-/* What a host must store for its node. */
-struct storing {
-	struct buffer bytes;
-	bool replace; /* false: append the bytes; true: replace all that is stored by them, completely or not at all */
-	bool sync;    /* the bytes, and all before them, must be durable before the output is sent */
-	struct buffer cut; /* with `replace`: an unfinished write at the old end, to be saved beside the file first */
-	/*
-	 * The record that says whose store this is; may be NULL. A new or replaced file begins with it. A simulated
-	 * disk leaves it out, since no other node can ever get that disk.
-	 */
-	json_t *identity;
-};
 
 /* Returns what must be stored before the output of this turn is sent, or NULL. */
 const struct storing *node_storing(const struct node *);

@@ -13,6 +13,7 @@
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
 #include "harness/screen/screen.h"
+#include "node.h"
 #include "node_facts.h"
 
 #define WIDTH  100 /* the columns of wrapped text */

@@ -8,7 +8,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/runtime/host.h"
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "common/runtime/storing.h"
 
 struct disk;
 

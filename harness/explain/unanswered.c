@@ -5,7 +5,7 @@
 
 #include "common/runtime/deadline_text.h"
 #include "finding.h"
-#include "node.h"
+#include "node_errors.h"
 #include "trace.h"
 
 /* ---- one request --------------------------------------------------------------------- */

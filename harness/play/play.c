@@ -5,6 +5,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/decimal.h"
+#include "node.h"
 #include "play_internal.h"
 
 #define REFERENCES_MAX 4 /* from one promise to another, in a row */

@@ -8,6 +8,7 @@
 
 #if TRACER
 #include <err.h>
+#include <jansson.h>
 #include <limits.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>

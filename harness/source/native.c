@@ -8,6 +8,7 @@
 #include "harness/value/bisect.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/processes/processes.h"
+#include "node_limits.h"
 
 #define NONE SIZE_MAX
 

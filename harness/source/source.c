@@ -21,6 +21,7 @@
 #include "harness/value/bisect.h"
 #include "image.h"
 #include "memory.h"
+#include "node_limits.h"
 #include "open_request.h"
 #include "row_code.h"
 #include "source_data.h"

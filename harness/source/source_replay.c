@@ -14,6 +14,7 @@
 #include "harness/vtime/tracer/sockets/sockets.h"
 #include "harness/vtime/vtime.h"
 #include "native.h"
+#include "node_limits.h"
 #include "probe.h"
 
 static struct source_replay *replay; /* the callbacks of an observer have no argument */

@@ -9,6 +9,7 @@
 #include "harness/network/ip/ip.h"
 #include "harness/network/storm.h"
 #include "memory.h"
+#include "node_limits.h"
 
 #define SLOW_STORE_NS 1000
 #define LOG_LINE_MAX  ((size_t)1 << 20) /* a longer line of stderr is left out */

@@ -7,7 +7,7 @@
 #define GUEST_H
 
 #include "common/runtime/framing.h"
-#include "common/runtime/host.h"
+#include "common/runtime/storing.h"
 #include "harness/cluster/node_clocks.h"
 #include "harness/cluster/server_shared.h"
 #include "harness/value/random.h"

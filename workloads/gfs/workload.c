@@ -7,7 +7,6 @@
 #include "harness/check/final_reads.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
-#include "node.h"
 
 #define FILES       2  /* in use at a time */
 #define FILE_LIFE   20 /* about so many appends, and a new file replaces the oldest */

@@ -7,7 +7,7 @@
 #include "harness/explain/trace.h"
 #include "harness/network/loop.h"
 #include "harness/run/run.h"
-#include "node.h"
+#include "node_limits.h"
 #include "word_count.h"
 
 #define CLIENT_WAITS_MS 5000

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/json/utf8.h"
-#include "node.h"
 #include "znodes.h"
 
 #define SESSION_EXPIRED 1000 /* the error code */

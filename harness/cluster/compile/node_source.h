@@ -9,7 +9,8 @@
 #define NODE_SOURCE_H
 
 #include "c_program.h"
-#include "node.h"
+
+struct program;
 
 enum node_product {
 	NODE_PROGRAM,       /* for eddy and Maelstrom; optimised only as far as a debugger can follow */

@@ -15,7 +15,6 @@
 
 #include "harness/os/os.h"
 #include "memory.h"
-#include "node.h"
 #include "process_internal.h"
 
 #define REAP_MS        5000 /* how long a killed process may take to end */

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "memory.h"
-#include "node.h"
+#include "node_limits.h"
 #include "process_internal.h"
 
 #define GATHER_MAX PIPE_CHUNK        /* input is written at the end of the turn, or as soon as there is this much */

@@ -12,7 +12,6 @@
 #include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
-#include "node.h"
 #include "workload.h"
 
 struct call {

@@ -7,6 +7,7 @@
 
 #include "harness/run/faults/fault.h"
 #include "harness/run/faults/lasting.h"
+#include "node.h"
 #include "registry.h"
 #include "workload.h"
 

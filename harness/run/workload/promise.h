@@ -4,7 +4,7 @@
 #define PROMISE_H
 
 #include "harness/shell/shell_words.h"
-#include "node.h"
+#include "node_about.h"
 
 struct workload;
 

@@ -2,7 +2,7 @@
 #ifndef REGISTRY_H
 #define REGISTRY_H
 
-#include "node.h"
+struct program;
 
 #define REGISTRY_BROKEN "broken:"
 

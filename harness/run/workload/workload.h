@@ -22,7 +22,7 @@
 #include "harness/run/test.h"
 #include "harness/value/random.h"
 #include "harness/value/value.h"
-#include "node.h"
+#include "node_errors.h"
 #include "phrase.h"
 #include "promise.h"
 #include "rules.h"
