@@ -33,6 +33,9 @@ for page in nodes/*/README.md nodes/*/*/README.md; do
 	check "the catalogue links to $page" grep -q -F -e "](${page#nodes/})" -e "](${page#nodes/*/})" \
 		nodes/README.md "${page%/*/*}/README.md"
 done
+for header in common/*.h; do
+	check "a line for $header" grep -q -F "[${header#*/}](${header#*/})" common/README.md
+done
 # The screen of a failure links to this section.
 lists_mistakes() { sed -n '/^## Usual mistakes$/,/^## /p' "$1" | grep -q '^- '; }
 for file in workloads/*/workload.c; do
@@ -73,7 +76,7 @@ for folder in cooperation libraries queue servers specs; do
 done
 check 'docs/queue can be copied' sh -c "cp -R docs/queue '$scratch' && test -f '$scratch/queue/workload.py'"
 for target in $(grep -oh '`make [a-z-]*`' $pages | tr -d '`' | cut -d ' ' -f 2 | sort -u); do
-	check "make $target is there" grep -q "^[a-z -]*\b$target\b.*:" Makefile
+	check "make $target is there" grep -q "^[a-z -]*\b$target\b.*:" Makefile harness/make/*.mk
 done
 
 # ---- flags ------------------------------------------------------------------
