@@ -1,4 +1,4 @@
-/* The main() of every node. It is compiled once for each, with PROGRAM defined as the name of its struct program. */
+/* The main() of every node. The build replaces PROGRAM by the name of the node's struct program. */
 #include "host.h"
 
 extern const struct program PROGRAM;

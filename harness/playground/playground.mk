@@ -1,5 +1,4 @@
-# The rules of `make playground`, which the Makefile reads only for that target. All that is not published is under
-# build/wasm/.
+# The rules of `make playground`, which make reads only for that target. All that is not published is under build/wasm/.
 
 wasm := $(BUILD)/wasm
 include $(wasm)/config.mk

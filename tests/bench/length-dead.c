@@ -3,7 +3,7 @@
  * The node with the index VICTIM dies early and stays dead; with -1 none does. Prints the largest node's heap in KiB.
  *
  * The resident set would mostly show eddy's history. So this counts what node_free() gives back to the allocator, and
- * the Makefile has the linker wrap that function.
+ * harness/make/bench.mk has the linker wrap that function.
  */
 #include <sys/param.h>
 

@@ -87,10 +87,10 @@ lacks() { expect 1 grep -a -E -e "$1" "${2:-$said}"; }
 
 # copy_paths FOLDER PATH...: copies these files and folders to the same paths below the folder, with their times.
 copy_paths() (
-	folder=$1
+	copy_root=$1
 	shift
-	for path; do
-		mkdir -p "$folder/${path%/*}" && cp -a "$path" "$folder/${path%/*}" || exit
+	for copy_path; do
+		mkdir -p "$copy_root/${copy_path%/*}" && cp -a "$copy_path" "$copy_root/${copy_path%/*}" || exit
 	done
 )
 

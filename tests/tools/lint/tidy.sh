@@ -16,6 +16,7 @@ flags=${TIDY_FLAGS:-}
 
 sources=$(find common harness nodes workloads tests -type f -name '*.[ch]' | sort)
 scripts=$(find_files -name '*.sh')
+makefiles=$(echo Makefile harness/make/*.mk)
 # With their headers, which are linted as files of their own: it may be that only old tests include them.
 new_tests=$(printf '%s\n' $sources | grep '^tests/' | not_old)
 # The core: it must not use clocks, randomness, output or global state.
@@ -73,7 +74,7 @@ text_rules() {
 			line = substr(line, 1, at - 1) sprintf("%" (8 - (at - 1) % 8) "s", "") substr(line, at + 1)
 		if (length(line) > 120)
 			complain("longer than 120 columns")
-	}' $sources $scripts Makefile .ci/run
+	}' $sources $scripts $makefiles .ci/run
 }
 
 # rows_below HEADING: prints the folders in the table of this section of harness/README.md.
@@ -166,6 +167,14 @@ layer_symbol_rules() {
 	done
 }
 
+# Each of these files is compiled again when node.h changes. Only those that host a node or read its struct program may.
+node_h_rule() {
+	(cd "$build/obj" && grep -r -l -F --include='*.d' common/node.h harness workloads) | sed 's/\.d$/.c/' |
+		grep -v -x -E -e 'harness/(main|cluster/(inproc|server)|source/state/c_runtime|report/finding_crash)\.c' \
+			-e 'harness/(run/workload/promise|cli/(list_command|node_facts)|play/play)\.c' |
+		sed 's/$/:1: it needs node.h: include node_errors.h, node_limits.h or node_about.h instead/'
+}
+
 # A new file must not inherit the place of one that is gone.
 old_files_rule() {
 	for file in $(old_files); do
@@ -177,7 +186,7 @@ old_files_rule() {
 # script must call it, or CI or the soak must call its target of make.
 suite_rule() {
 	grep -l -x finish $scripts | grep '^tests/' | grep -v -e '^tests/scripts/quick/' -e '^tests/scripts/more/' | while read -r script; do
-		target=$(awk -F : -v script="$script" '/^[a-z-]*:/ { name = $1 } /^\t/ && index($0, script) { print name }' Makefile)
+		target=$(awk -F : -v script="$script" '/^[a-z-]*:/ { name = $1 } /^\t/ && index($0, script) { print name }' $makefiles)
 		grep -h -v '^#' $scripts | grep -q -F "$script" ||
 			grep -h -v '^#' .ci/run tests/scripts/soak/soak.sh | grep -q -w -F "${target:-$script}" ||
 			echo "$script:1: neither .ci/run nor tests/scripts/soak/soak.sh runs it"
@@ -250,6 +259,7 @@ part_rules() {
 	check 'layers of symbols' silent layer_symbol_rules "$layers"
 	check 'lower layers' silent layer_rules "$lower_layers"
 	check 'lower layers of symbols' silent layer_symbol_rules "$lower_layers"
+	check 'only hosts of nodes include node.h' silent node_h_rule
 	check 'the list of old files' silent old_files_rule
 	check 'only judging.h reads --strict' silent strict_rule
 	check 'workloads' silent workload_rules

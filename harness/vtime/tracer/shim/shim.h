@@ -32,7 +32,7 @@
 #define PAGES_SHARED      65536 /* struct shim_memory; only its clock until the first patch */
 #define PAGES_SIZE        131072
 
-/* All of the shim's code is in this section, and refers to nothing outside it. See also the Makefile. */
+/* All of the shim's code is in this section, and refers to nothing outside it. See harness/make/eddy.mk. */
 #define SHIM_SECTION "eddy_shim"
 
 /* With this as its sixth argument, read(2) or epoll_wait(2) passes the filter. */

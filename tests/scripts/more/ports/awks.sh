@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 # Other scripts do not depend on the awk. If one begins to, it needs a check below.
 users() {
 	written_in sh '\(ba\)\{0,1\}sh' | grep -v -e '^tests/' -e '^\.ci/' |
-		xargs grep -l -E "(^|[^-a-z.])awk +[-'\"]" Makefile | LC_ALL=C sort | xargs
+		xargs grep -l -E "(^|[^-a-z.])awk +[-'\"]" Makefile harness/make/*.mk | LC_ALL=C sort | xargs
 }
 check 'awks: each script that uses awk is known' test "$(users)" = "harness/make/registry.sh harness/make/uses.sh \
 harness/package/deb.sh harness/package/describe.sh harness/package/install.sh harness/package/node_library.sh"

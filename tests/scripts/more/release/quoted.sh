@@ -84,7 +84,8 @@ can_make() { # COMMAND
 		case $word in
 		NAME=* | RUN=*) for bug in ${word#*=}; do ls "tests/broken/$bug.patch" || return; done ;;
 		*=* | build/*) ;;
-		*) grep -q -E "^([a-z0-9 -]* )?$word( [a-z0-9 -]*)?:" Makefile || ! echo "no target $word" || return ;;
+		*) grep -q -E "^([a-z0-9 -]* )?$word( [a-z0-9 -]*)?:" Makefile harness/make/*.mk ||
+			! echo "no target $word" || return ;;
 		esac
 	done
 }

@@ -1,0 +1,71 @@
+# The files in $(BUILD)/gen/, which the scripts beside this file write.
+
+$(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk $(precompiled)
+	$(call say,CC,$<)$(compile)
+
+# ---- what eddy knows of its build ----------------------------------------------
+
+nodes_in_order = $(foreach node,$(nodes),$(patsubst nodes/%.c,%,$(filter %/$(node).c,$(nodes_c))))
+# The programs and workloads that eddy knows. The file is only rewritten when the lists change.
+$(BUILD)/gen/registry.c: $(programs) FORCE
+	$(mkdir)
+	@EDITED='$(basename $(notdir $(edited:tests/broken/%=broken:%)))' \
+	    harness/make/registry.sh $(BUILD) '$(nodes_in_order)' '$(broken)' '$(labs)' '$(workloads)'
+$(BUILD)/gen/version.c: FORCE
+	$(mkdir)
+	@version=$$(harness/make/version.sh) && line="const char *const version_of_eddy = \"$$version\";" && \
+	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
+# For clangd. It names the folder of the checkout, which may have moved.
+$(BUILD)/compile_commands.json: FORCE
+	@harness/make/compile_commands.sh $@ -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags)
+
+# The playground's menu of nodes.
+$(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy
+	@$< list --json >$@
+
+# What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
+node_cflags = -I$(1) $(public:%=-I$(1)/%) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
+	$(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
+# A cross build has its libraries under a root of their own.
+on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
+toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o
+$(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/gen/toolchain.h
+# It has the folder of each algorithm, so the header of a new one outdates it.
+$(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
+	$(mkdir)
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home") $(earlier_nodes:%=-I"$$home"/%)' \
+	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
+
+# ---- pages and scripts in eddy -------------------------------------------------
+
+.SECONDARY: $(patsubst %,$(BUILD)/gen/page_%.c,css html js)
+
+# Files that eddy has in it as C strings: page.css becomes page_css.
+embed = mkdir -p $(@D) && harness/make/embed.sh $(basename $(@F)) $(filter-out %/embed.sh,$^) >$@
+$(BUILD)/gen/page_html.c: harness/report/page/page.html harness/make/embed.sh
+	@$(embed)
+$(BUILD)/gen/page_css.c: $(patsubst %,harness/report/page/%.css,colours page shapes) harness/make/embed.sh
+	@$(embed)
+# The page's scripts become one, in which each uses only those before it.
+page_scripts := tools shapes data steps echoes states hearsay phases replacements folding chronicle overview layout \
+	diagram source inspector main
+$(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
+	@$(embed)
+# The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.
+play_scripts := scenario film simulator search player elements graph places legend clients stage cards lists \
+	phrases request_form actions intro verdict session main
+play_page := harness/make/play_page.sh $(addprefix harness/report/page/,colours.css shapes.css tools.js shapes.js) \
+	$(addprefix harness/play/page/,play.html play.css stage.css $(play_scripts:%=%.js))
+$(BUILD)/gen/play.html: $(play_page) harness/play/page/tab.js harness/play/page/server.js
+	$(mkdir)
+	@$^ >$@
+$(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh
+	@$(embed)
+$(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
+	@$(embed)
+$(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe python_state): $(BUILD)/gen/%_py.c: \
+	harness/source/languages/%.py harness/make/embed.sh
+	@$(embed)
+$(patsubst %,$(BUILD)/gen/javascript_%_js.c,lines probe): $(BUILD)/gen/%_js.c: harness/source/languages/%.js \
+		harness/make/embed.sh
+	@$(embed)
