@@ -2,7 +2,10 @@
 
 A block of code is followed by the link "[The whole file](PATH)", and that file becomes the reader's program. A block
 of the kind `c` must have all new and changed definitions, and one of the kind `diff` the whole difference. A diff
-without that link is an experiment, and is applied to the reader's program. The next heading takes it back.
+without that link is an experiment, and is applied to the reader's program. The next heading takes it back. A paragraph
+that begins with "Go on with [...](PATH)" makes a step of an earlier chapter the reader's program.
+
+A block of the kind `text` after a line that ends in "`NAME`:" is a scenario, and is saved under that name.
 
 A command in an indented block must succeed, or find a failure if it says "# fails". A command whose output is
 quoted looks like this:
@@ -24,11 +27,13 @@ A picture is a file that the last command has stored. The patterns must match it
     <!-- stored messages.svg: PATTERN | PATTERN -->
     ![WHAT IT SHOWS](pictures/CHAPTER-NAME.svg)
 
-After "<!-- chart -->" it is a chart of the commands so far that have "status 0, charted as NAME:".
+After "<!-- chart -->" it is a chart of the commands so far that have "status 0, charted as NAME:". After
+"<!-- states at 0.5 end: PATTERN | PATTERN -->" it shows the nodes' states in the last quoted run, at these seconds.
 
-Above the exercises, each failing command that begins with `eddy sim` must have its picture. Unless it is an experiment,
-its run must also be a scenario in harness/playground/tutorial/, from where the playground has it. The commands of chapter
-8 test a program with a runtime of its own, which the playground cannot run.
+Above the exercises, each quoted failing command that begins with `eddy sim` must have its picture, unless it has `-q`
+and so shows no run. Unless it is an experiment, its run must also be a scenario in harness/playground/tutorial/, from
+where the playground has it. The commands of chapter 8 test a program with a runtime of its own, which the playground
+cannot run.
 
 Each exercise has a heading, and a folded answer in which a command runs.
 """
@@ -36,21 +41,28 @@ import argparse
 import difflib
 import html
 import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
 
 from tutorial_code import as_typed, difference, new_definitions, patched
+from tutorial_states import draw_states
 
 TESTS = Path(__file__).resolve().parents[2]
+NODES = TESTS.parent / "nodes"
 FAILURES = TESTS.parent / "harness/playground/tutorial"
 COLUMNS = 110
+LAST_CORE_CHAPTER = 8  # tests/more/labs/tutorial-later.sh follows the others
 LINES = r"(?:(?!```).*\n)*"
 COMMAND = r"(?:.*\\\n)*.*\n"
 PARTS = re.compile(
     rf"^```(?P<kind>c|diff)\n(?P<code>{LINES})```\n\n\[The whole file\]\((?P<file>.*)\)"
     rf"|^```diff\n(?P<experiment>{LINES})```"
-    r"|^<!-- (?:chart|stored (?P<stored>\S+): (?P<words>.*)) -->\n!\[[^]]+\]\((?P<picture>pictures/.*)\)"
+    r"|^Go on with \[[^]]+\]\((?P<earlier>steps/[^)]*)\)"
+    rf"|`(?P<saved_as>[\w-]+)`:\n\n```text\n(?P<scenario>{LINES})```"
+    r"|^<!-- (?:chart|(?:stored (?P<stored>\S+)|states at (?P<times>[^:]+)): (?P<words>.*)) -->\n"
+    r"!\[(?P<title>[^]]+)\]\((?P<picture>pictures/.*)\)"
     r"|^#+ (?P<heading>.*)"
     r"|^<!-- status (?P<status>\d+)(?P<rows>, rows)?(?:, charted as (?P<charted>[^:]*))?: (?P<patterns>.*) -->\n"
     rf"```\n\$ (?P<quoted>{COMMAND})(?P<output>{LINES})```"
@@ -92,9 +104,11 @@ def excerpt(output: str, patterns: list[str], with_rows: bool) -> str:
 class Reader:
     def __init__(self, page: Path, folder: Path, skipped: list[str]):
         self.page, self.folder, self.skipped = page, folder, skipped
+        self.chapter = page.name.partition("-")[0]
         self.headings: list[str] = []
         self.program = ""  # without experiments
         self.last_quoted = ""
+        self.scenarios: dict[str, str] = {}  # by the command that runs each
         self.files: set[Path] = set()
         self.file = Path()
         self.failures: dict[Path, str] = {}
@@ -123,21 +137,37 @@ class Reader:
         self.files.add(self.file)
         return difference(before, self.program) if kind == "diff" else new_definitions(before, self.program)
 
-    def take_scenario(self, status: int) -> str:
-        """Returns the run that the last quoted command has shown, for any date and with the file of this step."""
+    def go_on_with(self, file: Path) -> None:
+        self.type_in(file, "c")
+        self.files.remove(self.file)  # it belongs to another chapter
+
+    def save_scenario(self, name: str, text: str) -> None:
+        (self.folder / name).write_text(text)
+        self.scenarios[f"eddy sim {name}\n"] = text
+
+    def shown_run(self, status: int) -> str:
+        """Returns the run that the last quoted command has shown, as a scenario below its signature."""
+        if self.last_quoted in self.scenarios:  # only shrinking tells the signature, so shrink next to nothing
+            self.run(f"{self.last_quoted.strip()} -q --minimise --minimise-work 0.001 --scenario signed", status)
+            signature = (self.folder / "signed").read_text().partition("\n")[0]
+            return f"{signature}\n{self.scenarios[self.last_quoted]}"
         if not any(self.folder.glob("store/scenario-*")):  # nothing was shrunk
             (self.folder / "store").mkdir(exist_ok=True)
             self.run(f"{self.last_quoted.strip()} --record store/scenario-whole", status)
         [file] = self.folder.glob("store/scenario-*")
-        node = self.file.stem if self.file.parent.name == "nodes" else self.file.relative_to(TESTS.parent)
-        text = re.sub(r" --date \S+", "", file.read_text())
+        return file.read_text()
+
+    def take_scenario(self, status: int) -> str:
+        """Returns that run for any date, and with the file of this step."""
+        node = self.file.stem if NODES in self.file.parents else self.file.relative_to(TESTS.parent)
+        text = re.sub(r" --date \S+", "", self.shown_run(status))
         text = re.sub(r"--bin (\S+) --cooperative --checked --as-linked", r"--node \1", text)  # a page has no processes
         text = re.sub(r"\A# error-in-c:.*\n", "", text)
         return text.replace(f"--node {self.file.name}", f"--node {node}")
 
     def keep_failure(self, status: int) -> None:
         chapter, *_, section = self.headings
-        name = f"{self.page.name[0]}-{len(self.failures) + 1}.scenario"
+        name = f"{self.chapter}-{len(self.failures) + 1}.scenario"
         title = f"# title {chapter}: {section[0].lower()}{section[1:]}\n# chapter {self.page}\n# section {section}\n"
         self.failures[FAILURES / name] = self.take_scenario(status) + title
 
@@ -152,7 +182,8 @@ class Reader:
         self.last_quoted, status = part["quoted"], int(part["status"])
         output = self.run(self.last_quoted, status)
         is_playable = self.last_quoted.startswith("eddy sim ") and not (self.folder / "node.h").exists()
-        if status != 0 and is_playable and "Exercises" not in self.headings:
+        shows_failure = status != 0 and "-q" not in self.last_quoted.split()
+        if shows_failure and is_playable and "Exercises" not in self.headings:
             self.owes_picture = True
             if self.typed.read_text() == self.program:
                 self.keep_failure(status)
@@ -161,10 +192,25 @@ class Reader:
             self.chart += [part["charted"], ms, messages]
         return excerpt(output, part["patterns"].split(" | "), bool(part["rows"]))
 
+    def described_run(self) -> Path:
+        """Stores the last quoted scenario's failure again, with the step's whole file, which describes its state."""
+        if self.last_quoted not in self.scenarios:
+            sys.exit(f"A picture of states needs a scenario of the page, not: {self.last_quoted}")
+        shown, described = self.folder / "store/latest", self.folder / "described/latest"
+        self.run(f"{self.last_quoted.strip()} -q --store store", 1)
+        history = (shown / "history.edn").read_text()
+        self.run(f"{self.last_quoted.strip()} -q --store described --node {shlex.quote(str(self.file))}", 1)
+        if (described / "history.edn").read_text() != history:
+            sys.exit(f"{self.file} has another run than the reader's program: {self.last_quoted}")
+        return described
+
     def draw(self, part: re.Match[str]) -> str:
-        if not part["stored"]:
+        if part["times"]:
+            picture = draw_states(self.described_run(), part["times"].split(), part["title"])
+        elif part["stored"]:
+            picture = (self.folder / "store/latest" / part["stored"]).read_text()
+        else:
             return subprocess.check_output(["tutorial_chart", *self.chart], text=True)
-        picture = (self.folder / "store/latest" / part["stored"]).read_text()
         words = html.unescape(" ".join(re.findall(r">([^<]*)</text>", picture)))
         for pattern in part["words"].split(" | "):
             matched_lines(pattern, words)
@@ -181,6 +227,10 @@ class Reader:
             return with_group(part, "output", self.quote(part))
         if part["heading"]:
             self.begin_section(part["heading"])
+        elif part["earlier"]:
+            self.go_on_with(self.page.parent / part["earlier"])
+        elif part["scenario"]:
+            self.save_scenario(part["saved_as"], part["scenario"])
         elif part["experiment"]:
             self.typed.write_text(patched(self.typed.read_text(), part["experiment"]))
         elif part["picture"]:
@@ -193,13 +243,17 @@ class Reader:
             sys.exit(f"Nothing would check this block:\n{part.string[part.start() :][:200]}")
         return part[0]
 
+    def is_continued(self) -> bool:
+        parts = (part for page in self.page.parent.glob("*.md") for part in PARTS.finditer(page.read_text()))
+        return any(part["earlier"] and (self.page.parent / part["earlier"]).resolve() == self.file for part in parts)
+
     def check_files(self) -> None:
-        steps = set(self.page.resolve().parent.glob(f"steps/{self.page.name[0]}.*/*"))
+        steps = set(self.page.resolve().parent.glob(f"steps/{self.chapter}.*/*"))
         if steps - self.files:
             sys.exit(f"The page leaves out {min(steps - self.files)}")
-        nodes = {TESTS.parent / "nodes" / step.name for step in steps}
-        if self.files - steps != {node for node in nodes if node.exists()}:
-            sys.exit("The page must lead to the file in nodes/ that has the name of its steps")
+        nodes = {node for step in steps for node in NODES.rglob(step.name)}
+        if self.files - steps != (set() if self.is_continued() else nodes):
+            sys.exit("The page must lead to the file in nodes/ that has the name of its steps, or to a chapter that does")
 
 
 def check_exercises(page: str) -> None:
@@ -212,14 +266,14 @@ def check_exercises(page: str) -> None:
             sys.exit(f"No command checks an answer to exercise {exercise.splitlines()[0]}")
 
 
-def compare(file: Path, true: str, rewrites: bool) -> None:
+def compare(file: Path, true: str, rewrites: bool, test: str) -> None:
     """An empty text stands for no file."""
     written = file.read_text() if file.exists() else ""
     if true == written:
         return
     if not rewrites:
         sys.stdout.writelines(difflib.unified_diff(written.splitlines(True), true.splitlines(True), "file", "true"))
-        sys.exit(f"{file} is outdated: make renew ONLY=more/tutorial")
+        sys.exit(f"{file} is outdated: make renew ONLY=more/{test}")
     if true:
         file.write_text(true)
     else:
@@ -238,10 +292,11 @@ def main() -> None:
     true = PARTS.sub(reader.follow, args.page.read_text())
     reader.check_files()
     check_exercises(true)
-    compare(args.page, true, args.rewrite)
+    test = "tutorial" if int(reader.chapter) <= LAST_CORE_CHAPTER else "tutorial-later"
+    compare(args.page, true, args.rewrite, test)
     for folder, texts in (FAILURES, reader.failures), (args.page.parent / "pictures", reader.pictures):
-        for file in {*texts, *folder.glob(f"{args.page.name[0]}-*")}:
-            compare(file, texts.get(file, ""), args.rewrite)
+        for file in {*texts, *folder.glob(f"{reader.chapter}-*")}:
+            compare(file, texts.get(file, ""), args.rewrite, test)
 
 
 if __name__ == "__main__":

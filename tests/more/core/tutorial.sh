@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Follows the chapters of the tutorial, or those whose numbers are given. tests/more/core/tutorial.py says how a chapter is
-# written.
+# Follows chapters 1 to 8 of the tutorial, or those whose numbers are given. tests/more/labs/tutorial-later.sh runs it for
+# the others. tests/more/core/tutorial.py says how a chapter is written.
 #
 #	REWRITE=1	writes the code, the outputs and the pictures of the pages anew, and the scenarios of their failures
 #	CHALLENGES=1	also runs their commands `eddy glomers`, which take minutes. tests/more/nodes/plain.sh always gives

@@ -18,7 +18,9 @@ def function_name(definition: str) -> str:
 def as_typed(file: Path) -> str:
     """Returns the program as a reader has it: without the first comment, the headings, and what describes it."""
     program = file.read_text().split("*/\n", 1)[1]
-    program = re.sub(r"^ +\.(summary|describe|about) = .*\n", "", program, flags=re.MULTILINE)
+    program = re.sub(r"^ +\.(summary|describe\w*|about) = .*\n", "", program, flags=re.MULTILINE)
+    for member in re.findall(r"(\w+); +/\* only for describe", program):
+        program = re.sub(rf"^.*\b{member}(;| =) .*\n", "", program, flags=re.MULTILINE)
     kept = [
         definition
         for definition in definitions(program)
