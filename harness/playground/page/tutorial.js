@@ -10,8 +10,9 @@ const dataAddress = (type, text) => `data:${type},${encodeURIComponent(text)}`;
 
 class Tutorial {
   constructor() {
-    /** The scenario of each run, by its name in links. */
-    this.runs = textsMatching(/\/tutorial\/(.*)\.scenario$/);
+    const runs = [...textsMatching(/\/tutorial\/(.*)\.scenario$/)];
+    /** The scenario of each run, by its name in links. Chapter 10 comes after chapter 9. */
+    this.runs = new Map(runs.sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true })));
     this.pane = Object.assign(html("article", ""), { id: "chapter", hidden: true, tabIndex: 0 });
     this.pane.setAttribute("aria-label", "The chapter");
     byId("cluster").prepend(this.pane);

@@ -181,7 +181,8 @@ def shows_section(page: Page, heading: str) -> None:
 
 
 def test_each_failure_of_the_tutorial_opens(page: Page) -> None:
-    files = sorted(ROOT.glob("harness/playground/tutorial/*.scenario"))
+    scenarios = ROOT.glob("harness/playground/tutorial/*.scenario")
+    files = sorted(scenarios, key=lambda file: [int(number) for number in file.stem.split("-")])
     page.load(PLAYGROUND)
     equal(page.each("#tutorial-menu :enabled", "value"), [file.stem for file in files])
     for file in files:
