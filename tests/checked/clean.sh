@@ -27,6 +27,10 @@ for file; do
 	base=$(basename "$file" .c) folder=$(basename "${file%/*}")
 	case $file in
 	docs/tutorial/steps/1.3/*) ;; # the chapter shows its error
+	docs/*/lin-kv-plain.c)
+		check "$file" is_clean '[01]' "$file" lin-kv "$file" --node-count 3 --concurrency 2n --rate 20 \
+			--time-limit 15 --nemesis partition,kill --nemesis-interval 3 -- --data-dir disk
+		;;
 	docs/*-kv.c) check "$file" is_clean '[01]' "$file" "${base%-kv}" "$file" --node-count 3 --rate 20 --time-limit 10 ;;
 	docs/*) check "$file" is_clean '[01]' "$file" "${base%-plain}" "$file" --node-count 3 --rate 20 --time-limit 10 ;;
 	nodes/echo.c) check "$file" is_clean 0 "$file" echo "$file" --swarm ;;

@@ -297,6 +297,8 @@ check 'without a sandbox nobody is marked' says 255 'sandbox does not work: no n
 check 'make handout' "${MAKE:-make}" -s BUILD="$build" handout
 tar -xzf "$build/eddy-handout.tar.gz" -C "$scratch"
 eddy=$scratch/eddy-handout/bin/eddy
+check 'no file in it has the code of the chapters on Raft' expect 1 grep -r -l -F -e 'advance_commit_index(struct' \
+	-e 'start_election(struct node *n' "$scratch/eddy-handout"
 check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-handout" &&
 	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes \
 		! -path ./include/eddy/common/compat/nodes -o \
