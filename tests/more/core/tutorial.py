@@ -253,7 +253,7 @@ class Reader:
             sys.exit(f"The page leaves out {min(steps - self.files)}")
         nodes = {node for step in steps for node in NODES.rglob(step.name)}
         if self.files - steps != (set() if self.is_continued() else nodes):
-            sys.exit("The page must lead to the file in nodes/ that has the name of its steps, or to a chapter that does")
+            sys.exit("The page, or one that goes on from it, must lead to the node that has the name of its steps")
 
 
 def check_exercises(page: str) -> None:

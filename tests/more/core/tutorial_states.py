@@ -24,6 +24,7 @@ text{fill:var(--ink)}.paper{fill:var(--paper)}.bold{font-weight:600}.small{font-
 .t0{--term:var(--t0)}.t1{--term:var(--t1)}.t2{--term:var(--t2)}.t3{--term:var(--t3)}.term{fill:var(--term)}
 .entry{stroke:var(--term);fill:var(--term);fill-opacity:.16}.entry.open{fill:none;stroke-dasharray:4 3}
 """
+KEY = "A log begins at index 1. Filled entries are committed, as far as the node knows, and dashed ones are not."
 FAULT = re.compile(r":time (\d+), :type :info, :process :nemesis, :f :([\w-]+), :value (.*)")
 
 
@@ -125,8 +126,7 @@ def draw_states(run: Path, times: list[str], title: str) -> str:
             shapes += draw_card(left + i * (card_width + GAP), y, card_width, node, state, node in moment.killed)
         y += max(*map(card_height, moment.states.values()), PADDING + LINE * (1 + len(moment.cuts))) + GAP + 4
     if any(logs):
-        key = "A log begins at index 1. Filled entries are committed, as far as the node knows, and dashed ones are not."
-        shapes.append(text(left, y + GAP, key, "small dim"))
+        shapes.append(text(left, y + GAP, KEY, "small dim"))
         y += LINE
     width = left + len(moments[0].states) * (card_width + GAP) - GAP + MARGIN
     return "\n".join([
