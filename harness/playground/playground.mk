@@ -84,7 +84,7 @@ $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/wo
 	@$< $(wasm) >$@
 # Chapter 8 needs processes, so the page leaves it out.
 $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json $(page_runs) $(shown_c) \
-	$(wildcard docs/tutorial/[1-7]*.md docs/tutorial/pictures/[1-7]*.svg docs/tutorial/steps/*/*.c)
+	$(wildcard docs/tutorial/[1-79]*.md docs/tutorial/pictures/[1-79]*.svg docs/tutorial/steps/*/*.c)
 	@$^ >$@
 
 $(wasm)/payload.html: | $(wasm)/same-hash

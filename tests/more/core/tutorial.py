@@ -197,8 +197,8 @@ class Reader:
         steps = set(self.page.resolve().parent.glob(f"steps/{self.page.name[0]}.*/*"))
         if steps - self.files:
             sys.exit(f"The page leaves out {min(steps - self.files)}")
-        nodes = {TESTS.parent / "nodes" / step.name for step in steps}
-        if self.files - steps != {node for node in nodes if node.exists()}:
+        nodes = {node for step in steps for node in (TESTS.parent / "nodes").rglob(step.name)}
+        if self.files - steps != nodes:
             sys.exit("The page must lead to the file in nodes/ that has the name of its steps")
 
 
