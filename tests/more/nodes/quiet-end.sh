@@ -22,7 +22,7 @@ for node in g-counter-seq-kv kafka-isr kafka-lin-kv lin-kv-proxy; do
 	done
 done
 # In a slow network, conflicts make many transactions reach their deadlines.
-for node in txn-list-append-datomic:500 txn-list-append-mvcc:300 txn-rw-register-mvcc:300; do
+for node in txn-list-append-plain:450 txn-list-append-datomic:500 txn-list-append-mvcc:300 txn-rw-register-mvcc:300; do
 	for latency in 0 70 130 230 "${node#*:}"; do
 		check "${node%:*} at $latency ms" is_quiet "${node%:*}" --concurrency 2n --rate 20 --latency "$latency"
 	done
