@@ -526,7 +526,7 @@ uninstall:
 	$(call say,UNINSTALL,$(DESTDIR)$(prefix))harness/package/uninstall.sh '$(DESTDIR)$(prefix)' $(commands)
 
 # Students write these nodes themselves.
-solutions = broadcast-plain kafka-plain txn-rw-register-plain
+solutions = broadcast-plain kafka-plain txn-rw-register-plain transactions/txn-list-append-plain
 ## packs an installation for students, without the planted bugs
 handout: all
 	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) PROGRAM_LIBS='$(program_libs)' \

@@ -7,7 +7,7 @@
 #
 #	LINK			the command, with its flags
 #	PROGRAM_LIBS		the libraries that eddy needs
-#	SOLUTIONS		the nodes that solve what students are asked to solve
+#	SOLUTIONS		the nodes that solve what students are asked to solve; those of a topic with their folder
 #
 # shellcheck disable=SC2086 # commands and libraries are words
 
@@ -25,6 +25,7 @@ harness/package/install.sh "$build" "$handout" ''
 rm -r "$handout/lib/eddy/broken" "$handout/share/eddy/docs/tutorial"
 left_out='broken:[^ "]*'
 for node in $SOLUTIONS; do
+	node=${node##*/}
 	rm "$handout/bin/$node" "$handout/lib/eddy/bin/$node"
 	left_out="$left_out|$node"
 done

@@ -304,7 +304,7 @@ check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-han
 check 'nor the tutorial, whose pages have solutions' test -z "$(find "$scratch/eddy-handout" -name tutorial)"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \
 	"$scratch/eddy-handout/bin" "$scratch/eddy-handout/lib"
-for node in broadcast-plain kafka-plain txn-rw-register-plain; do
+for node in broadcast-plain kafka-plain txn-rw-register-plain txn-list-append-plain; do
 	check "it has no $node" test -z "$(find "$scratch/eddy-handout" -name "$node*")"
 	check 'nor can its eddy run that' says 254 "$node" "$eddy" sim -w "${node%-plain}" --node "$node"
 	check 'nor has it a case for that' lacks "^$node " "$scratch/eddy-handout/share/eddy/workloads/${node%-plain}/cases"
