@@ -20,6 +20,7 @@
 
 #include "check.h"
 #include "common/toolkit/array.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 struct row {
@@ -203,8 +204,9 @@ check_comments(struct arena *arena, const struct history *history, const struct 
 	for (size_t i = 0; i < c.table.count && answer == result; i++)
 		if (c.rows[i].read > 0 && !c.rows[i].tried)
 			answer = check_overlooked(arena, result, options, "wrong-answer",
-			    arena_printf(
-				arena, "a read returned %s, which nobody wrote", check_text(arena, c.table.values[i])));
+			    arena_printf(arena,
+				SENTENCE("rows-unwritten value", "a read returned %s, which nobody wrote"),
+				check_text(arena, c.table.values[i])));
 	value_table_free(&c.table);
 	value_table_free(&c.keys);
 	free(c.rows);

@@ -17,6 +17,7 @@
 
 #include "check.h"
 #include "harness/os/zeroed_array.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 /* What is known of an element, as a set of bits. */
@@ -114,7 +115,9 @@ with_failed_adds(const struct final_set *set, const struct value *result, const 
 	for (size_t i = 0; i < set->table.count; i++)
 		if (set->known[i] == (ATTEMPTED | READ))
 			return check_overlooked(set->arena, result, options, "wrong-answer",
-			    arena_printf(set->arena, "the last read has %s, which only failed operations tried to add",
+			    arena_printf(set->arena,
+				SENTENCE("set-only-failed",
+				    "the last read has %s, which only failed operations tried to add"),
 				check_text(set->arena, set->table.values[i])));
 	return result;
 }

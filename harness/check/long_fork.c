@@ -19,6 +19,7 @@
 
 #include "check.h"
 #include "common/toolkit/array.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 struct group_read {
@@ -220,7 +221,8 @@ unwritten(const struct long_fork *fork)
 			if (value_of(mop)->type != VALUE_NIL &&
 			    value_table_find(&fork->writes, write) == VALUE_TABLE_NONE)
 				return arena_printf(fork->arena,
-				    "operation %lld read %s from key %s, which nobody wrote",
+				    SENTENCE("long-fork-unwritten operation value key",
+					"operation %lld read %s from key %s, which nobody wrote"),
 				    (long long)read->op->index, check_text(fork->arena, value_of(mop)),
 				    check_text(fork->arena, mop->items[1]));
 		}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "calm.h"
+#include "harness/value/sentence.h"
 
 #define KINDS_MAX 8 /* no workload has more */
 
@@ -63,7 +64,9 @@ refusals_judge(struct arena *arena, const struct history *history, const struct 
 			continue;
 		series->is_reported = true;
 		named_error_tell(arena, error, series->first, op,
-		    "No %s succeeded from %.3f s to %.3f s, although there was no fault. %zu failed or had no answer.",
+		    SENTENCE("kind-always-refused kind from to count",
+			"No %s succeeded from %.3f s to %.3f s, although "
+			"there was no fault. %zu failed or had no answer."),
 		    op->f, named_error_seconds(series->first), named_error_seconds(op), series->count);
 	}
 }

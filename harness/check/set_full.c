@@ -32,6 +32,7 @@
 #include <string.h>
 
 #include "check.h"
+#include "harness/value/sentence.h"
 #include "memory.h"
 #include "set_elements.h"
 
@@ -282,7 +283,8 @@ with_repeats(struct set *set, const struct value *result, const struct check_opt
 	if (repeated->count == 0)
 		return result;
 	return check_overlooked(set->arena, result, options, "repeated-value",
-	    arena_printf(set->arena, "a read returned %s more than once", check_text(set->arena, repeated->items[0])));
+	    arena_printf(set->arena, SENTENCE("set-repeated-value", "a read returned %s more than once"),
+		check_text(set->arena, repeated->items[0])));
 }
 
 /* Adds the elements that are not lost, although a final read lacks them. */
@@ -308,7 +310,9 @@ with_left_behind(struct set *set, const struct value *result, const struct check
 		return result;
 	return check_overlooked(set->arena, check_with(set->arena, result, "eddy/left-behind", items), options,
 	    "left-behind",
-	    arena_printf(set->arena, "the final read%s%s lacks %s, which another final read has%s",
+	    arena_printf(set->arena,
+		SENTENCE(
+		    "set-left-behind place value more", "the final read%s%s lacks %s, which another final read has%s"),
 		first->node != NULL ? " at " : "", first->node != NULL ? first->node : "",
 		check_text(set->arena, items->items[0]),
 		others > 0 ? arena_printf(set->arena, ", and at least %zu more", others) : ""));
@@ -324,7 +328,8 @@ invented(const struct set *set)
 		if (element->tries == 0 && (!element->added || element->last_present != NULL))
 			return arena_printf(set->arena, "a read returned %s, which %s",
 			    check_text(set->arena, element->value),
-			    element->added ? "only failed operations tried to add" : "nobody added");
+			    element->added ? SENTENCE("set-only-failed-adds", "only failed operations tried to add")
+					   : "nobody added");
 	}
 	return NULL;
 }

@@ -19,6 +19,7 @@
 
 #include "check.h"
 #include "common/toolkit/array.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 struct item {
@@ -152,7 +153,8 @@ judge(const struct queue *queue, const struct check_options *options)
 	if (surplus == NULL)
 		return result;
 	return check_overlooked(arena, result, options, "wrong-answer",
-	    arena_printf(arena, "%s came out more often than it went in", check_text(arena, surplus)));
+	    arena_printf(arena, SENTENCE("queue-repeated value", "%s came out more often than it went in"),
+		check_text(arena, surplus)));
 }
 
 const struct value *

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "finding.h"
+#include "harness/value/sentence.h"
 
 struct adds {
 	int64_t sum;           /* of the acknowledged ones */
@@ -44,8 +45,8 @@ other_reads(struct arena *arena, const struct history *h, const struct op *wrong
 			reads[count++] = words_join(arena, words_value(arena, op->value), " at ", op->node);
 	if (count == 0)
 		return NULL;
-	return arena_printf(
-	    arena, "The other final read%s returned %s.", count == 1 ? "" : "s", words_list(arena, reads, count));
+	return arena_printf(arena, SENTENCE("counter-other-reads plural values", "The other final read%s returned %s."),
+	    count == 1 ? "" : "s", words_list(arena, reads, count));
 }
 
 bool
@@ -61,18 +62,23 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	if (read == NULL)
 		return false;
 	adds = sum_adds(h);
-	answer = arena_printf(arena, "%s returned %s", words_join(arena, "the final read", " at ", read->node),
+	answer = arena_printf(arena, SENTENCE("counter-read-returned read value", "%s returned %s"),
+	    words_join(arena, SENTENCE("counter-final-read", "the final read"), " at ", read->node),
 	    words_value(arena, read->value));
 	finding->promised = "After the last add, every node eventually returns the sum of all adds.";
 	finding->seen_says_all = true;
 	finding->actual = read->value;
-	finding_printf(finding, seen, "The acknowledged adds sum to %" PRId64 ", but %s%s.", adds.sum, answer,
+	finding_printf(finding, seen,
+	    SENTENCE("counter-sum sum read", "The acknowledged adds sum to %" PRId64 ", but %s%s."), adds.sum, answer,
 	    finding_cite_wrong(finding, read));
 	if (adds.unknown == 0) {
 		finding->expected = value_int(arena, adds.sum);
-		finding_printf(finding, title, "The counter is wrong: %s instead of %" PRId64, answer, adds.sum);
+		finding_printf(finding, title,
+		    SENTENCE("counter-wrong actual expected", "The counter is wrong: %s instead of %" PRId64), answer,
+		    adds.sum);
 	} else {
-		finding_printf(finding, title, "The counter is wrong: %s, which the adds cannot explain", answer);
+		finding_printf(finding, title,
+		    SENTENCE("counter-unexplained", "The counter is wrong: %s, which the adds cannot explain"), answer);
 		finding_printf(finding, seen, "%s The %s with an unknown outcome cannot make up the difference.",
 		    finding->seen, words_count(arena, adds.unknown, "add"));
 	}
@@ -81,7 +87,8 @@ finding_of_counter(struct finding *finding, const struct evidence *evidence)
 	for (size_t i = 0; i < evidence_length(errors); i++)
 		finding_alike(finding, h, evidence_op(evidence, evidence_item(errors, i)));
 	if (finding_is_late(finding, evidence))
-		finding_printf(finding, title, "The counter is late%s", strchr(finding->title, ':'));
+		finding_printf(
+		    finding, title, SENTENCE("counter-late", "The counter is late%s"), strchr(finding->title, ':'));
 
 	/* Only all adds together prove the sum. */
 	if (adds.count + adds.unknown < FINDING_OPS)

@@ -6,6 +6,7 @@
  * The explainer must have a meaning and a promise for the error.
  */
 #include "finding.h"
+#include "harness/value/sentence.h"
 
 bool
 finding_of_pair(struct finding *finding, const struct evidence *evidence)
@@ -19,7 +20,9 @@ finding_of_pair(struct finding *finding, const struct evidence *evidence)
 		return false;
 	finding_title_of_error(finding, evidence, name);
 	finding->promised = evidence_promise(evidence, name);
-	finding_printf(finding, seen, "One %s at %s succeeded with %s%s, and then %s at %s succeeded with %s%s.",
+	finding_printf(finding, seen,
+	    SENTENCE("pair-succeeded kind node value second-kind second-node second-value",
+		"One %s at %s succeeded with %s%s, and then %s at %s succeeded with %s%s."),
 	    first->f, evidence_node(first), words_value(finding->arena, first->value), finding_cite(finding, first),
 	    words_article(finding->arena, second->f), evidence_node(second), words_value(finding->arena, second->value),
 	    finding_cite(finding, second));

@@ -1,5 +1,6 @@
 /* The finding for a protocol violation: the rule, and the reply or the line that broke it. */
 #include "finding_run.h"
+#include "harness/value/sentence.h"
 #include "transcript.h"
 
 static bool
@@ -92,7 +93,8 @@ tell_entry(struct finding *finding, const struct evidence *evidence, const struc
 	finding->printed = line;
 	finding_message(finding, reply);
 	if (reply == NULL && value_get(entry, "time") != NULL)
-		finding_moment(finding, evidence_number(entry, "time"), node, "breaks the rule");
+		finding_moment(
+		    finding, evidence_number(entry, "time"), node, SENTENCE("breaks-the-rule", "breaks the rule"));
 	if (has_rule(entry, "late-reply"))
 		finding_op(finding, first_time_out(evidence->history, node));
 }

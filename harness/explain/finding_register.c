@@ -3,6 +3,7 @@
  * the operations explains. Values are [key value], or [key [from to]] for a cas.
  */
 #include "finding.h"
+#include "harness/value/sentence.h"
 
 struct misfit {
 	const struct history *history;
@@ -124,16 +125,19 @@ static const char *
 outcome(struct arena *arena, const struct op *op)
 {
 	const char *before = words_value(arena, value_before(op)), *after = words_value(arena, value_after(op));
-	const char *end = op->type == OP_OK ? "succeeded" : "has an unknown outcome";
+	const char *end =
+	    op->type == OP_OK ? "succeeded" : SENTENCE("register-unknown-outcome", "has an unknown outcome");
 
 	if (op_error_is(op, "key-does-not-exist"))
 		end = "got error 20";
 	else if (op_error_is(op, "precondition-failed"))
 		end = "got error 22";
 	else if (op->type == OP_FAIL)
-		end = "got a definite error";
+		end = SENTENCE("register-refused", "got a definite error");
 	if (is_read(op))
-		return op->type == OP_OK ? arena_printf(arena, "returned %s", after) : end;
+		return op->type == OP_OK
+			   ? arena_printf(arena, SENTENCE("register-returned value", "returned %s"), after)
+			   : end;
 	if (is_cas(op))
 		return arena_printf(arena, "from %s to %s %s", before, after, end);
 	return arena_printf(arena, "of %s %s", after, end);
@@ -143,8 +147,8 @@ outcome(struct arena *arena, const struct op *op)
 static const char *
 sentence(struct finding *finding, const struct op *op)
 {
-	return arena_printf(finding->arena, "At %s, a %s %s%s.", evidence_node(op), op->f, outcome(finding->arena, op),
-	    finding_cite(finding, op));
+	return arena_printf(finding->arena, SENTENCE("register-operation node kind outcome", "At %s, a %s %s%s."),
+	    evidence_node(op), op->f, outcome(finding->arena, op), finding_cite(finding, op));
 }
 
 /* The first half of a title. */
@@ -154,11 +158,12 @@ headline(struct arena *arena, const struct misfit *m)
 	const char *key = words_value(arena, m->key), *wanted = words_value(arena, m->wanted);
 
 	if (m->op->type == OP_FAIL)
-		return arena_printf(arena, "A %s of key %s got error %d", m->op->f, key,
-		    op_error_is(m->op, "key-does-not-exist") ? 20 : 22);
+		return arena_printf(arena, SENTENCE("register-error kind key code", "A %s of key %s got error %d"),
+		    m->op->f, key, op_error_is(m->op, "key-does-not-exist") ? 20 : 22);
 	if (is_read(m->op))
-		return arena_printf(arena, "A read of key %s returned %s", key, wanted);
-	return arena_printf(arena, "A cas of key %s from %s succeeded", key, wanted);
+		return arena_printf(
+		    arena, SENTENCE("register-read key value", "A read of key %s returned %s"), key, wanted);
+	return arena_printf(arena, SENTENCE("register-cas key from", "A cas of key %s from %s succeeded"), key, wanted);
 }
 
 /* ---- the finding ------------------------------------------------------------------------ */
@@ -173,16 +178,21 @@ tell_unwritten(struct finding *finding, const struct misfit *m)
 		if (is_read(op) || !value_equal(value_after(op), m->wanted))
 			continue;
 		if (kind == NULL)
-			finding_printf(finding, seen, "%s\nOnly refused operations had tried to write %s. %s",
+			finding_printf(finding, seen,
+			    SENTENCE("register-only-refused before value after",
+				"%s\nOnly refused operations had tried to write %s. %s"),
 			    finding->seen, words_value(finding->arena, m->wanted), sentence(finding, op));
 		kind = kind == NULL || strcmp(kind, op->f) == 0 ? op->f : "operation";
 		finding_op(finding, op);
 	}
 	if (kind == NULL)
-		finding_printf(finding, seen, "%s\nNo other operation had tried to write %s to that key.",
+		finding_printf(finding, seen,
+		    SENTENCE(
+			"register-no-writer before value", "%s\nNo other operation had tried to write %s to that key."),
 		    finding->seen, words_value(finding->arena, m->wanted));
 	else
-		finding_printf(finding, title, "%s, which only a refused %s could have written",
+		finding_printf(finding, title,
+		    SENTENCE("register-refused-writer before kind", "%s, which only a refused %s could have written"),
 		    headline(finding->arena, m), kind);
 }
 
@@ -195,15 +205,19 @@ tell_held(struct finding *finding, const struct misfit *m, const struct op *chan
 
 	if (m->op->type == OP_FAIL)
 		held = op_error_is(m->op, "key-does-not-exist") ? "a value" : "the expected value";
-	finding_printf(finding, title, "%s, but the key should have held %s", headline(arena, m), held);
+	finding_printf(finding, title,
+	    SENTENCE("register-should-hold before value", "%s, but the key should have held %s"), headline(arena, m),
+	    held);
 	if (change == NULL) {
 		finding->seen = sentence(finding, m->op);
 		return;
 	}
 	finding->expected = value_after(change);
 	finding_subject(finding, finding->expected);
-	finding_printf(finding, seen, "%s After that, at %s, a %s %s%s.", sentence(finding, change),
-	    evidence_node(m->op), m->op->f, outcome(arena, m->op), finding_cite(finding, m->op));
+	finding_printf(finding, seen,
+	    SENTENCE("register-after-that before node kind outcome", "%s After that, at %s, a %s %s%s."),
+	    sentence(finding, change), evidence_node(m->op), m->op->f, outcome(arena, m->op),
+	    finding_cite(finding, m->op));
 }
 
 /* Adds a witness, which may be NULL, and the writer of what it has read. */
@@ -236,7 +250,9 @@ tell_disputed(struct finding *finding, const struct misfit *m, const struct op *
 			break;
 		shown = op;
 	}
-	finding_printf(finding, title, "%s, which fits no order of the operations", headline(finding->arena, m));
+	finding_printf(finding, title,
+	    SENTENCE("register-no-order before", "%s, which fits no order of the operations"),
+	    headline(finding->arena, m));
 	finding->seen = "No order of the key's operations explains all their answers. Among them:";
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		for (size_t i = 0; i < finding->op_count; i++)

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "finding.h"
+#include "harness/value/sentence.h"
 
 /* Returns how often a value is anywhere in another. */
 static size_t
@@ -76,7 +77,8 @@ finding_is_late(struct finding *finding, const struct evidence *evidence)
 	if (late == NULL || late->type != VALUE_INT)
 		return false;
 	finding->seen = words_join(finding->arena, finding->seen, " ",
-	    arena_printf(finding->arena, "Later reads caught up by %s, so it is late, not lost.",
+	    arena_printf(finding->arena,
+		SENTENCE("late-not-lost time", "Later reads caught up by %s, so it is late, not lost."),
 		words_time(finding->arena, late->integer)));
 	return true;
 }

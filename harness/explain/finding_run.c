@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "harness/value/sentence.h"
 #include "transcript.h"
 
 /* ---- too many messages ------------------------------------------------------------------- */
@@ -20,11 +21,14 @@ find_message_limit(struct finding *finding, const struct evidence *evidence)
 
 	if (!is_set(budget, "too-many-messages?"))
 		return false;
-	finding->title = "The run had too many messages, so eddy ended it early and could not check it";
+	finding->title = SENTENCE(
+	    "too-many-messages", "The run had too many messages, so eddy ended it early and could not check it");
 	finding_of_traffic(finding);
 	if (value_get(budget, "limit") != NULL)
 		finding->seen = words_join(finding->arena, finding->seen, "\n",
-		    arena_printf(finding->arena, "The limit was %" PRId64 " delivered messages (--message-limit).",
+		    arena_printf(finding->arena,
+			SENTENCE(
+			    "message-limit limit", "The limit was %" PRId64 " delivered messages (--message-limit)."),
 			evidence_number(budget, "limit")));
 	return true;
 }
@@ -52,8 +56,9 @@ find_storm(struct finding *finding, const struct evidence *evidence)
 
 	if (!value_is_sequence(servers))
 		return false;
-	finding_printf(finding, title, "Message storm: %s keeps circling %s %s", evidence_text(latest, "body"),
-	    servers->count == 1 ? "at" : "between", words_names(finding->arena, servers));
+	finding_printf(finding, title, SENTENCE("storm body place nodes", "Message storm: %s keeps circling %s %s"),
+	    evidence_text(latest, "body"), servers->count == 1 ? "at" : "between",
+	    words_names(finding->arena, servers));
 	finding->promised = "The messages that one request or one timer causes come to an end.";
 	finding_message(finding, storm_message(finding->transcript->trace, root));
 	finding->from_ns = evidence_number(root, "time");
@@ -62,7 +67,8 @@ find_storm(struct finding *finding, const struct evidence *evidence)
 	    "It began at %s, when %s got %s from %s. %" PRId64 " messages between servers followed, %s.",
 	    words_time(finding->arena, finding->from_ns), evidence_text(root, "dest"), evidence_text(root, "body"),
 	    evidence_text(root, "src"), evidence_number(storm, "sent"),
-	    is_set(storm, "multiplies?") ? "and they multiplied until eddy ended the run" : "until eddy ended the run");
+	    is_set(storm, "multiplies?") ? SENTENCE("storm-multiplied", "and they multiplied until eddy ended the run")
+					 : "until eddy ended the run");
 	return true;
 }
 
@@ -190,8 +196,10 @@ finding_of_subject(struct finding *finding, const struct value *subject)
 	if (count == 0)
 		return false;
 	finding_subject(finding, subject);
-	finding_printf(finding, title, "%s is %s of %s", words_value(finding->arena, subject),
-	    keys > 0 ? "the key" : "in the value", words_count(finding->arena, count, "operation"));
+	finding_printf(finding, title, SENTENCE("subject-found subject place operations", "%s is %s of %s"),
+	    words_value(finding->arena, subject),
+	    keys > 0 ? SENTENCE("subject-is-key", "the key") : SENTENCE("subject-in-value", "in the value"),
+	    words_count(finding->arena, count, "operation"));
 	finding->seen = count > 1 ? "The first and the last of them are marked." : NULL;
 	return true;
 }

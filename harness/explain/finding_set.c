@@ -3,6 +3,7 @@
 
 #include "finding.h"
 #include "harness/check/set_elements.h"
+#include "harness/value/sentence.h"
 
 /* ---- operations ------------------------------------------------------------------------- */
 
@@ -137,16 +138,20 @@ tell_missing(struct finding *finding, const struct history *h, const struct set_
 	if (add != NULL)
 		finding->followed = (struct finding_followed){.value = element->value, .write = add, .read = read};
 	finding->seen_says_all = true;
-	finding_printf(finding, title, "Value %s was %s, but is missing at %s", name, how, node);
+	finding_printf(finding, title,
+	    SENTENCE("missing-value value how node", "Value %s was %s, but is missing at %s"), name, how, node);
 	finding->promised = "Every value that was acknowledged is in every node's reads in the end.";
-	finding_printf(finding, seen, "Value %s was %s%s, but the %s read at %s lacks it%s.", name, how,
-	    finding_cite(finding, known), read->final ? "final" : "last successful", node,
+	finding_printf(finding, seen,
+	    SENTENCE(
+		"missing-value-seen value how read node row", "Value %s was %s%s, but the %s read at %s lacks it%s."),
+	    name, how, finding_cite(finding, known), read->final ? "final" : "last successful", node,
 	    finding_cite_wrong(finding, read));
 	for (const struct op *op = element->last_absent; read->node != NULL && op > known; op--)
 		if (evidence_is_ok(op, "read") && strcmp(evidence_node(op), node) == 0 &&
 		    evidence_occurrences(op->value, element->value) > 0) {
-			finding_printf(finding, seen, "%s An earlier read at %s had it%s.", finding->seen, node,
-			    finding_cite(finding, op));
+			finding_printf(finding, seen,
+			    SENTENCE("missing-value-earlier before node row", "%s An earlier read at %s had it%s."),
+			    finding->seen, node, finding_cite(finding, op));
 			return;
 		}
 }
@@ -181,7 +186,8 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 			finding_alike(finding, evidence->history, *read);
 	add = find_add(evidence->history, element->value);
 	if (add != NULL && add->type == OP_OK && finding_is_late(finding, evidence))
-		finding_printf(finding, title, "Value %s was acknowledged, but is late at %s",
+		finding_printf(finding, title,
+		    SENTENCE("late-value value node", "Value %s was acknowledged, but is late at %s"),
 		    words_value(finding->arena, element->value), evidence_node(element->last_absent));
 	return true;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "finding_run.h"
+#include "harness/value/sentence.h"
 
 #define SOON_NS              500000000 /* a right node may need so long for an answer */
 #define SHORT_TRIES_MAX      40        /* a right node does not refuse more operations of a kind by chance */
@@ -81,13 +82,15 @@ finding_of_short_run(struct finding *finding, const struct evidence *evidence)
 		return false;
 	finding->fact = "too-short";
 	if (f == NULL) {
-		finding->title = "The run was too short: no transaction depends on another one";
+		finding->title = SENTENCE(
+		    "too-short-for-dependency", "The run was too short: no transaction depends on another one");
 		finding->promised = "Jepsen's checker needs transactions that read or overwrite each other's writes.";
 		finding_printf(
 		    finding, seen, "The run had only %" PRId64 " operation%s.", count, count == 1 ? "" : "s");
 		return true;
 	}
-	finding_printf(finding, title, "The run was too short: no %s happened to succeed", f);
+	finding_printf(finding, title,
+	    SENTENCE("too-short-for-success kind", "The run was too short: no %s happened to succeed"), f);
 	finding->promised = "Jepsen demands that at least one operation of each kind succeeds.";
 	for (const struct op *op = evidence->history->ops; op < evidence->history->ops + evidence->history->count; op++)
 		if (evidence_has_failed(op) && strcmp(op->f, f) == 0) {
@@ -96,8 +99,9 @@ finding_of_short_run(struct finding *finding, const struct evidence *evidence)
 		}
 	if (down > 0)
 		finding_printf(finding, seen,
-		    "Clients tried only %" PRId64 ", and %" PRId64 " went to a node that was killed.%s", count, down,
-		    down < count ? " The checker found the refusals of the others correct." : "");
+		    SENTENCE("too-short-killed tried count after",
+			"Clients tried only %" PRId64 ", and %" PRId64 " went to a node that was killed.%s"),
+		    count, down, down < count ? " The checker found the refusals of the others correct." : "");
 	else
 		finding_printf(finding, seen,
 		    "Clients tried only %" PRId64 ", and the checker found %s refusal correct.", count,

@@ -1,5 +1,6 @@
 /* Finds a node that has stopped answering altogether. That is worth a sentence beside any finding. */
 #include "finding_run.h"
+#include "harness/value/sentence.h"
 #include "transcript.h"
 
 #define SILENT_REQUESTS 2 /* a single one says little about the node */
@@ -107,8 +108,8 @@ finding_add_silent_nodes(struct finding *finding, const struct transcript *t)
 	if ((finding->silent = first) == NULL)
 		return;
 	finding->seen = words_join(finding->arena, finding->seen, "\n",
-	    arena_printf(finding->arena, "%s answers nothing from row %zu on.", trace_name(trace, first->dest),
-		transcript_entry(t, first)->row));
+	    arena_printf(finding->arena, SENTENCE("silent-node node row", "%s answers nothing from row %zu on."),
+		trace_name(trace, first->dest), transcript_entry(t, first)->row));
 	if (count > 0)
 		finding_printf(finding, seen, "%s Later %s stop%s answering, too.", finding->seen,
 		    words_list(finding->arena, others, count), count == 1 ? "s" : "");

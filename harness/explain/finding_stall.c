@@ -4,6 +4,7 @@
 #include "finding_run.h"
 #include "harness/check/silence.h"
 #include "harness/value/op_error.h"
+#include "harness/value/sentence.h"
 #include "transcript.h"
 
 /* The failed operations of one kind that follow its last success. */
@@ -47,9 +48,11 @@ failure_of(const struct finding *finding, const struct op *op)
 	if (request != NULL && request->dropped != NULL)
 		return arena_printf(finding->arena, "%s never reached %s", what, evidence_node(op));
 	if (evidence_timed_out(op))
-		return arena_printf(finding->arena, "%s at %s timed out", what, evidence_node(op));
+		return arena_printf(finding->arena, SENTENCE("timed-out operation node", "%s at %s timed out"), what,
+		    evidence_node(op));
 	if (op_error_name(op) != NULL)
-		return arena_printf(finding->arena, "%s at %s got an error (%s)", what, evidence_node(op),
+		return arena_printf(finding->arena,
+		    SENTENCE("got-error operation node error", "%s at %s got an error (%s)"), what, evidence_node(op),
 		    op_error_words(finding->arena, op));
 	return arena_printf(finding->arena, "%s at %s ended with %s", what, evidence_node(op),
 	    op->error != NULL ? words_value(finding->arena, op->error) : op_type_name(op->type));
@@ -111,7 +114,8 @@ finding_final_failure(struct finding *finding, const struct evidence *evidence, 
 {
 	finding_printf(finding, promised, "At the end of the test, every node answers a final %s in time.", op->f);
 	finding->seen = result;
-	finding_of_failed(finding, evidence, op, arena_printf(finding->arena, "The final %s failed", op->f));
+	finding_of_failed(finding, evidence, op,
+	    arena_printf(finding->arena, SENTENCE("final-failed kind", "The final %s failed"), op->f));
 }
 
 const struct op *
@@ -165,9 +169,12 @@ tell_stall(
 	finding->from_ns = evidence_began(evidence, stall.first);
 	finding->to_ns = stall.last->time;
 	if (stall.succeeded != NULL)
-		since = arena_printf(arena, " since the last success%s", finding_cite(finding, stall.succeeded));
-	finding_printf(finding, seen, "Every %s%s failed%s: %zu in all, from %s%s until %s.", f, where, since,
-	    stall.count, words_time(arena, finding->from_ns), finding_cite(finding, stall.first),
+		since = arena_printf(arena, SENTENCE("stall-since row", " since the last success%s"),
+		    finding_cite(finding, stall.succeeded));
+	finding_printf(finding, seen,
+	    SENTENCE(
+		"stall-seen operations since count from until", "Every %s%s failed%s: %zu in all, from %s%s until %s."),
+	    f, where, since, stall.count, words_time(arena, finding->from_ns), finding_cite(finding, stall.first),
 	    words_time(arena, finding->to_ns));
 	finding_of_failed(finding, evidence, stall.last, summary);
 }
@@ -193,8 +200,8 @@ finding_of_never(struct finding *finding, const struct evidence *evidence, bool 
 	if (chosen.count == 0)
 		return false;
 	finding->promised = "At least one operation of each kind succeeds.";
-	tell_stall(
-	    finding, evidence, chosen, NULL, arena_printf(finding->arena, "No %s ever succeeded", chosen.last->f));
+	tell_stall(finding, evidence, chosen, NULL,
+	    arena_printf(finding->arena, SENTENCE("never-succeeded kind", "No %s ever succeeded"), chosen.last->f));
 	return true;
 }
 
@@ -208,8 +215,10 @@ find_survivors(struct finding *finding, const struct evidence *evidence)
 	if (!value_is_sequence(nodes) ||
 	    !finding_of_example(finding, evidence, evidence_item(value_get(result, "errors"), 0)))
 		return false;
-	finding_printf(finding, promised, "%s The %s %s.", finding->promised,
-	    nodes->count == 1 ? "only survivor was" : "survivors were", words_names(finding->arena, nodes));
+	finding_printf(finding, promised, SENTENCE("stall-survivors before who nodes", "%s The %s %s."),
+	    finding->promised,
+	    nodes->count == 1 ? "only survivor was" : SENTENCE("stall-survivors-were", "survivors were"),
+	    words_names(finding->arena, nodes));
 	return true;
 }
 
@@ -235,17 +244,17 @@ find_liveness(struct finding *finding, const struct evidence *evidence)
 			core = value_get(item, "core");
 		}
 	}
-	finding->title = "A node fails the liveness check";
+	finding->title = SENTENCE("not-live", "A node fails the liveness check");
 	finding->promised = "While there is no fault, every node completes every kind of operation.";
 	if (*evidence_text(result, "core") != '\0') {
-		finding->title = "A healthy node is stuck while faults last elsewhere";
+		finding->title = SENTENCE("healthy-node-stuck", "A healthy node is stuck while faults last elsewhere");
 		finding_printf(finding, promised,
 		    "While faults last, every node of a healthy core completes every kind of operation (--core %s).",
 		    evidence_text(result, "core"));
 	}
 	if (value_is_sequence(core))
-		finding_printf(
-		    finding, promised, "%s The core was %s.", finding->promised, words_names(finding->arena, core));
+		finding_printf(finding, promised, SENTENCE("stall-core before nodes", "%s The core was %s."),
+		    finding->promised, words_names(finding->arena, core));
 	if (chosen.count > 0)
 		tell_stall(finding, evidence, chosen, chosen.last->node, finding->title);
 	return true;
@@ -258,7 +267,7 @@ find_availability(struct finding *finding, const struct evidence *evidence)
 
 	if (!evidence_is_invalid(evidence, "availability"))
 		return false;
-	finding->title = "Too few operations succeeded";
+	finding->title = SENTENCE("too-few-succeeded", "Too few operations succeeded");
 	if (evidence->check != NULL && evidence->check->availability == AVAILABILITY_TOTAL)
 		finding->promised = "Every request succeeds, even during faults (--availability total).";
 	else

@@ -1,6 +1,7 @@
 /* Counts the messages between servers by their types, and marks an example of the requests that repeat most. */
 #include "finding_run.h"
 
+#include "harness/value/sentence.h"
 #include "transcript.h"
 
 #define KINDS_TOLD 3   /* types of requests */
@@ -95,17 +96,19 @@ tell_repetition(struct finding *finding, struct repetition r)
 	struct arena *arena = finding->arena;
 	struct buffer text = {0};
 
-	buffer_printf(&text, "%s (as in row %zu) was sent %zu times on %s", words_value(arena, type_of(r.example)),
-	    transcript_entry(finding->transcript, r.example)->row, r.count, words_count(arena, r.links, "link"));
+	buffer_printf(&text,
+	    SENTENCE("traffic-sent message row times links", "%s (as in row %zu) was sent %zu times on %s"),
+	    words_value(arena, type_of(r.example)), transcript_entry(finding->transcript, r.example)->row, r.count,
+	    words_count(arena, r.links, "link"));
 	if (r.bodies == 1)
 		buffer_append_string(&text, ", always with the same content.");
 	else
-		buffer_printf(&text, ", with %zu different contents.", r.bodies);
+		buffer_printf(&text, SENTENCE("traffic-contents count", ", with %zu different contents."), r.bodies);
 	if (cause != NULL)
-		buffer_printf(
-		    &text, " The arrival of %s caused %zu of them.", words_value(arena, type_of(cause)), r.same_cause);
+		buffer_printf(&text, SENTENCE("traffic-caused type count", " The arrival of %s caused %zu of them."),
+		    words_value(arena, type_of(cause)), r.same_cause);
 	else if (r.example->cause == TRACE_TIMER)
-		buffer_printf(&text, " Timers sent %zu of them.", r.same_cause);
+		buffer_printf(&text, SENTENCE("traffic-timers count", " Timers sent %zu of them."), r.same_cause);
 	if (2 * r.unanswered > r.count)
 		buffer_printf(&text, " %zu had no reply.", r.unanswered);
 	finding->seen = words_join(arena, finding->seen, "\n", words_take(arena, &text));

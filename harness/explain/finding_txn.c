@@ -1,6 +1,7 @@
 /* The finding for transactions that are not isolated: the shortest of Elle's anomalies. A step is [f key value]. */
 #include "finding.h"
 #include "harness/check/elle/consistency.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 /* ---- transactions ----------------------------------------------------------------------- */
@@ -44,13 +45,17 @@ edge_text(struct arena *arena, size_t from, size_t to, const struct value *edge)
 	const char *next = words_value(arena, evidence_field(edge, "value'"));
 
 	if (strcmp(type, "realtime") == 0)
-		return arena_printf(arena, "T%zu ended before T%zu began", from, to);
+		return arena_printf(
+		    arena, SENTENCE("txn-ended-before first second", "T%zu ended before T%zu began"), from, to);
 	if (strcmp(type, "process") == 0)
 		return arena_printf(arena, "one client ran T%zu, and then T%zu", from, to);
 	if (strcmp(type, "wr") == 0)
 		return arena_printf(arena, "T%zu read %s from key %s, which T%zu wrote", to, value, key, from);
 	if (strcmp(type, "rw") == 0)
-		return arena_printf(arena, "T%zu read key %s without %s, which T%zu wrote", from, key, next, to);
+		return arena_printf(arena,
+		    SENTENCE(
+			"txn-read-without reader key value writer", "T%zu read key %s without %s, which T%zu wrote"),
+		    from, key, next, to);
 	return arena_printf(arena, "T%zu wrote %s to key %s, after the %s of T%zu", to, next, key, value, from);
 }
 
@@ -61,7 +66,8 @@ finding_cycle(struct finding *finding, const struct evidence *evidence, const st
 	const size_t count = evidence_length(edges);
 
 	finding_printf(finding, seen,
-	    "%zu transactions form a cycle: each must come before the next, and T%zu before T1.", count, count);
+	    SENTENCE("txn-cycle", "%zu transactions form a cycle: each must come before the next, and T%zu before T1."),
+	    count, count);
 	for (size_t i = 0; i < count && i < FINDING_OPS; i++) {
 		const struct value *edge = evidence_item(edges, i), *written = value_get(edge, "value'");
 		const size_t from = i + 1, to = from % count + 1;
@@ -127,17 +133,21 @@ tell_wrong_read(struct finding *finding, const struct evidence *evidence, const 
 	tell_read(finding, evidence_op(evidence, value_get(anomaly, "op")), mop, element);
 	if (strcmp(name, "G1a") == 0)
 		finding_printf(finding, seen,
-		    "%s The one that wrote %s got a definite error%s, so it must leave nothing behind.", finding->seen,
-		    text, finding_cite(finding, writer));
+		    SENTENCE("txn-aborted-read",
+			"%s The one that wrote %s got a definite error%s, so it must leave nothing behind."),
+		    finding->seen, text, finding_cite(finding, writer));
 	else if (strcmp(name, "G1b") == 0)
 		finding_printf(finding, seen, "%s The one that wrote %s then wrote to the key again%s.", finding->seen,
 		    text, finding_cite(finding, writer));
 	else if (strcmp(name, "internal") == 0)
 		tell_expected(finding, evidence_field(anomaly, "expected"));
 	else if (strcmp(name, "future-read") == 0)
-		finding_printf(finding, seen, "%s It appended %s only afterwards.", finding->seen, text);
+		finding_printf(finding, seen,
+		    SENTENCE("txn-future-read before value", "%s It appended %s only afterwards."), finding->seen,
+		    text);
 	else if (strcmp(name, "duplicate-elements") == 0)
-		finding_printf(finding, seen, "%s %s is there more than once.", finding->seen, text);
+		finding_printf(finding, seen, SENTENCE("txn-repeated before value", "%s %s is there more than once."),
+		    finding->seen, text);
 	if (duplicates->type == VALUE_MAP)
 		finding_op(finding, txn_that(evidence, WRITES, evidence_item(mop, 1), element));
 }
@@ -158,7 +168,7 @@ tell_unwritten(
 			if (value_table_find(written, value_pair(finding->arena, evidence_item(mop, 1), element)) !=
 			    VALUE_TABLE_NONE)
 				continue;
-			finding->title = "A transaction read a value that nobody wrote";
+			finding->title = SENTENCE("txn-unwritten", "A transaction read a value that nobody wrote");
 			finding->promised = "A read returns only what transactions have written to its key.";
 			tell_read(finding, op, mop, element);
 			finding_printf(finding, seen, "%s No transaction wrote %s to that key.", finding->seen,
@@ -210,9 +220,10 @@ tell_orders(
 		same++;
 	a = evidence_item(a, same);
 	b = evidence_item(b, same);
-	finding_printf(finding, seen, "%s They first differ in the elements %s%s and %s%s.", finding->seen,
-	    words_value(arena, a), finding_cite(finding, txn_that(evidence, WRITES, key, a)), words_value(arena, b),
-	    finding_cite(finding, txn_that(evidence, WRITES, key, b)));
+	finding_printf(finding, seen,
+	    SENTENCE("txn-first-difference before one other", "%s They first differ in the elements %s%s and %s%s."),
+	    finding->seen, words_value(arena, a), finding_cite(finding, txn_that(evidence, WRITES, key, a)),
+	    words_value(arena, b), finding_cite(finding, txn_that(evidence, WRITES, key, b)));
 	finding_subject(finding, a);
 	finding_subject(finding, b);
 }
@@ -230,8 +241,10 @@ tell_versions(struct finding *finding, const struct evidence *evidence, const ch
 		tell_orders(finding, evidence, key, values);
 	} else if (strcmp(name, "lost-update") == 0) {
 		finding_printf(finding, seen,
-		    "A transaction read %s from key %s and then wrote to it%s, and so did another%s. One had to see "
-		    "what the other wrote.",
+		    SENTENCE("txn-lost-update value key row other-row",
+			"A transaction read %s from key %s and then wrote to it%s, and so did another%s. One had to "
+			"see "
+			"what the other wrote."),
 		    words_value(arena, evidence_field(anomaly, "value")), words_value(arena, key),
 		    finding_cite(finding, first), finding_cite(finding, last));
 	} else if (strcmp(name, "dirty-update") == 0) {
@@ -324,8 +337,8 @@ tell_model(struct finding *finding, const struct evidence *evidence, const char 
 	for (char *dash = words; strncmp(model, "PL-", 3) != 0 && (dash = strchr(dash, '-')) != NULL;)
 		*dash = ' ';
 	finding_printf(finding, promised, "Transactions are isolated as the model \"%s\" demands.", words);
-	finding->seen =
-	    words_join(finding->arena, finding->seen, "\n", arena_printf(finding->arena, "This violates %s.", words));
+	finding->seen = words_join(finding->arena, finding->seen, "\n",
+	    arena_printf(finding->arena, SENTENCE("txn-violates model", "This violates %s."), words));
 }
 
 /* "A transaction ... (read skew, G-single)" */

@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "finding_run.h"
+#include "harness/value/sentence.h"
 #include "slice.h"
 
 #define PROMISE "A node replies to each request of a client."
@@ -86,8 +87,9 @@ runtime_words(const struct finding *finding, const char *handler, const char *de
 	const struct finding_unanswered *u = &finding->unanswered;
 
 	if (u->way == UNANSWERED_FORGOTTEN)
-		return arena_printf(finding->arena, "%s returned without replying, and without node_defer().",
-		    *handler != '\0' ? handler : "Its handler");
+		return arena_printf(finding->arena,
+		    SENTENCE("handler-forgot handler", "%s returned without replying, and without node_defer()."),
+		    *handler != '\0' ? handler : SENTENCE("unknown-handler", "Its handler"));
 	if (u->way != UNANSWERED_DEFERRED)
 		return NULL;
 	return arena_printf(finding->arena, "%s deferred it%s%s, but nothing answered it before its deadline.",
@@ -105,7 +107,8 @@ tell(struct finding *finding, const char *type, int64_t until_ns)
 	const size_t row = u->request != NULL ? transcript_entry(t, u->request)->row : 0;
 	struct arena *arena = finding->arena;
 
-	finding_printf(finding, title, "%s never replied to %s", u->node, words_article(arena, type));
+	finding_printf(finding, title, SENTENCE("never-replied node request", "%s never replied to %s"), u->node,
+	    words_article(arena, type));
 	finding->promised = PROMISE;
 	finding->seen_says_all = true;
 	finding_printf(finding, seen, "%s%s.", finding->title, row != 0 ? arena_printf(arena, " (row %zu)", row) : "");

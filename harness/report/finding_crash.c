@@ -10,6 +10,7 @@
 #include "harness/explain/traceback.h"
 #include "harness/explain/transcript.h"
 #include "harness/os/file_read.h"
+#include "harness/value/sentence.h"
 
 #define SOURCE_BYTES (1 << 20) /* so much of a source file is read */
 
@@ -29,14 +30,15 @@ static const char *
 what_it_did(struct arena *arena, const struct ending *ending)
 {
 	if (ending->is_error_in_c)
-		return "misused memory or the runtime";
+		return SENTENCE("crash-misuse", "misused memory or the runtime");
 	switch (ending->kind) {
 	case ENDING_EXITED:
-		return arena_printf(arena, "exited with status %d", ending->number);
+		return arena_printf(arena, SENTENCE("crash-exited status", "exited with status %d"), ending->number);
 	case ENDING_SIGNALLED:
-		return arena_printf(arena, "was killed by signal %d (%s)", ending->number, strsignal(ending->number));
+		return arena_printf(arena, SENTENCE("crash-signal number name", "was killed by signal %d (%s)"),
+		    ending->number, strsignal(ending->number));
 	case ENDING_RACE:
-		return "reported a data race";
+		return SENTENCE("crash-race", "reported a data race");
 	case ENDING_HUNG:
 		return "hung";
 	case ENDING_SPINS:
@@ -70,12 +72,14 @@ tell_death(struct finding *finding, const struct run *run)
 	finding_printf(finding, title, "%s %s", mishap->node, did);
 	finding_moment(finding, time_of_death(run, finding->transcript->trace), mishap->node, did);
 	if (!mishap->at_work && mishap->remains.lines == 0) {
-		finding_printf(finding, title, "%s before it answered init", finding->title);
+		finding_printf(
+		    finding, title, SENTENCE("crash-before-init before", "%s before it answered init"), finding->title);
 	} else if (handling != NULL && value_get(handling, "src") == NULL) { /* see checked_node_end() */
 		finding_printf(finding, title, "%s while it freed its state at the end", finding->title);
 	} else if (handling != NULL && kind != ENDING_RACE) {
 		finding_printf(finding, title, "%s %s %.60s from %s", finding->title,
-		    run->threaded || run->raced ? "just after it got" : "while it handled",
+		    run->threaded || run->raced ? "just after it got"
+						: SENTENCE("crash-while-handling", "while it handled"),
 		    words_article(finding->arena, *type != '\0' ? type : "message"), evidence_text(handling, "src"));
 		finding_message(finding, trace_last_received(finding->transcript->trace, mishap->node));
 	}
@@ -164,14 +168,16 @@ tell_mishap(struct finding *finding, const struct run *run)
 		finding->seen = mishap->how;
 		break;
 	case ENDING_NOT_STARTED:
-		finding_printf(finding, title, "%s could not be started", mishap->node);
+		finding_printf(finding, title, SENTENCE("not-started node", "%s could not be started"), mishap->node);
 		finding->seen = sentence(finding->arena, mishap->how, false);
 		break;
 	case ENDING_WRONG_ANSWER:
 		if (finding_of_unanswered_set_up(
 			finding, mishap->node, mishap->ending.request, set_up_way(finding, mishap)))
 			break;
-		finding_printf(finding, title, "%s gave a wrong answer to %s", mishap->node, mishap->ending.request);
+		finding_printf(finding, title,
+		    SENTENCE("wrong-set-up-answer node request", "%s gave a wrong answer to %s"), mishap->node,
+		    mishap->ending.request);
 		finding_printf(
 		    finding, promised, "A node answers %s with %s_ok.", mishap->ending.request, mishap->ending.request);
 		finding_printf(finding, seen, "It %s.", mishap->how);
@@ -281,8 +287,8 @@ finding_of_claim(struct finding *finding, const struct claims *claims)
 		finding->promised = "All claims for one key have the same value.";
 		return;
 	}
-	finding_printf(finding, title, "At %s, %s has decreased from %s to %s", after->by.node, claims->broken,
-	    before->value, after->value);
+	finding_printf(finding, title, SENTENCE("claim-decreased", "At %s, %s has decreased from %s to %s"),
+	    after->by.node, claims->broken, before->value, after->value);
 	finding->seen = claims_span_restart(claims) ? "The node was restarted in between." : NULL;
 	finding->promised = claims->kind == CLAIM_DURABLE
 				? "The node claims that this value never decreases, even across restarts."

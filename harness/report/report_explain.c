@@ -18,6 +18,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
+#include "harness/value/sentence.h"
 #include "page.h"
 #include "pages.h"
 #include "report.h"
@@ -217,8 +218,9 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	if ((finding->from_ns < finding->to_ns || may_be_slow(&finding->unanswered)) && finding->op_count > 0 &&
 	    options->latency.mean_ms > 1)
 		finding->seen = words_join(&e->arena, finding->seen, " ",
-		    arena_printf(
-			&e->arena, "The test adds latency (--latency %lld).", (long long)options->latency.mean_ms));
+		    arena_printf(&e->arena,
+			SENTENCE("test-adds-latency latency", "The test adds latency (--latency %lld)."),
+			(long long)options->latency.mean_ms));
 	finding_add_exception(finding, logged, &options->cluster);
 }
 
@@ -291,7 +293,9 @@ find_caveat(struct explanation *e, const struct test_options *options)
 		if (has_unclaimed_fault(&e->transcript, kind, claimed))
 			beyond[count++] = faults[kind].name;
 	return count == 0 ? weaker_model(&e->arena, promise, options)
-			  : arena_printf(&e->arena, "This run has faults that %s does not claim to tolerate: %s.",
+			  : arena_printf(&e->arena,
+				SENTENCE("unclaimed-faults node faults",
+				    "This run has faults that %s does not claim to tolerate: %s."),
 				options->program_name, words_list(&e->arena, beyond, count));
 }
 

@@ -3,6 +3,7 @@
 
 #include "accounts.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning bank_meanings[] = {
     /* Errors. */
@@ -51,10 +52,11 @@ tell_balance(struct finding *finding, const struct op *read, const struct value 
 	    finding_cite(finding, read));
 	if (least != NULL && value_equal(least, most)) {
 		finding->expected = least;
-		finding_printf(
-		    finding, seen, "%s Its transfers leave %s.", finding->seen, words_value(finding->arena, least));
+		finding_printf(finding, seen, SENTENCE("bank-transfers-leave", "%s Its transfers leave %s."),
+		    finding->seen, words_value(finding->arena, least));
 	} else if (least != NULL) {
-		finding_printf(finding, seen, "%s Its transfers leave %s to %s.", finding->seen,
+		finding_printf(finding, seen,
+		    SENTENCE("bank-transfers-leave-range", "%s Its transfers leave %s to %s."), finding->seen,
 		    words_value(finding->arena, least), words_value(finding->arena, most));
 	}
 }
@@ -88,8 +90,10 @@ bank_finding(struct finding *finding, const struct evidence *evidence)
 		finding->expected = value_int(finding->arena, total);
 		finding->actual = evidence_field(error, "total");
 		finding->seen = words_join(finding->arena,
-		    arena_printf(finding->arena, "A %s at %s returned a total of %s instead of %" PRId64 "%s.", read->f,
-			evidence_node(read), words_value(finding->arena, finding->actual), total,
+		    arena_printf(finding->arena,
+			SENTENCE("bank-total kind node actual expected",
+			    "A %s at %s returned a total of %s instead of %" PRId64 "%s."),
+			read->f, evidence_node(read), words_value(finding->arena, finding->actual), total,
 			finding_cite(finding, read)),
 		    " ", finding->seen);
 	}

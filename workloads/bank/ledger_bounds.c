@@ -9,6 +9,7 @@
  * A second pass judges snapshots without their money under way: that must arrive in the time to spread.
  */
 #include "harness/check/calm.h"
+#include "harness/value/sentence.h"
 #include "ledger.h"
 
 struct sums {
@@ -79,9 +80,12 @@ judge_balances(const struct bounds *b, const struct posting *p, struct named_err
 		if (seen >= low && seen <= high)
 			continue;
 		named_error_tell(b->ledger->arena, error, NULL, p->ended,
-		    "The %s at %.3f s has %lld for account %d%s. The transfers until then leave at %s %lld in it.",
+		    SENTENCE("bank-out-of-bounds kind time balance account limit sum",
+			"The %s at %.3f s has %lld for account %d%s. The transfers until then leave at %s %lld in it."),
 		    p->asked->f, named_error_seconds(p->ended), seen, account,
-		    p->kind == POSTING_SNAPSHOT && !b->booked ? ", with its money in flight" : "",
+		    p->kind == POSTING_SNAPSHOT && !b->booked
+			? SENTENCE("bank-money-in-flight", ", with its money in flight")
+			: "",
 		    seen < low ? "least" : "most", seen < low ? low : high);
 		return;
 	}

@@ -1,6 +1,7 @@
 /* The finding for a wrong answer of a cache, or for a node that did not spare a silent service. */
 #include "cache.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning cache_meanings[] = {
     /* Errors. */
@@ -21,7 +22,8 @@ static void
 tell_probes(struct finding *finding, const struct op *earlier, const struct op *op)
 {
 	finding->promised = "Once a node can know that the service is silent, it sends it at most one probe a second.";
-	finding_printf(finding, seen, "%s sent the silent service a request at %s, and another one %s later.",
+	finding_printf(finding, seen,
+	    SENTENCE("cache-probes", "%s sent the silent service a request at %s, and another one %s later."),
 	    op->value->text, words_time(finding->arena, earlier->time),
 	    words_duration(finding->arena, op->time - earlier->time));
 	finding_moment(finding, earlier->time, op->value->text, "probes the silent service");
@@ -36,13 +38,16 @@ tell_answer(struct finding *finding, const struct history *h, const struct op *n
 
 	finding->promised = "A get returns a value that was current within the last 2 s, or error 11.";
 	finding->actual = op->error == NULL ? value : NULL;
-	finding_printf(finding, seen, "A %s of key %s at %s ended with %s%s.", op->f, words_value(finding->arena, key),
-	    evidence_node(op), words_value(finding->arena, op->error != NULL ? op->error : value),
-	    finding_cite(finding, op));
+	finding_printf(finding, seen,
+	    SENTENCE("cache-get kind key node value", "A %s of key %s at %s ended with %s%s."), op->f,
+	    words_value(finding->arena, key), evidence_node(op),
+	    words_value(finding->arena, op->error != NULL ? op->error : value), finding_cite(finding, op));
 	if (newer != NULL) {
-		finding_printf(finding, seen, "%s But a %s had succeeded with %s%s, %s earlier.", finding->seen,
-		    newer->f, words_value(finding->arena, evidence_item(newer->value, 1)), finding_cite(finding, newer),
-		    words_duration(finding->arena, op->time - newer->time));
+		finding_printf(finding, seen,
+		    SENTENCE("cache-but-succeeded before kind value time",
+			"%s But a %s had succeeded with %s%s, %s earlier."),
+		    finding->seen, newer->f, words_value(finding->arena, evidence_item(newer->value, 1)),
+		    finding_cite(finding, newer), words_duration(finding->arena, op->time - newer->time));
 		finding_subject(finding, evidence_item(newer->value, 1));
 	}
 	for (const struct op *put = h->ops; put < h->ops + h->count; put++)

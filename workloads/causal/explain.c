@@ -1,6 +1,7 @@
 /* The finding for a read that is wrong about a post. */
 #include "causal.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning causal_meanings[] = {
     /* Errors. */
@@ -79,7 +80,8 @@ tell_repeated(struct finding *finding, const struct wrong_read *w)
 static void
 tell_forgotten(struct finding *finding, const struct wrong_read *w)
 {
-	finding_printf(finding, title, "Post %s was read, but a later read lacks it", w->name);
+	finding_printf(
+	    finding, title, SENTENCE("causal-post-vanished", "Post %s was read, but a later read lacks it"), w->name);
 	finding->promised = "What a client has read stays in all that it reads later.";
 	finding_printf(finding, seen, "A client read %s%s, but its later read at %s lacks it%s.", w->name,
 	    finding_cite(finding, last_read_with(w->evidence->history, w->read, w->post)), evidence_node(w->read),
@@ -97,7 +99,9 @@ tell_early_answer(struct finding *finding, const struct wrong_read *w)
 	finding_subject(finding, question);
 	finding_printf(finding, title, "%s was shown %s %s, which it answers", w->name, how, asked);
 	finding->promised = "Nobody sees an answer before the question.";
-	finding_printf(finding, seen, "A client read %s%s, and answered with %s%s. A read at %s returned %s %s %s%s.",
+	finding_printf(finding, seen,
+	    SENTENCE("causal-early-answer question answer node first relation second",
+		"A client read %s%s, and answered with %s%s. A read at %s returned %s %s %s%s."),
 	    asked, finding_cite(finding, last_read_with(w->evidence->history, w->posted, question)), w->name,
 	    finding_cite(finding, w->posted), evidence_node(w->read), w->name, how, asked,
 	    finding_cite(finding, w->read));
@@ -110,7 +114,8 @@ tell_other_order(struct finding *finding, const struct wrong_read *w)
 	const struct value *posts = w->read->value, *rival;
 	size_t place = 0;
 
-	finding_printf(finding, title, "Two reads disagree on the place of post %s", w->name);
+	finding_printf(
+	    finding, title, SENTENCE("causal-other-order", "Two reads disagree on the place of post %s"), w->name);
 	finding->promised = "Of any two reads, one is a prefix of the other.";
 	if (other == NULL)
 		return;
@@ -119,7 +124,9 @@ tell_other_order(struct finding *finding, const struct wrong_read *w)
 	rival = evidence_item(other->value, place);
 	finding_op(finding, find_post(w->evidence, rival));
 	finding_subject(finding, rival);
-	finding_printf(finding, seen, "In place %zu, a read at %s has post %s%s, but a read at %s has post %s%s.",
+	finding_printf(finding, seen,
+	    SENTENCE("causal-other-order-seen place node post other-node other-post",
+		"In place %zu, a read at %s has post %s%s, but a read at %s has post %s%s."),
 	    place + 1, evidence_node(other), words_value(finding->arena, rival), finding_cite(finding, other),
 	    evidence_node(w->read), w->name, finding_cite(finding, w->read));
 }

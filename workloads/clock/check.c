@@ -18,6 +18,7 @@
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "memory.h"
 #include "true_time.h"
@@ -176,7 +177,8 @@ judge_date(struct clocks *c)
 	if (c->date_ns == 0 || op == NULL || c->errors[WRONG_TIME].count > 0)
 		return;
 	named_error_tell(c->arena, &c->errors[WRONG_DATE], NULL, op,
-	    "A node answered %s. The true time was %lld at the request, and %lld at the answer.",
+	    SENTENCE("clock-wrong-date",
+		"A node answered %s. The true time was %lld at the request, and %lld at the answer."),
 	    check_text(c->arena, op->value), (long long)((c->date_ns + op_partner(c->history, op)->time) / MS_NS),
 	    (long long)((c->date_ns + op->time) / MS_NS));
 }

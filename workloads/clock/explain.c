@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "true_time.h"
 
 const struct meaning clock_meanings[] = {
@@ -23,7 +24,7 @@ find_gap(struct finding *finding, const struct value *error, const struct op *ah
 	const char *first_row = finding_cite(finding, first), *second_row = finding_cite(finding, second);
 	int64_t gap_ms = evidence_number(error, "gap-ms");
 
-	finding->title = "Two intervals cannot both contain the true time";
+	finding->title = SENTENCE("clock-disjoint", "Two intervals cannot both contain the true time");
 	finding->promised =
 	    "Every interval contains the true time, while fewer than half of the clocks have been wrong "
 	    "since the last fault-free period.";
@@ -44,8 +45,10 @@ find_streak(struct finding *finding, const struct value *error, const struct op 
 	finding->title = "A node does not tell the time precisely";
 	finding->promised = "Every node answers with narrow intervals, even if a minority of the clocks is wrong.";
 	finding_printf(finding, seen,
-	    "In the %s from one operation%s to another%s, %s answered none of %" PRId64 " with an interval of at most "
-	    "%" PRId64 " ms, counting the wait for it.",
+	    SENTENCE("clock-imprecise duration first last node count width",
+		"In the %s from one operation%s to another%s, %s answered none of %" PRId64
+		" with an interval of at most "
+		"%" PRId64 " ms, counting the wait for it."),
 	    words_duration(finding->arena, last->time - first->time), first_row, last_row, evidence_node(last),
 	    evidence_number(error, "requests"), evidence_number(error, "allowed-ms"));
 }

@@ -1,6 +1,7 @@
 /* The findings for agreement, validity and termination. */
 #include "consensus.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning consensus_meanings[] = {
     /* Errors. */
@@ -26,7 +27,8 @@ find_disagreement(struct finding *finding, const struct op *first, const struct 
 	const char *first_row = finding_cite(finding, first);
 	const char *second_row = finding_cite(finding, second);
 
-	finding_printf(finding, title, "Instance %s has two decisions", part(finding, first, CONSENSUS_INSTANCE));
+	finding_printf(finding, title, SENTENCE("consensus-two-decisions", "Instance %s has two decisions"),
+	    part(finding, first, CONSENSUS_INSTANCE));
 	finding->promised = "Agreement: all answers for one instance have the same value.";
 	finding->expected = evidence_item(first->value, CONSENSUS_VALUE);
 	finding->actual = evidence_item(second->value, CONSENSUS_VALUE);
@@ -49,12 +51,14 @@ static void
 find_unproposed(struct finding *finding, const struct evidence *evidence, const struct op *answer)
 {
 	const struct op *refused = proposal_of(evidence->history, answer);
-	const char *but = "no client had proposed that value for it";
+	const char *but = SENTENCE("consensus-unproposed", "no client had proposed that value for it");
 
 	finding->title = "A value was decided that nobody had proposed";
 	if (refused != NULL) {
 		finding->title = "The value of a refused proposal was decided";
-		but = arena_printf(finding->arena, "each proposal of that value until then got a definite error%s",
+		but = arena_printf(finding->arena,
+		    SENTENCE(
+			"consensus-refused-proposal", "each proposal of that value until then got a definite error%s"),
 		    finding_cite(finding, refused));
 	}
 	finding->promised = "Validity: a decision is the value of a proposal that has begun and is not refused.";
@@ -70,7 +74,8 @@ find_undecided(struct finding *finding, const struct evidence *evidence, const s
 	const char *first_row = finding_cite(finding, first);
 	const char *last_row = finding_cite(finding, last);
 
-	finding_printf(finding, title, "Proposals for instance %s get no decision at %s",
+	finding_printf(finding, title,
+	    SENTENCE("consensus-undecided instance node", "Proposals for instance %s get no decision at %s"),
 	    part(finding, last, CONSENSUS_INSTANCE), evidence_node(last));
 	finding->promised = "Termination: once there are no faults, every node that is asked decides.";
 	finding_printf(finding, seen,

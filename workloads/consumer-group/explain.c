@@ -3,6 +3,7 @@
 
 #include "consumer_group.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning group_meanings[] = {
     /* Errors. */
@@ -63,18 +64,21 @@ result_at(const struct witness *w)
 static const char *
 told_by(struct arena *arena, const struct witness *w, const struct witness *again)
 {
-	const char *place = again != NULL
-				? arena_printf(arena, "offsets %" PRId64 " and %" PRId64, w->offset, again->offset)
-				: arena_printf(arena, "offset %" PRId64, w->offset);
+	const char *place =
+	    again != NULL ? arena_printf(arena, SENTENCE("group-offsets one other", "offsets %" PRId64 " and %" PRId64),
+				w->offset, again->offset)
+			  : arena_printf(arena, "offset %" PRId64, w->offset);
 	const char *outcome = w->op->type == OP_OK ? "acknowledged" : w->op->type == OP_FAIL ? "refused" : "sent";
 
 	if (w->decoded.is_produce)
-		return arena_printf(arena, "The record %s was %s", words_value(arena, w->decoded.record), outcome);
+		return arena_printf(arena, SENTENCE("group-record record outcome", "The record %s was %s"),
+		    words_value(arena, w->decoded.record), outcome);
 	if (evidence_length(w->decoded.results) == 0)
-		return arena_printf(arena, "At %s, a fetch at %s found no result at %s", words_time(arena, w->op->time),
-		    evidence_node(w->op), place);
-	return arena_printf(
-	    arena, "A fetch at %s has %s at %s", evidence_node(w->op), words_value(arena, result_at(w)), place);
+		return arena_printf(arena,
+		    SENTENCE("group-no-result time node place", "At %s, a fetch at %s found no result at %s"),
+		    words_time(arena, w->op->time), evidence_node(w->op), place);
+	return arena_printf(arena, SENTENCE("group-fetch-has node result place", "A fetch at %s has %s at %s"),
+	    evidence_node(w->op), words_value(arena, result_at(w)), place);
 }
 
 bool
@@ -97,7 +101,9 @@ group_finding(struct finding *finding, const struct evidence *evidence)
 		const char *told = told_by(finding->arena, &w, repeats ? &next : NULL);
 
 		if (!w.decoded.is_produce && !has_named_partition) {
-			told = arena_printf(finding->arena, "%s of partition %d", told, w.decoded.partition);
+			told = arena_printf(finding->arena,
+			    SENTENCE("group-of-partition place partition", "%s of partition %d"), told,
+			    w.decoded.partition);
 			has_named_partition = true;
 		}
 		finding->seen = words_join(finding->arena, finding->seen, " ",
@@ -118,10 +124,15 @@ group_measures(struct arena *arena, const struct value *result)
 	const char *records = words_count(arena, (size_t)evidence_number(result, "acknowledged-count"), "record");
 
 	if (repeated > 0)
-		return arena_printf(
-		    arena, "At least once: %s acknowledged, and %" PRId64 " with several results.", records, repeated);
+		return arena_printf(arena,
+		    SENTENCE("group-at-least-once records count",
+			"At least once: %s acknowledged, and %" PRId64 " with several results."),
+		    records, repeated);
 	if (missing > 0)
-		return arena_printf(
-		    arena, "At most once: %s acknowledged, and %" PRId64 " without a result.", records, missing);
-	return arena_printf(arena, "Exactly once: %s acknowledged, each with one result.", records);
+		return arena_printf(arena,
+		    SENTENCE("group-at-most-once records count",
+			"At most once: %s acknowledged, and %" PRId64 " without a result."),
+		    records, missing);
+	return arena_printf(arena,
+	    SENTENCE("group-exactly-once records", "Exactly once: %s acknowledged, each with one result."), records);
 }

@@ -2,6 +2,7 @@
 #include "echo.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
+#include "harness/value/sentence.h"
 
 /* Returns the next completion from this operation on that lacks its request's text, or NULL. */
 static const struct op *
@@ -29,13 +30,16 @@ echo_finding(struct finding *finding, const struct evidence *evidence)
 		return false;
 	sent = op_partner(h, op)->value;
 	echo = value_get(op->value, "echo");
-	finding->title = op->type == OP_OK ? "An echo came back changed" : "An echo was refused";
+	finding->title =
+	    op->type == OP_OK ? "An echo came back changed" : SENTENCE("echo-refused", "An echo was refused");
 	finding->promised = "A node answers an echo with the same text.";
 	finding->seen_says_all = op->type == OP_OK;
 	finding->expected = sent;
 	finding->actual = echo;
-	finding_printf(finding, seen, "A client sent %s to %s, but got %s back%s.", words_value(finding->arena, sent),
-	    evidence_node(op), echo != NULL ? words_value(finding->arena, echo) : "no echo", finding_cite(finding, op));
+	finding_printf(finding, seen,
+	    SENTENCE("echo-changed sent node got row", "A client sent %s to %s, but got %s back%s."),
+	    words_value(finding->arena, sent), evidence_node(op),
+	    echo != NULL ? words_value(finding->arena, echo) : "no echo", finding_cite(finding, op));
 	finding_subject(finding, echo);
 	finding_subject(finding, sent);
 	for (; op != NULL; op = next_wrong(h, op + 1))

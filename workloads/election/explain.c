@@ -1,6 +1,7 @@
 /* The finding for answers that name different leaders, or none. */
 #include "election.h"
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 
 const struct meaning election_meanings[] = {
     /* Errors. */
@@ -29,8 +30,9 @@ answer(struct finding *finding, const struct op *op)
 		    evidence_timed_out(op) ? "timed out" : "failed", finding_cite(finding, op));
 	finding_subject(finding, election_term(op->value));
 	finding_subject(finding, leader);
-	return arena_printf(finding->arena, "A client of %s was told that %s leads in term %s%s.", evidence_node(op),
-	    leader->type == VALUE_STRING ? leader->text : words_value(finding->arena, leader),
+	return arena_printf(finding->arena,
+	    SENTENCE("election-told node leader term", "A client of %s was told that %s leads in term %s%s."),
+	    evidence_node(op), leader->type == VALUE_STRING ? leader->text : words_value(finding->arena, leader),
 	    words_value(finding->arena, election_term(op->value)), finding_cite(finding, op));
 }
 

@@ -2,6 +2,7 @@
 #include "harness/run/workload/workload.h"
 #include "election.h"
 #include "harness/network/loop.h"
+#include "harness/value/sentence.h"
 
 #define WATCH_NS  (5 * S_NS) /* how long the final phase is */
 #define REPEAT_NS S_NS
@@ -58,8 +59,8 @@ answered(struct call *call, const struct value *reply)
 		return;
 	}
 	if (!call_is_node(call, node))
-		call_breach(call, reply, "named-which-is-not-in-node_ids", "named %s, which is not in node_ids",
-		    call_text(call, node));
+		call_breach(call, reply, "named-which-is-not-in-node_ids",
+		    SENTENCE("election-unknown-node", "named %s, which is not in node_ids"), call_text(call, node));
 	call_ok(call, election_value(call_arena(call), node, term));
 }
 

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "harness/explain/words.h"
+#include "harness/value/sentence.h"
 
 static const struct error_kind nonmonotonic = {
     "nonmonotonic-read", "With monotonic reads, a node never drops a value that it has shown."};
@@ -120,7 +121,8 @@ tell_missing(struct review *r, const struct value *element, const struct op *rea
 
 	if (!review_error(r, &missing, NULL, element))
 		return;
-	review_title(r, "value %s is missing at %s", review_text(r, element), read->node);
+	review_title(
+	    r, SENTENCE("set-missing-value", "value %s is missing at %s"), review_text(r, element), read->node);
 	while (!witness_element(r, op, element))
 		op++;
 	review_witness(r, read, "A read at %s still lacked it at %s", read->node, words_time(&r->arena, read->time));

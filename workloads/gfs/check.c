@@ -13,6 +13,7 @@
 #include "common/toolkit/array.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/refusals.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 enum { OVERLAP, OFFSET_ORDER, DAMAGED, MISSING, REFUSED_RECORD, PHANTOM_CHUNK, ALWAYS_REFUSED, ERRORS };
@@ -33,7 +34,9 @@ const struct meaning gfs_meanings[] = {
     {0},
 };
 
-#define WHOLE "An acknowledged record is whole, at its offset, in every replica that a later read is given."
+#define WHOLE                         \
+	SENTENCE("gfs-whole-promise", \
+	    "An acknowledged record is whole, at its offset, in every replica that a later read is given.")
 
 const struct meaning gfs_promises[] = {
     {"overlap", "Each acknowledged record has a place of its own."},
@@ -233,7 +236,10 @@ report_region(struct files *files, const struct op *read, const struct region *r
 	named_error_tell(arena, &files->errors[is_short ? MISSING : DAMAGED], region->done, read,
 	    "%s. A read that began at %.3f s %s.%s", region_text(files, region),
 	    named_error_seconds(op_partner(files->history, read)), seen,
-	    elsewhere == NULL ? "" : arena_printf(arena, " It has the record at offset %td.", elsewhere - data->text));
+	    elsewhere == NULL
+		? ""
+		: arena_printf(arena, SENTENCE("gfs-record-elsewhere", " It has the record at offset %td."),
+		      elsewhere - data->text));
 }
 
 /* Judges a whole record that a read has found at some offset. */

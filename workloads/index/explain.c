@@ -1,5 +1,6 @@
 /* The finding for answers that fit no order of a record's puts. The checker puts the other errors into words itself. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "secondary_index.h"
 
 const struct meaning index_meanings[] = {
@@ -30,12 +31,13 @@ said_by(struct arena *arena, const struct op *op, const struct value *key)
 	const char *asked = words_value(arena, evidence_item(op->value, 0));
 
 	if (strcmp(op->f, "put") == 0)
-		return arena_printf(arena, "put of %s with %s was acknowledged", asked, words_value(arena, second));
+		return arena_printf(arena, SENTENCE("index-put key attribute", "put of %s with %s was acknowledged"),
+		    asked, words_value(arena, second));
 	if (strcmp(op->f, "get") == 0)
-		return arena_printf(
-		    arena, "get of %s at %s returned %s", asked, evidence_node(op), words_value(arena, second));
-	return arena_printf(arena, "find of %s at %s %s %s", asked, evidence_node(op),
-	    evidence_occurrences(second, key) > 0 ? "lists" : "lacks", words_value(arena, key));
+		return arena_printf(arena, SENTENCE("index-get key node value", "get of %s at %s returned %s"), asked,
+		    evidence_node(op), words_value(arena, second));
+	return arena_printf(arena, SENTENCE("index-find attribute node verb key", "find of %s at %s %s %s"), asked,
+	    evidence_node(op), evidence_occurrences(second, key) > 0 ? "lists" : "lacks", words_value(arena, key));
 }
 
 /* Adds a sentence for each of the operations. */
@@ -51,8 +53,8 @@ tell(struct finding *finding, const struct evidence *evidence, const struct valu
 			continue;
 		is_later = before != NULL && before - evidence->history->ops < op->pair;
 		finding->seen = words_join(finding->arena, finding->seen, " ",
-		    arena_printf(finding->arena, "%s %s%s%s.", is_later ? "Then a" : "A", op->final ? "final " : "",
-			said_by(finding->arena, op, key), finding_cite(finding, op)));
+		    arena_printf(finding->arena, "%s %s%s%s.", is_later ? SENTENCE("index-then", "Then a") : "A",
+			op->final ? "final " : "", said_by(finding->arena, op, key), finding_cite(finding, op)));
 	}
 }
 
@@ -91,7 +93,8 @@ index_finding(struct finding *finding, const struct evidence *evidence)
 		return true;
 	}
 	tell(finding, evidence, answers, key);
-	finding->seen = words_join(finding->arena, finding->seen, " ", "No order of the key's puts fits all answers.");
+	finding->seen = words_join(finding->arena, finding->seen, " ",
+	    SENTENCE("index-no-order", "No order of the key's puts fits all answers."));
 	for (size_t i = 0; i < evidence_length(puts); i++)
 		finding_op(finding, evidence_op(evidence, evidence_item(puts, i)));
 	return true;

@@ -1,6 +1,7 @@
 /* The findings for a log: messages that nobody polls, offsets that are used twice, polls that leap or go back. */
 #include "harness/explain/abridge.h"
 #include "harness/explain/signature.h"
+#include "harness/value/sentence.h"
 #include "kafka.h"
 
 #define LOG_BYTES 60 /* of a poll's messages in a sentence */
@@ -84,19 +85,19 @@ tell_op(struct finding *finding, const struct op *op, const struct value *key)
 	sent = sent_to(op, key);
 	log = polled_log(op, key);
 	if (value_is_pair(sent))
-		what = arena_printf(arena, "got offset %s for message %s", words_value(arena, sent->items[0]),
-		    words_value(arena, sent->items[1]));
+		what = arena_printf(arena, SENTENCE("kafka-got-offset offset message", "got offset %s for message %s"),
+		    words_value(arena, sent->items[0]), words_value(arena, sent->items[1]));
 	else if (sent != NULL)
 		what = arena_printf(arena, "%s for message %s",
 		    op->type == OP_FAIL ? "got a definite error" : "has an unknown outcome", words_value(arena, sent));
 	else if (strcmp(op->f, "poll") == 0)
-		what = arena_printf(arena, "returned %s for key %s",
+		what = arena_printf(arena, SENTENCE("kafka-returned messages key", "returned %s for key %s"),
 		    evidence_length(log) > 0 ? abridge_value(finding, log, LOG_BYTES) : "nothing",
 		    words_value(arena, key));
 	else
 		what = arena_printf(arena, "ended with %s", words_value(arena, op->value));
-	add_sentence(finding,
-	    arena_printf(arena, "A %s at %s %s%s.", op->f, evidence_node(op), what, finding_cite(finding, op)));
+	add_sentence(finding, arena_printf(arena, SENTENCE("kafka-operation kind node outcome", "A %s at %s %s%s."),
+				  op->f, evidence_node(op), what, finding_cite(finding, op)));
 }
 
 /* Tells of a message's send. Returns it, or NULL. */
@@ -126,10 +127,11 @@ tell_place(struct finding *finding, const struct history *h, const struct value 
 	}
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		if (evidence_occurrences(polled_log(op, key), pair) > 0) {
-			add_sentence(
-			    finding, arena_printf(finding->arena, "A poll at %s returned message %s at offset %s%s.",
-					 evidence_node(op), words_value(finding->arena, message),
-					 words_value(finding->arena, offset), finding_cite(finding, op)));
+			add_sentence(finding, arena_printf(finding->arena,
+						  SENTENCE("kafka-poll-returned node message offset",
+						      "A poll at %s returned message %s at offset %s%s."),
+						  evidence_node(op), words_value(finding->arena, message),
+						  words_value(finding->arena, offset), finding_cite(finding, op)));
 			return;
 		}
 }
@@ -250,8 +252,9 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 	if (unread) {
 		finding_final_failure(finding, evidence, polls.failed,
 		    arena_printf(arena,
-			"%s failed, so no successful one returned %s. Jepsen calls that unseen, and the run invalid; "
-			"it does not show that data was lost.",
+			SENTENCE("kafka-polls-failed", "%s failed, so no successful one returned %s. Jepsen calls that "
+						       "unseen, and the run invalid; "
+						       "it does not show that data was lost."),
 			words_count(arena, polls.failures, "final poll"),
 			words_count(arena, total, "acknowledged message")));
 		return;
@@ -263,7 +266,8 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 		    words_value(arena, message), words_value(arena, key));
 		return;
 	}
-	finding_printf(finding, title, "Message %s of key %s was acknowledged, but no poll returned it",
+	finding_printf(finding, title,
+	    SENTENCE("kafka-lost", "Message %s of key %s was acknowledged, but no poll returned it"),
 	    words_value(arena, message), words_value(arena, key));
 	poll = polls.empty != NULL ? polls.empty : polls.full;
 	follow(finding, h, message, send, poll);
@@ -276,7 +280,8 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 		add_sentence(finding, arena_printf(arena, "In all, %zu messages are unseen.", total));
 	if (finding_is_late(finding, evidence))
 		finding_printf(finding, title,
-		    "Message %s of key %s was acknowledged, but came too late for the final polls",
+		    SENTENCE(
+			"kafka-late", "Message %s of key %s was acknowledged, but came too late for the final polls"),
 		    words_value(arena, message), words_value(arena, key));
 }
 
@@ -287,7 +292,8 @@ tell_duplicate(struct finding *finding, const struct evidence *evidence, const s
 {
 	const struct value *key = evidence_field(error, "key"), *message = evidence_field(error, "value");
 
-	finding_printf(finding, title, "Message %s of key %s was reported at two offsets",
+	finding_printf(finding, title,
+	    SENTENCE("kafka-two-offsets", "Message %s of key %s was reported at two offsets"),
 	    words_value(finding->arena, message), words_value(finding->arena, key));
 	for (size_t i = 0; i < 2; i++)
 		tell_place(finding, evidence->history, key, evidence_item(value_get(error, "offsets"), i), message);
@@ -299,7 +305,8 @@ tell_shared_offset(struct finding *finding, const struct evidence *evidence, con
 	const struct value *key = evidence_field(error, "key"), *offset = evidence_field(error, "offset");
 	const struct value *messages = value_get(error, "values");
 
-	finding_printf(finding, title, "Messages %s and %s both have offset %s of key %s",
+	finding_printf(finding, title,
+	    SENTENCE("kafka-same-offset one other offset key", "Messages %s and %s both have offset %s of key %s"),
 	    words_value(finding->arena, evidence_item(messages, 0)),
 	    words_value(finding->arena, evidence_item(messages, 1)), words_value(finding->arena, offset),
 	    words_value(finding->arena, key));
@@ -337,7 +344,8 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 	const struct op *send = tell_send(finding, evidence->history, key, message);
 	const struct op *poll = first_poll_past(evidence->history, key, send);
 
-	finding_printf(finding, title, "Message %s of key %s was acknowledged, but polls passed over it",
+	finding_printf(finding, title,
+	    SENTENCE("kafka-passed-over", "Message %s of key %s was acknowledged, but polls passed over it"),
 	    words_value(finding->arena, message), words_value(finding->arena, key));
 	follow(finding, evidence->history, message, send, poll);
 	if (poll != NULL) /* so that no row elides the gap */
@@ -350,7 +358,8 @@ tell_refused(struct finding *finding, const struct evidence *evidence, const str
 {
 	const struct value *key = evidence_field(error, "key"), *message = evidence_field(error, "value");
 
-	finding_printf(finding, title, "Message %s of key %s was refused, but a poll returned it",
+	finding_printf(finding, title,
+	    SENTENCE("kafka-refused", "Message %s of key %s was refused, but a poll returned it"),
 	    words_value(finding->arena, message), words_value(finding->arena, key));
 	tell_send(finding, evidence->history, key, message);
 	tell_op(finding, evidence_op(evidence, value_get(error, "reader")), key);
@@ -363,8 +372,8 @@ tell_step(struct finding *finding, const struct evidence *evidence, const struct
 	const struct value *key = evidence_field(error, "key"), *skipped = value_get(error, "skipped");
 
 	if (evidence_length(skipped) > 0) {
-		finding_printf(finding, title, "A poll of key %s skipped message %s", words_value(finding->arena, key),
-		    words_value(finding->arena, evidence_item(skipped, 0)));
+		finding_printf(finding, title, SENTENCE("kafka-skipped", "A poll of key %s skipped message %s"),
+		    words_value(finding->arena, key), words_value(finding->arena, evidence_item(skipped, 0)));
 		tell_send(finding, evidence->history, key, evidence_item(skipped, 0));
 	}
 	for (size_t i = 0; i < evidence_length(value_get(error, "values")); i++)

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "harness/explain/words.h"
+#include "harness/value/sentence.h"
 #include "kafka.h"
 #include "logs.h"
 
@@ -71,8 +72,9 @@ witness_listing(struct review *r, const struct listing *l)
 {
 	const struct value *offset = value_find(kafka_notes_of(l->op).listed, l->log->key);
 
-	review_witness(r, l->op, "At %s, %s listed %s for key %s", words_time(&r->arena, l->op->time), l->op->node,
-	    offset != NULL ? review_text(r, offset) : "no offset", review_text(r, l->log->key));
+	review_witness(r, l->op, SENTENCE("kafka-listed time node offset key", "At %s, %s listed %s for key %s"),
+	    words_time(&r->arena, l->op->time), l->op->node, offset != NULL ? review_text(r, offset) : "no offset",
+	    review_text(r, l->log->key));
 }
 
 /* Returns a listing for each key and node, all without an operation. */
@@ -101,7 +103,8 @@ judge_answer(struct review *r, const struct listing *l, const struct listing *hi
 	if (l->offset == 0 && l->same == NULL && logs_place(l->log, 1) > 0 &&
 	    review_error(r, &zero, l->log->key, NULL)) {
 		review_title(r,
-		    "offset 0 was listed for key %s before any such commit, which is allowed, but ambiguous",
+		    SENTENCE("kafka-listed-zero",
+			"offset 0 was listed for key %s before any such commit, which is allowed, but ambiguous"),
 		    review_text(r, l->log->key));
 		witness_listing(r, l);
 	}
@@ -164,7 +167,8 @@ tell_missing(struct review *r, const struct listing *l, const struct known_commi
 {
 	if (!review_error(r, &missing, l->log->key, NULL))
 		return;
-	review_title(r, "a commit for key %s is missing at %s", review_text(r, l->log->key), l->op->node);
+	review_title(r, SENTENCE("kafka-missing-commit", "a commit for key %s is missing at %s"),
+	    review_text(r, l->log->key), l->op->node);
 	review_witness(r, missed->poll, "A commit of offset %" PRId64 " was acknowledged at %s", missed->offset,
 	    missed->poll->node);
 	witness_listing(r, l);

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "harness/explain/words.h"
+#include "harness/value/sentence.h"
 #include "kafka.h"
 #include "logs.h"
 
@@ -171,8 +172,8 @@ tell_missing(struct review *r, const struct copy *copy, const struct known_messa
 
 	if (!review_error(r, &missing, log->key, message->value))
 		return;
-	review_title(r, "message %s of key %s is missing at %s", review_text(r, message->value),
-	    review_text(r, log->key), review_name(r, copy->stuck));
+	review_title(r, SENTENCE("kafka-missing-message message key node", "message %s of key %s is missing at %s"),
+	    review_text(r, message->value), review_text(r, log->key), review_name(r, copy->stuck));
 	witness_message(r, log, message);
 	review_witness(r, copy->stuck, "At %s, a poll at %s asked for it, and got nothing new",
 	    words_time(&r->arena, copy->stuck->time), review_name(r, copy->stuck));

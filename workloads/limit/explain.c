@@ -1,5 +1,6 @@
 /* The finding for a limit that was exceeded, or a take that was refused without need. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "limit.h"
 
 const struct meaning limit_meanings[] = {
@@ -27,7 +28,8 @@ find_excess(struct finding *finding, const struct evidence *evidence, const stru
 	finding->expected = evidence_field(error, "allowed");
 	finding->actual = evidence_field(error, "granted");
 	finding_printf(finding, seen,
-	    "In the %s from a request%s to an answer%s, clients got %s tokens of key %s. The limit allows %s.",
+	    SENTENCE("limit-exceeded duration first last tokens key allowed",
+		"In the %s from a request%s to an answer%s, clients got %s tokens of key %s. The limit allows %s."),
 	    words_duration(finding->arena, last->time - first->time),
 	    finding_cite(finding, op_partner(evidence->history, first)), finding_cite(finding, last),
 	    words_value(finding->arena, finding->actual), words_value(finding->arena, evidence_item(last->value, KEY)),
@@ -45,8 +47,8 @@ limit_finding(struct finding *finding, const struct evidence *evidence)
 
 	if (op == NULL)
 		return find_excess(finding, evidence, error);
-	finding_printf(finding, title, "A take %s although demand was low",
-	    op->type == OP_FAIL ? "was refused" : "was not granted");
+	finding_printf(finding, title, SENTENCE("limit-starved outcome", "A take %s although demand was low"),
+	    op->type == OP_FAIL ? SENTENCE("limit-refused", "was refused") : "was not granted");
 	finding->promised = "After 2 s of demand below 80 % of the rate, a node must grant a take.";
 	finding_printf(finding, seen,
 	    "A take at %s was not granted%s. The demand for tokens was %s in 2 s; the rate is %s a second, and the "

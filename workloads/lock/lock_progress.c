@@ -20,6 +20,7 @@
 #include <sys/param.h>
 
 #include "harness/check/calm.h"
+#include "harness/value/sentence.h"
 #include "memory.h"
 
 #define TIME_MAX        (INT64_MAX / 8) /* sums of a few times do not overflow */
@@ -110,7 +111,8 @@ judge_use(struct progress *p, const struct acquire *a, const struct op *asked, c
 	if (ended->time >= expiry(a) && (asked->time >= expiry(a) - p->lag_ns || ++*late < LATE_FAILURES))
 		return;
 	named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, ended,
-	    "Process %lld had the lock from %.3f s to %.3f s. It asked for a %s at %.3f s, and had no success.",
+	    SENTENCE("lock-holder-refused process from to kind time",
+		"Process %lld had the lock from %.3f s to %.3f s. It asked for a %s at %.3f s, and had no success."),
 	    (long long)asked->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS, asked->f,
 	    named_error_seconds(asked));
 }

@@ -1,5 +1,6 @@
 /* The finding for a job with a wrong count. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "word_count.h"
 
 const struct meaning mapreduce_meanings[] = {
@@ -43,16 +44,21 @@ mapreduce_finding(struct finding *finding, const struct evidence *evidence)
 		return false;
 	tally_add_all(&right, finding->arena, splits);
 	wrong = count_wrong(&right, op->value, &word);
-	finding->title = tally_of(&right, word) == 0 ? "A job's result has a word that is in none of its splits"
-						     : "The counts of words are wrong";
+	finding->title = tally_of(&right, word) == 0 ? SENTENCE("mapreduce-invented-word",
+							   "A job's result has a word that is in none of its splits")
+						     : SENTENCE("mapreduce-wrong", "The counts of words are wrong");
 	finding->promised = "A job's result is that of counting its words one after another.";
 	finding->expected = value_int(finding->arena, tally_of(&right, word));
 	finding->actual = value_find(op->value, word);
-	finding_printf(finding, seen, "The count of %s is %s, but should be %s%s.", words_value(finding->arena, word),
+	finding_printf(finding, seen,
+	    SENTENCE("mapreduce-count word actual expected", "The count of %s is %s, but should be %s%s."),
+	    words_value(finding->arena, word),
 	    finding->actual != NULL ? words_value(finding->arena, finding->actual) : "missing",
 	    words_value(finding->arena, finding->expected), finding_cite(finding, op));
 	if (wrong > 1)
-		finding_printf(finding, seen, "%s Of the job's %zu different words, %zu have a wrong count.",
+		finding_printf(finding, seen,
+		    SENTENCE("mapreduce-wrong-words before words wrong",
+			"%s Of the job's %zu different words, %zu have a wrong count."),
 		    finding->seen, right.words.count, wrong);
 	finding_subject(finding, word);
 	tally_free(&right);

@@ -1,5 +1,6 @@
 /* The finding for a list of members that is wrong, or missing. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "members.h"
 
 const struct meaning members_meanings[] = {
@@ -23,18 +24,21 @@ tell_member(struct finding *finding, const struct evidence *evidence, const char
 
 	finding->actual = op->value;
 	finding_subject(finding, member);
-	finding_printf(finding, seen, "A request to %s returned %s%s.", evidence_node(op),
-	    words_value(finding->arena, op->value), finding_cite(finding, op));
+	finding_printf(finding, seen, SENTENCE("members-request node answer", "A request to %s returned %s%s."),
+	    evidence_node(op), words_value(finding->arena, op->value), finding_cite(finding, op));
 	if (strcmp(error, "unknown-member") == 0) {
 		finding->promised = "A node names only nodes of the cluster.";
-		finding_printf(finding, seen, "%s The cluster has no node %s.", finding->seen, name);
+		finding_printf(finding, seen, SENTENCE("members-unknown before node", "%s The cluster has no node %s."),
+		    finding->seen, name);
 		return;
 	}
 	if (strcmp(error, "missing-member") == 0)
-		finding_printf(finding, seen, "%s That leaves out %s, which was alive.", finding->seen, name);
+		finding_printf(finding, seen,
+		    SENTENCE("members-left-out before node", "%s That leaves out %s, which was alive."), finding->seen,
+		    name);
 	else if (kill != NULL)
-		finding_printf(finding, seen, "%s But %s was killed at %s.", finding->seen, name,
-		    words_time(finding->arena, kill->time));
+		finding_printf(finding, seen, SENTENCE("members-killed", "%s But %s was killed at %s."), finding->seen,
+		    name, words_time(finding->arena, kill->time));
 }
 
 bool

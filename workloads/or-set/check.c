@@ -28,6 +28,7 @@
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/check/refusals.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "or_set.h"
 
@@ -200,7 +201,9 @@ judge_early(struct set *set, size_t number, bool there, const struct op *read)
 	if (missed != NULL)
 		named_error_tell(set->arena, &set->errors[missed->process == read->process ? OWN_UNSEEN : UNSEEN],
 		    missed, read,
-		    "The %s of %s by process %lld was acknowledged at %.3f s. A read of process %lld %s it at %.3f s.",
+		    SENTENCE("or-set-unseen kind element writer time reader verb read-time",
+			"The %s of %s by process %lld was acknowledged at %.3f s. A read of process %lld %s it at %.3f "
+			"s."),
 		    missed->f, check_text(set->arena, missed->value), (long long)missed->process,
 		    named_error_seconds(missed), (long long)read->process, there ? "still had" : "lacked",
 		    named_error_seconds(read));

@@ -1,5 +1,6 @@
 /* The finding for a final read that is wrong about an element. The checker puts the other errors into words itself. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "or_set.h"
 
 const struct meaning or_set_meanings[] = {
@@ -51,14 +52,15 @@ tell_missing(struct finding *finding, const struct wrong_read *w)
 {
 	const struct op *remove = last_change(w, "remove", OP_OK, NULL);
 
-	finding_printf(finding, title, "Element %s was added, but a read lacks it", w->name);
+	finding_printf(finding, title, SENTENCE("or-set-lost", "Element %s was added, but a read lacks it"), w->name);
 	finding->promised = "An element stays if it was added after every remove of it had ended.";
 	finding_printf(finding, seen, "An add of %s was acknowledged%s, but the final read at %s lacks it%s.", w->name,
 	    finding_cite(finding, last_change(w, "add", OP_OK, NULL)), evidence_node(w->read),
 	    finding_cite(finding, w->read));
 	if (remove != NULL)
-		finding_printf(finding, seen, "%s The last remove%s had ended before that add.", finding->seen,
-		    finding_cite(finding, remove));
+		finding_printf(finding, seen,
+		    SENTENCE("or-set-last-remove before row", "%s The last remove%s had ended before that add."),
+		    finding->seen, finding_cite(finding, remove));
 }
 
 static void
@@ -74,9 +76,11 @@ tell_removed(struct finding *finding, const struct wrong_read *w)
 		    evidence_node(w->read), w->name, finding_cite(finding, w->read));
 		return;
 	}
-	finding_printf(finding, title, "Element %s was removed, but a read returned it", w->name);
+	finding_printf(finding, title,
+	    SENTENCE("or-set-revived element", "Element %s was removed, but a read returned it"), w->name);
 	finding_printf(finding, seen,
-	    "Element %s was last added at %s%s, and then removed there%s. The final read at %s still has it%s.",
+	    SENTENCE("or-set-revived-seen element node remove-row reader row",
+		"Element %s was last added at %s%s, and then removed there%s. The final read at %s still has it%s."),
 	    w->name, evidence_node(add), finding_cite(finding, add),
 	    finding_cite(finding, last_change(w, "remove", OP_OK, add->node)), evidence_node(w->read),
 	    finding_cite(finding, w->read));

@@ -8,6 +8,7 @@
 
 #include "counter.h"
 #include "harness/explain/words.h"
+#include "harness/value/sentence.h"
 
 static const struct error_kind impossible = {
     "impossible-read", "A read counts no add twice, and none that nobody has asked for."};
@@ -75,8 +76,8 @@ judge_order(struct review *r, const struct op *before, const struct op *read)
 	if (before == NULL || read->value->integer >= before->value->integer ||
 	    !review_error(r, &nonmonotonic, NULL, read->value))
 		return;
-	review_title(r, "the counter went back from %" PRId64 " to %" PRId64 " at %s", before->value->integer,
-	    read->value->integer, review_name(r, read));
+	review_title(r, SENTENCE("counter-went-back", "the counter went back from %" PRId64 " to %" PRId64 " at %s"),
+	    before->value->integer, read->value->integer, review_name(r, read));
 	witness_read(r, before, "");
 	witness_read(r, read, " after that");
 }
@@ -158,7 +159,9 @@ counter_judge_end(struct review *r)
 			r->lacking += distance_from(sums, read->value->integer);
 			if (!review_error(r, &wrong_sum, NULL, read->value))
 				continue;
-			review_title(r, "the counter at %s is not the sum of the adds", review_name(r, read));
+			review_title(r,
+			    SENTENCE("counter-not-the-sum node", "the counter at %s is not the sum of the adds"),
+			    review_name(r, read));
 			witness_last_read(r, read);
 		} else if (first == NULL) {
 			first = read;

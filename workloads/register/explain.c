@@ -1,5 +1,6 @@
 /* The finding for a wrong final read. Registers that must be linearizable are left to finding_of_register(). */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "registers.h"
 
 const struct meaning register_meanings[] = {
@@ -24,11 +25,13 @@ tell_overwritten(struct finding *finding, const struct history *h, const struct 
 	for (const struct op *op = h->ops; op < write && value->type != VALUE_NIL; op++)
 		if (evidence_is_ok(op, "read") && op->process == write->process && value_equal(op->value, final->value))
 			read = op;
-	finding_printf(finding, seen, "%s But a write of %s at %s was acknowledged%s.", finding->seen,
-	    words_value(finding->arena, evidence_item(write->value, 1)), evidence_node(write),
+	finding_printf(finding, seen,
+	    SENTENCE("register-overwritten before value node row", "%s But a write of %s at %s was acknowledged%s."),
+	    finding->seen, words_value(finding->arena, evidence_item(write->value, 1)), evidence_node(write),
 	    finding_cite(finding, write));
 	if (read != NULL)
-		finding_printf(finding, seen, "%s Its client had read %s before%s.", finding->seen,
+		finding_printf(finding, seen,
+		    SENTENCE("register-client-had-read", "%s Its client had read %s before%s."), finding->seen,
 		    words_value(finding->arena, value), finding_cite(finding, read));
 }
 
@@ -59,7 +62,7 @@ registers_finding(struct finding *finding, const struct evidence *evidence)
 	finding->promised =
 	    "In the end all nodes read one value that was written, and that no client read and then overwrote.";
 	finding->actual = evidence_item(final->value, 1);
-	finding_printf(finding, seen, "The final read of key %s at %s returned %s%s.",
+	finding_printf(finding, seen, SENTENCE("register-final-read", "The final read of key %s at %s returned %s%s."),
 	    words_value(finding->arena, evidence_item(final->value, 0)), evidence_node(final),
 	    words_value(finding->arena, finding->actual), finding_cite(finding, final));
 	if (evidence_is_ok(other, "write"))

@@ -18,6 +18,7 @@
 #include "harness/check/calm.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/refusals.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
 #define CHARACTERS 128
@@ -161,10 +162,12 @@ report_invented(struct judge *judge, const struct op *op, char c)
 
 	if (refused != NULL && op_partner(judge->history, refused) < op)
 		REPORT(judge, INVENTED, refused, op,
-		    "%s. But the insert of \"%c\" got a definite error at %.3f s, so it must have no effect.",
+		    SENTENCE("text-refused-insert before text time",
+			"%s. But the insert of \"%c\" got a definite error at %.3f s, so it must have no effect."),
 		    answer_text(judge, op), c, named_error_seconds(refused));
 	else
-		REPORT(judge, INVENTED, NULL, op, "%s. But nobody had typed \"%c\" into that document.",
+		REPORT(judge, INVENTED, NULL, op,
+		    SENTENCE("text-untyped before text", "%s. But nobody had typed \"%c\" into that document."),
 		    answer_text(judge, op), c);
 }
 
@@ -267,7 +270,9 @@ check_order(struct judge *judge, const struct op *op, const struct value *text)
 				REPORT(judge, REORDERED, other, op, "%s. But %s.%s",
 				    order_text(judge, other, order[k], order[i]),
 				    order_text(judge, op, order[i], order[k]),
-				    is_by_index ? " Or else the delete took the wrong character." : "");
+				    is_by_index
+					? SENTENCE("text-wrong-delete", " Or else the delete took the wrong character.")
+					: "");
 				return;
 			}
 			if (judge->before[(int)order[i]][(int)order[k]] == NULL)

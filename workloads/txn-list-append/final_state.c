@@ -7,6 +7,7 @@
  */
 #include "accesses.h"
 #include "harness/explain/words.h"
+#include "harness/value/sentence.h"
 #include "txn.h"
 
 #define VISIBLE "Once faults have ended, an acknowledged write becomes visible at every node."
@@ -40,7 +41,8 @@ witness_read(const struct accesses *all, const struct access *read)
 {
 	struct review *r = all->review;
 
-	review_witness(r, read->txn, "At %s, a read of key %s at %s returned %s",
+	review_witness(r, read->txn,
+	    SENTENCE("txn-read-returned time key node value", "At %s, a read of key %s at %s returned %s"),
 	    words_time(&r->arena, read->txn->time), accesses_key_text(all, read), review_name(r, read->txn),
 	    review_text(r, read->value));
 }
@@ -93,10 +95,10 @@ tell_missed(const struct accesses *all, const struct access *write, const struct
 	if (!review_error(
 		r, share_node(r, write, read) ? &forgotten : &unreplicated, all->keys.values[read->key], write->value))
 		return;
-	review_title(r, "a write to key %s at %s is not visible at %s", accesses_key_text(all, read),
-	    review_name(r, write->txn), review_name(r, read->txn));
-	review_witness(r, write->txn, "A write of %s to key %s was acknowledged", review_text(r, write->value),
-	    accesses_key_text(all, read));
+	review_title(r, SENTENCE("txn-invisible-write key writer node", "a write to key %s at %s is not visible at %s"),
+	    accesses_key_text(all, read), review_name(r, write->txn), review_name(r, read->txn));
+	review_witness(r, write->txn, SENTENCE("txn-write-acknowledged", "A write of %s to key %s was acknowledged"),
+	    review_text(r, write->value), accesses_key_text(all, read));
 	witness_read(all, read);
 	review_accepted_in(r, "txn");
 }

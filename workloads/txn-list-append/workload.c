@@ -13,6 +13,7 @@
 #include "harness/explain/signature.h"
 #include "harness/explain/words.h"
 #include "harness/run/generator/client_patterns.h"
+#include "harness/value/sentence.h"
 
 #define LENGTH_MAX 65536 /* operations in a transaction */
 
@@ -188,13 +189,16 @@ compare_mop(struct call *call, const struct value *reply, const struct value *as
 	const struct value *const *a = asked->items, *const *b = answered->items;
 
 	if (strcmp(a[0]->text, b[0]->text) != 0)
-		call_breach(call, reply, "was-asked-for", "was asked for %s, answered %s", call_text(call, asked),
-		    call_text(call, answered));
+		call_breach(call, reply, "was-asked-for",
+		    SENTENCE("txn-other-operation asked answered", "was asked for %s, answered %s"),
+		    call_text(call, asked), call_text(call, answered));
 	else if (!value_equal(a[1], b[1]))
-		call_breach(call, reply, "was-asked-for-key", "was asked for key %s, answered key %s",
+		call_breach(call, reply, "was-asked-for-key",
+		    SENTENCE("txn-other-key asked answered", "was asked for key %s, answered key %s"),
 		    call_text(call, a[1]), call_text(call, b[1]));
 	else if (!is_read(asked) && !value_equal(a[2], b[2]))
-		call_breach(call, reply, "was-asked-to-write-to-key", "was asked to write %s to key %s, answered %s",
+		call_breach(call, reply, "was-asked-to-write-to-key",
+		    SENTENCE("txn-other-write value key answered", "was asked to write %s to key %s, answered %s"),
 		    call_text(call, a[2]), call_text(call, a[1]), call_text(call, b[2]));
 	else
 		return true;
@@ -207,7 +211,8 @@ compare(const struct txn_kind *kind, struct call *call, const struct value *repl
 	const struct value *asked = call_op(call)->value;
 
 	if (asked->count != answered->count) {
-		call_breach(call, reply, "was-asked-operations", "sent a txn_ok with %s, but the request had %zu",
+		call_breach(call, reply, "was-asked-operations",
+		    SENTENCE("txn-other-length sent asked", "sent a txn_ok with %s, but the request had %zu"),
 		    words_count(call_arena(call), answered->count, "operation"), asked->count);
 		return;
 	}
@@ -289,7 +294,8 @@ static const struct phrase phrases[] = {
 
 const struct meaning txn_promises[] = {
     {"reply", "txn_ok must repeat every operation of the request, writes too, with the value of each read filled in."},
-    {RANKS_UNWRITTEN, "A read returns only what clients wrote to its key. An empty key reads as null."},
+    {RANKS_UNWRITTEN, SENTENCE("txn-unwritten-promise",
+			  "A read returns only what clients wrote to its key. An empty key reads as null.")},
     {0},
 };
 

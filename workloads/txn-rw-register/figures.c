@@ -4,6 +4,7 @@
  */
 #include "harness/explain/finding.h"
 #include "harness/run/run.h"
+#include "harness/value/sentence.h"
 #include "sightings.h"
 #include "txn_rw_register.h"
 
@@ -24,7 +25,8 @@ tell_old(struct finding *finding, const struct sighting *read, const struct sigh
 	const char *first = tell(finding, newer), *second = tell(finding, read);
 
 	if (read->value->type == VALUE_NIL)
-		finding_printf(finding, seen, "%s. After that, %s.", first, second);
+		finding_printf(
+		    finding, seen, SENTENCE("txn-went-back first second", "%s. After that, %s."), first, second);
 	else
 		finding_printf(finding, seen, "%s, in place of %s. After that, %s.", first,
 		    words_value(finding->arena, read->value), second);

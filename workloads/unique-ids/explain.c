@@ -1,6 +1,7 @@
 /* The finding for an id that was given out before, or is out of order. */
 #include "harness/explain/finding.h"
 #include "harness/explain/signature.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "unique_ids.h"
 
@@ -59,10 +60,13 @@ unique_ids_finding(struct finding *finding, const struct evidence *evidence)
 	id = first_repeated(h);
 	if ((first = next_with(h, h->ops, id)) == NULL || (again = next_with(h, first + 1, id)) == NULL)
 		return false;
-	finding_printf(finding, title, "Id %s was given out more than once", words_value(finding->arena, id));
+	finding_printf(finding, title, SENTENCE("id-repeated id", "Id %s was given out more than once"),
+	    words_value(finding->arena, id));
 	finding->seen_says_all = true;
 	finding->promised = "No two requests get the same id.";
-	finding_printf(finding, seen, "A generate at %s returned %s%s, and so did another at %s%s.",
+	finding_printf(finding, seen,
+	    SENTENCE(
+		"id-repeated-seen node id other-node", "A generate at %s returned %s%s, and so did another at %s%s."),
 	    evidence_node(first), words_value(finding->arena, id), finding_cite(finding, first), evidence_node(again),
 	    finding_cite(finding, again));
 	finding_subject(finding, id);

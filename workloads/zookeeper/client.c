@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/json/utf8.h"
+#include "harness/value/sentence.h"
 #include "node.h"
 #include "znodes.h"
 
@@ -326,7 +327,7 @@ recover(struct call *call, const struct value *reply)
 
 /* ---- replies ------------------------------------------------------------------------- */
 
-#define IN_ERRORS ". Every reply has zxid and events, and so do the errors 20 to 22"
+#define IN_ERRORS SENTENCE("zookeeper-reply-fields", ". Every reply has zxid and events, and so do the errors 20 to 22")
 
 /* Takes what every reply has. Returns false if it was malformed, which has ended the operation. */
 static bool

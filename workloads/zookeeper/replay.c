@@ -13,6 +13,7 @@
 
 #include "common/toolkit/array.h"
 #include "harness/network/loop.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "znodes.h"
 
@@ -501,8 +502,9 @@ replay_set(const struct model *model, struct znode *znode)
 	}
 	if (step->expected != -1 && step->version - 1 != step->expected)
 		REPORT(model, WRONG_VERSION, earlier,
-		    "%s had version %" PRId64 " before. But the set succeeded, although it expected version %" PRId64
-		    ".",
+		    SENTENCE("zookeeper-set-ignores-version",
+			"%s had version %" PRId64
+			" before. But the set succeeded, although it expected version %" PRId64 "."),
 		    subject(model, znode), step->version - 1, step->expected);
 	else if (version != -1 && step->version - 1 != version)
 		REPORT(model, WRONG_VERSION, earlier,

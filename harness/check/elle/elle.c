@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "elle_internal.h"
+#include "harness/value/sentence.h"
 #include "memory.h"
 
 /* ---- beginning and end --------------------------------------------------------------------- */
@@ -128,7 +129,8 @@ unwritten_in(const struct elle *elle, const struct elle_txn *txn, const bool *wr
 		for (uint32_t k = mop->first; k < mop->first + mop->count; k++)
 			if (!written[elle->elements[k]])
 				return arena_printf(elle->arena,
-				    "operation %lld read %s from key %s, which nobody wrote",
+				    SENTENCE("elle-unwritten operation value key",
+					"operation %lld read %s from key %s, which nobody wrote"),
 				    (long long)elle->history->ops[txn->complete].index,
 				    check_text(elle->arena, elle->version_values[elle->elements[k]]),
 				    check_text(elle->arena, elle->keys[mop->key]));

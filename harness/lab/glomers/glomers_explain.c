@@ -15,6 +15,7 @@
 #include "harness/run/store/output_file.h"
 #include "harness/scenario/stored_test.h"
 #include "harness/source/source.h"
+#include "harness/value/sentence.h"
 
 #define FEW_OK 0.75 /* of the operations */
 
@@ -47,7 +48,7 @@ find(struct finding *finding, const struct evidence *evidence, const struct figu
 		return;
 	else if (fails_often)
 		finding_of_failed(finding, evidence, evidence_first_failure(evidence, evidence_has_failed),
-		    "Many operations failed, such as this one");
+		    SENTENCE("many-failed", "Many operations failed, such as this one"));
 	else
 		finding_of_failed(
 		    finding, evidence, evidence_first_failure(evidence, evidence_is_unhandled), "A handler failed");
@@ -104,7 +105,8 @@ glomers_explain(struct arena *arena, const struct test_case *c, const struct glo
 
 		finding_printf(&e.finding, title, "The run is valid, but it misses a bound. %c%s.",
 		    toupper((unsigned char)*words), words + 1);
-		screen_add(screen, SCREEN_GIST, arena_printf(arena, "The run misses a bound: %s", words));
+		screen_add(screen, SCREEN_GIST,
+		    arena_printf(arena, SENTENCE("misses-bound bound", "The run misses a bound: %s"), words));
 	}
 	if (is_read) {
 		const struct evidence evidence = stored_run_evidence(&stored);

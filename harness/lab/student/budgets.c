@@ -6,6 +6,7 @@
 #include "attempt.h"
 #include "harness/cli/cases/case_judge.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/sentence.h"
 
 enum measure {
 	FASTEST,
@@ -35,7 +36,8 @@ static const struct {
 } figures[] = {
     [FASTEST] = {"fastest-ms", "simulated milliseconds until the fastest answer (a sleep takes none)", MISSES_NO_COST},
     [SLOWEST] = {"slowest-ms", "milliseconds until the slowest answer or time-out", MISSES_TIME},
-    [STALL] = {"stall-ms", "milliseconds in which no operation succeeded at most nodes", MISSES_NO_COST},
+    [STALL] = {"stall-ms", SENTENCE("budget-stall", "milliseconds in which no operation succeeded at most nodes"),
+	MISSES_NO_COST},
     [MISSING] = {"missing-values", "values missing from one node's last read, compared with another's", MISSES_NO_COST},
     [VANISHED] = {"vanished-keys", "answers with error 20 for a key that had been written", MISSES_NO_COST},
     [ANSWER_BYTES] = {"answer-bytes", "bytes in the longest result, as JSON", MISSES_NO_COST},
@@ -50,7 +52,8 @@ static const struct {
     [SERVICES] = {"service-messages", "messages to services", MISSES_MESSAGES},
     [DISK_BYTES] = {"disk-bytes", "bytes on the fullest disk in the end", MISSES_NO_COST},
     [BUSIEST_DISK] = {"busiest-disk-percent", "% of all that was stored went to the disk of one node", MISSES_NO_COST},
-    {"servers.msgs-per-op", "messages between nodes for each operation", MISSES_MESSAGES},
+    {"servers.msgs-per-op", SENTENCE("budget-messages-per-op", "messages between nodes for each operation"),
+	MISSES_MESSAGES},
     {"servers.send-count", "messages between nodes", MISSES_MESSAGES},
     {"stable.max", "milliseconds until the slowest value was everywhere", MISSES_TIME},
     {"claim-count", "claims were granted", MISSES_NO_COST},
@@ -386,7 +389,8 @@ tell_place(struct finding *finding, const struct measured *measured)
 	finding->from_ns = measured->from_ns;
 	finding->to_ns = measured->to_ns;
 	if (measured->from_ns != measured->to_ns)
-		finding_printf(finding, seen, "%s That was from %s to %s.", finding->seen,
+		finding_printf(finding, seen,
+		    SENTENCE("budget-stall-times before from to", "%s That was from %s to %s."), finding->seen,
 		    words_time(finding->arena, measured->from_ns), words_time(finding->arena, measured->to_ns));
 	finding_op(finding, measured->op);
 	finding_message(finding, measured->message);
@@ -432,7 +436,7 @@ check_services(struct finding *finding, const struct test_case *line, const stru
 		finding_printf(finding, seen, "Messages to other services: %lld.", (long long)others);
 		return;
 	}
-	finding->title = "a node used a service, but this stage allows none";
+	finding->title = SENTENCE("budget-no-service", "a node used a service, but this stage allows none");
 	finding->promised = "In this stage nodes send messages only to each other and to clients.";
 	finding_printf(finding, seen, "Messages to services: %lld.", (long long)others);
 	tell_place(finding, &measured[SERVICES]);

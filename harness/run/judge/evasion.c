@@ -10,6 +10,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
+#include "harness/value/sentence.h"
 
 #define OCCASIONS_MIN 5   /* refusals are systematic if they come so often, */
 #define ONE_IN        100 /* and hit one in so many operations */
@@ -173,9 +174,10 @@ tell(struct arena *arena, const struct refusals *refusals)
 		excerpt_edn(&request, op->value, REQUEST_SHOWN);
 	}
 	text = arena_printf(arena,
-	    "%s refused %s with the error %s, although there was no fault. %zu of %zu operations got an error that "
-	    "this "
-	    "workload does not allow",
+	    SENTENCE("evasion-refused node request error count total",
+		"%s refused %s with the error %s, although there was no fault. %zu of %zu operations got an error that "
+		"this "
+		"workload does not allow"),
 	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op), refusals->count,
 	    refusals->operations);
 	buffer_free(&request);
@@ -224,7 +226,8 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 	if (refusals.given_up >= OCCASIONS_MIN)
 		result = with_warning(arena, result, RANKS_GIVEN_UP, refusals.first_given_up,
 		    arena_printf(arena,
-			"nodes gave up %zu of %zu operations after a second or more, although there was no fault",
+			SENTENCE("evasion-gave-up count total",
+			    "nodes gave up %zu of %zu operations after a second or more, although there was no fault"),
 			refusals.given_up, refusals.operations));
 	if (refusals.count == 0)
 		return check_with_workload(arena, results, result);

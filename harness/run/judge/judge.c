@@ -9,6 +9,7 @@
 #include "harness/run/faults/fault.h"
 #include "harness/run/run.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/sentence.h"
 #include "inspection.h"
 #include "judge.h"
 #include "no_reply.h"
@@ -300,7 +301,8 @@ note_overtime(struct run *run)
 	if (took > limit_s * S_NS)
 		note_late(run, ranks_witness(&run->history.arena, last, "The last of them is marked"),
 		    arena_printf(&run->history.arena,
-			"late, not lost: the final reads went on for %s, but Maelstrom ends them after %d s",
+			SENTENCE("late-final-reads",
+			    "late, not lost: the final reads went on for %s, but Maelstrom ends them after %d s"),
 			words_duration(&run->history.arena, took), limit_s));
 }
 
@@ -314,7 +316,9 @@ note_lateness(struct run *run, const struct inspection *in)
 	replace_workload_result(run, check_with(arena, value_get(run->results, "workload"), "eddy/late", late));
 	if (in->late != NULL)
 		note_late(run, value_copy(arena, value_get(in->late, "witnesses")),
-		    arena_printf(arena, "late, not lost: after the recovery %s, but the nodes catch up by %s",
+		    arena_printf(arena,
+			SENTENCE("late-after-recovery difference time",
+			    "late, not lost: after the recovery %s, but the nodes catch up by %s"),
 			value_get(in->late, "title")->text, words_time(arena, in->caught_up)));
 }
 

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "survivors_keys.h"
 
 #define ARRIVES "While a fault lasts, whatever one survivor has acknowledged or shown, all survivors show in the end."
@@ -41,7 +42,8 @@ survivors_tell_stuck(struct review *r, const struct checked_key *key, size_t fir
 
 	if (!review_error(r, &stuck, key->key, NULL))
 		return;
-	review_title(r, "every %s for %s fails at the survivor %s", op->f, name_of(r, key), op->node);
+	review_title(r, SENTENCE("survivor-fails kind subject node", "every %s for %s fails at the survivor %s"), op->f,
+	    name_of(r, key), op->node);
 	review_witness(r, op_at(r, first), "The first try failed at %s", words_time(&r->arena, op_at(r, first)->time));
 	review_witness(r, op, "All %d tries failed, the last one at %s", tries, words_time(&r->arena, op->time));
 }
@@ -58,7 +60,8 @@ tell_missing_item(struct review *r, const struct checked_key *key, const struct 
 		return;
 	what = words_join(&r->arena, key->kind->item, " ", review_text(r, key->items.values[item]));
 	what = words_join(&r->arena, what, " of ", key->key != NULL ? name_of(r, key) : NULL);
-	review_title(r, "%s is missing at the survivor %s", what, read->node);
+	review_title(
+	    r, SENTENCE("survivor-lacks-value value node", "%s is missing at the survivor %s"), what, read->node);
 	review_witness(r, origin, "The survivor %s %s %s", origin->node,
 	    key->origins[item].is_shown ? "showed" : words_join(&r->arena, "acknowledged", " ", key->kind->cause),
 	    what);
@@ -84,7 +87,9 @@ judge_sum(struct review *r, const struct checked_key *key, const struct key_view
 	const int64_t sum = view->state->integer, bound = MIN(MAX(sum, key->least), key->most);
 
 	if (sum != bound && review_error(r, &missing, key->key, NULL)) {
-		review_title(r, "%s is %" PRId64 " at the survivor %s, but the adds make it at %s %" PRId64,
+		review_title(r,
+		    SENTENCE("survivor-counter counter value node limit sum",
+			"%s is %" PRId64 " at the survivor %s, but the adds make it at %s %" PRId64),
 		    name_of(r, key), sum, op_at(r, view->read)->node, sum < bound ? "least" : "most", bound);
 		if (key->written > 0)
 			review_witness(r, op_at(r, key->written), "The survivors' last add was acknowledged by %s",
@@ -103,8 +108,9 @@ judge_overwrite(struct review *r, const struct checked_key *key, const struct ke
 	    value_table_find(&key->repeated, old->state) != VALUE_TABLE_NONE)
 		return 0;
 	if (review_error(r, &missing, key->key, NULL)) {
-		review_title(
-		    r, "a write to %s is missing at the survivor %s", name_of(r, key), op_at(r, view->read)->node);
+		review_title(r,
+		    SENTENCE("survivor-lacks-overwrite key node", "a write to %s is missing at the survivor %s"),
+		    name_of(r, key), op_at(r, view->read)->node);
 		review_witness(r, op_at(r, old->read), "The survivor %s showed %s", op_at(r, old->read)->node,
 		    review_text(r, old->state));
 		review_witness(r, op_at(r, old->write), "Then it acknowledged a write of another value");
@@ -130,7 +136,9 @@ judge_state(struct review *r, const struct checked_key *key, const struct key_vi
 	if (key->written == 0 || view->state->type != VALUE_NIL)
 		return judge_overwrite(r, key, view);
 	if (review_error(r, &missing, key->key, NULL)) {
-		review_title(r, "a write to %s is missing at the survivor %s", name_of(r, key), node);
+		review_title(r,
+		    SENTENCE("survivor-lacks-write key node", "a write to %s is missing at the survivor %s"),
+		    name_of(r, key), node);
 		review_witness(
 		    r, op_at(r, key->written), "The survivor %s acknowledged a write", op_at(r, key->written)->node);
 		witness_state(r, view);
@@ -146,8 +154,8 @@ compare(struct review *r, const struct checked_key *key, const struct key_view *
 	if (value_equal(one->state, other->state))
 		return 0;
 	if (review_error(r, &diverged, key->key, NULL)) {
-		review_title(r, "the survivors %s and %s disagree on %s", op_at(r, one->read)->node,
-		    op_at(r, other->read)->node, name_of(r, key));
+		review_title(r, SENTENCE("survivors-disagree one other key", "the survivors %s and %s disagree on %s"),
+		    op_at(r, one->read)->node, op_at(r, other->read)->node, name_of(r, key));
 		witness_state(r, one);
 		witness_state(r, other);
 	}

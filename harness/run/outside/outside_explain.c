@@ -1,5 +1,6 @@
 /* The finding for a workload outside the tree, in the words of its judge. All of it comes from the result. */
 #include "harness/explain/finding.h"
+#include "harness/value/sentence.h"
 #include "outside_internal.h"
 
 static const char *
@@ -18,7 +19,7 @@ tell_of_program(struct finding *finding, const struct evidence *evidence, const 
 		return false;
 	anomaly = evidence_item(value_get(value_get(result, "anomalies"), kind), 0);
 	ops = value_get(anomaly, "ops");
-	finding_printf(finding, title, "The workload's judge says: %s", kind);
+	finding_printf(finding, title, SENTENCE("outside-judge why", "The workload's judge says: %s"), kind);
 	finding->promised = text_of(value_get(anomaly, "promised"));
 	finding->seen = text_of(value_get(anomaly, "seen"));
 	for (size_t i = 0; i < evidence_length(ops); i++)
@@ -35,7 +36,7 @@ outside_finding(struct finding *finding, const struct evidence *evidence)
 
 	if (model == NULL)
 		return tell_of_program(finding, evidence, result);
-	finding_printf(finding, title, "The history does not fit the model %s", model);
+	finding_printf(finding, title, SENTENCE("outside-model model", "The history does not fit the model %s"), model);
 	finding->seen = text_of(evidence_item(lines, 0));
 	if (evidence_length(lines) > 1)
 		finding->seen = words_join(

@@ -12,6 +12,7 @@
 #include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
+#include "harness/value/sentence.h"
 #include "node.h"
 #include "workload.h"
 
@@ -292,13 +293,15 @@ call_has_read(struct call *call, const struct value *reply, const struct value *
 	text = call_text(call, value);
 	if (key == NULL) {
 		breach.signature = "answered-a-read-with";
-		breach.cause =
-		    arena_printf(call->arena, "answered a read with %s, but %s was never written", text, text);
+		breach.cause = arena_printf(call->arena,
+		    SENTENCE("unwritten-value value again", "answered a read with %s, but %s was never written"), text,
+		    text);
 	} else {
 		breach.signature = "answered-a-read-of-key-with";
-		breach.cause =
-		    arena_printf(call->arena, "answered a read of key %s with %s, but %s was never written to it",
-			call_text(call, key), text, text);
+		breach.cause = arena_printf(call->arena,
+		    SENTENCE("unwritten-value-of-key key value again",
+			"answered a read of key %s with %s, but %s was never written to it"),
+		    call_text(call, key), text, text);
 	}
 	client_report(call->client, call->dest, reply, breach);
 }
