@@ -54,6 +54,15 @@ expect() {
 	return 1
 }
 
+# grep_sentences -E|-F PATTERN FILE: prints the lines that match, as grep does. The pattern may refer to sentences of
+# findings as <<NAME FACT=VALUE ...>> (tests/README.md), and so may those of says, says_text, has_line and lacks.
+grep_sentences() {
+	case $2 in
+	*'<<'[a-z]*'>>'*) "$project_root/tests/sentences/sentences.sh" grep "$@" ;;
+	*) grep -a "$1" -e "$2" "$3" ;;
+	esac
+}
+
 # says STATUS REGEX COMMAND...: the command must end with this status, and print a line that matches the extended
 # regular expression. Its output, with stderr, stays in the file $said, and is printed if it is not as expected.
 says() { says_with -E "$@"; }
@@ -65,7 +74,8 @@ says_text() { says_with -F "$@"; }
 says_with() (
 	says_syntax=$1 says_status=$2 says_pattern=$3 says_file=$(mktemp "$said.XXXXXX")
 	shift 3
-	expect "$says_status" "$@" >"$says_file" 2>&1 && grep -a -q "$says_syntax" -e "$says_pattern" "$says_file"
+	expect "$says_status" "$@" >"$says_file" 2>&1 &&
+		grep_sentences "$says_syntax" "$says_pattern" "$says_file" >/dev/null
 	says_status=$?
 	[ $says_status -eq 0 ] || { cat "$says_file" && echo "expected: $says_pattern"; }
 	mv "$says_file" "$said" && exit $says_status
@@ -80,10 +90,10 @@ unwrapped() (
 )
 
 # has_line REGEX [FILE]: a line of the file, or of $said, must match the extended regular expression.
-has_line() { grep -a -q -E -e "$1" "${2:-$said}" || { cat "${2:-$said}" && return 1; }; }
+has_line() { grep_sentences -E "$1" "${2:-$said}" >/dev/null || { cat "${2:-$said}" && return 1; }; }
 
 # lacks REGEX [FILE]: the file must be there, and no line may match.
-lacks() { expect 1 grep -a -E -e "$1" "${2:-$said}"; }
+lacks() { expect 1 grep_sentences -E "$1" "${2:-$said}"; }
 
 # answers_init COMMAND...: this node must answer an init message.
 answers_init() {

@@ -21,6 +21,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/scenario/scenario.h"
 #include "harness/search/sweep/sweep.h"
+#include "sentence_help.h"
 
 static char directory[64];
 
@@ -154,13 +155,6 @@ sweep(const char *text, const struct program *program, char *output, size_t size
 	kept(stdout, saved, output, size);
 	options_free(&line.options);
 	return status;
-}
-
-static inline void
-assert_shows(const char *output, const char *expected)
-{
-	if (strstr(output, expected) == NULL)
-		fail_msg("'%s' does not show '%s'", output, expected);
 }
 
 #endif

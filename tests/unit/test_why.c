@@ -18,118 +18,131 @@ static const struct {
 	const char *words; /* texts in their order, with a | between two */
 } planted[] = {
     {"-w broadcast --node broken:broadcast-forgetful --node-count 3 --rate 30 --time-limit 3",
-	"Value 7 was acknowledged, but is missing at n2|n0 broadcast {message: 7} broadcast_ok|places: [7], entries: "
+	"<<missing-value value=7 how=acknowledged node=n2>>|n0 broadcast {message: 7} broadcast_ok|places: [7], "
+	"entries: "
 	"[8], log: ["},
     {"-w broadcast --node broken:broadcast-once --node-count 5 --rate 40 --time-limit 8 --nemesis partition "
      "--nemesis-interval 1",
-	"missing at n0|n3 -> n0,n4 pass {message: 0} lost (partition)|17.999 s c14 -> n0 read read_ok {messages: [1,"},
+	"<<missing-value node=n0>>|n3 -> n0,n4 pass {message: 0} lost (partition)|17.999 s c14 -> n0 read read_ok "
+	"{messages: [1,"},
     {"-w g-set --node broken:g-set-once --node-count 5 --rate 20 --time-limit 6 --nemesis partition --nemesis-interval "
      "1",
-	"missing at n3|0.113 s n4 -> n2,n3 delta {element: 1} lost (partition)"},
+	"<<missing-value node=n3>>|0.113 s n4 -> n2,n3 delta {element: 1} lost (partition)"},
     {"-w g-set --node broken:g-set-overwrites --node-count 3 --rate 30 --time-limit 3",
-	"the final read at n2 lacks it|n2 add {element: 0} add_ok|n0 -> n2 merge {elements: [1]}"},
+	"<<missing-value-seen read=final node=n2>>|n2 add {element: 0} add_ok|n0 -> n2 merge {elements: [1]}"},
     {"-w causal --node broken:causal-arrival --node-count 3 --rate 50 --time-limit 3 --latency 50 --latency-dist "
      "exponential",
-	"A read at n2 returned 46 before 43|share {post: 43}|reaches n2 at 1.406 s|share {post: 46}|reaches n2 at "
+	"<<causal-early-answer node=n2 first=46 relation=before second=43>>|share {post: 43}|reaches n2 at 1.406 "
+	"s|share {post: 46}|reaches n2 at "
 	"1.396 s"},
     {"-w causal --node causal-vector --node-count 3 --rate 50 --time-limit 3 --latency 50 --consistency-models prefix",
-	"a read at n2 has post 3|n2 post {post: 3,|entries: [[2,[2,0,1]]], log: [|]} (caused by row 7; arrives at"},
+	"<<causal-other-order-seen other-node=n2 other-post=3...>>|n2 post {post: 3,|entries: [[2,[2,0,1]]], log: [|]} "
+	"(caused by "
+	"row 7; arrives at"},
     {"-w or-set --node broken:or-set-revives --node-count 3 --rate 30 --time-limit 4",
-	"The final read at n1 still has it|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
+	"<<or-set-revived-seen reader=n1>>|n0 remove {element: 6} remove_ok|n2 -> n0,n1 elements {|\"6\": 6"},
     {"-w or-set --node broken:g-set-once --time-limit 10 --nemesis partition --nemesis-interval 2",
-	"was added, but a read lacks it|n5 -> |delta {element: |lost (partition)"},
+	"<<or-set-lost>>|n5 -> |delta {element: |lost (partition)"},
     {"-w or-set --node broken:or-set-last-writer --nemesis clock --rate 10 --time-limit 30",
-	"The last remove (row 1950) had ended before that add.|the clocks of"},
+	"<<or-set-last-remove row= (row 1950)>>.|the clocks of"},
     {"-w g-counter --node broken:counter-island --node-count 2 --rate 20 --time-limit 3",
-	"the final read at n1 returned 8 instead of 32|The other final read returned 24 at n0."},
+	"<<counter-wrong actual=<<counter-read-returned read=<<counter-final-read>> at n1 value=8>> "
+	"expected=32>>|<<counter-other-reads plural= values=24 at n0>>."},
     {"-w g-counter --node broken:counter-stale --node-count 15 --rate 60 --time-limit 3",
 	"n2 -> seq-kv read {key: \"counter\"} read_ok {value: 86} (caused by row 490; from an old state)"},
     {"-w g-counter --node broken:counter-maximum --node-count 3 --rate 30 --time-limit 4",
-	"the final read at n1 returned 47|47 at n2 and 47 at n0"},
+	"<<counter-read-returned read=<<counter-final-read>> at n1 value=47...>>|47 at n2 and 47 at n0"},
     {"-w pn-counter --node broken:counter-twice --node-count 3 --rate 20 --time-limit 4 --latency 100",
-	"The acknowledged adds sum to 5, but the final read at n0 returned 10"},
+	"<<counter-sum sum=5 read=<<counter-read-returned read=<<counter-final-read>> at n0 value=10...>>>>"},
     {"-w lin-kv --node broken:lin-kv-stale --node-count 2 --concurrency 4n --rate 100 --time-limit 5 --latency 10",
-	"fits no order|n0 read {key: 0} read_ok {value: 2}|n1 read {key: 0} read_ok {value: 3}"},
+	"<<register-no-order>>|n0 read {key: 0} read_ok {value: 2}|n1 read {key: 0} read_ok {value: 3}"},
     {"-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 6 --latency 20",
 	"n2 cas {key: 0, from: 2, to: 3} cas_ok|n2 -> lin-kv read {key: 0} read_ok {value: 2}|n2 -> lin-kv write {key: "
 	"0, value: 3} write_ok (|replaces 1, which n0 "
 	"wrote"},
     {"-w lin-kv --node broken:lin-kv-denies --node-count 2 --concurrency 4n --rate 150 --time-limit 6",
-	"returned 1, which only a refused cas could have written|cas {key: 0, from: 2, to: 1} error {code: 22"},
+	"<<register-refused-writer before=<<register-returned value=1...>> kind=cas>>|cas {key: 0, from: 2, to: 1} "
+	"error {code: 22"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 --latency "
      "10",
-	"should have held 2|n2 cas {key: 0, from: 3, to: 2} cas_ok|n0 cas {key: 0, from: 3, to: 0} cas_ok"},
+	"<<register-should-hold value=2>>|n2 cas {key: 0, from: 3, to: 2} cas_ok|n0 cas {key: 0, from: 3, to: 0} "
+	"cas_ok"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-again --node-count 3 --concurrency 8n --rate 600 --time-limit 1 "
      "--latency 5 --latency-dist exponential",
-	"At n2, a write of 2 succeeded (row 492). After that, at n0, a read returned 4|write {key: 0, value: 4}"},
+	"<<register-after-that before=<<register-operation node=n2 kind=write outcome=of 2 succeeded (row 492)>>. "
+	"node=n0 kind=read outcome=<<register-returned value=4...>>>>|write {key: 0, value: 4}"},
     {"-w lin-kv --node broken:lin-kv-frozen --node-count 3 --concurrency 2n --rate 30 --time-limit 6 --nemesis "
      "partition --nemesis-interval 2 --liveness 10",
-	"A node fails the liveness check|the first node is dead"},
+	"<<not-live>>|the first node is dead"},
     {"-w kafka --node broken:kafka-loses --node-count 1 --rate 100 --time-limit 5",
-	"polls passed over it|got offset 5 for message 6|[4,5],[6,7]"},
+	"<<kafka-passed-over>>|<<kafka-got-offset offset=5 message=6>>|[4,5],[6,7]"},
     {"-w kafka --node broken:kafka-reuses --node-count 2 --rate 100 --time-limit 5",
-	"both have offset 0|A send at n1 got offset 0 for message 7"},
+	"<<kafka-same-offset offset=0...>>|<<kafka-operation kind=send node=n1 outcome=<<kafka-got-offset offset=0 "
+	"message=7>>>>"},
     {"-w kafka --node broken:kafka-twice --node-count 3 --concurrency 4n --rate 300 --time-limit 5 --latency 20",
-	"returned message 11 at offset 10|got offset 11 for message 11"},
+	"<<kafka-poll-returned message=11 offset=10>>|<<kafka-got-offset offset=11 message=11>>"},
     {"-w kafka --node broken:kafka-denies --node-count 2 --rate 100 --time-limit 5",
-	"was refused, but a poll returned it|n0 send {key: \"8\", msg: 6} error {code: 11"},
+	"<<kafka-refused>>|n0 send {key: \"8\", msg: 6} error {code: 11"},
     {"-w kafka --node broken:kafka-gaps --node-count 1 --concurrency 4n --rate 200 --time-limit 1",
-	"polls passed over it|got offset 5 for message 6|[4,5],[6,7]"},
+	"<<kafka-passed-over>>|<<kafka-got-offset offset=5 message=6>>|[4,5],[6,7]"},
     {"-w kafka --node broken:kafka-skips --node-count 1 --concurrency 4n --rate 200 --time-limit 1",
-	"polls passed over it|got offset 0 for message 1|returned [[1,2],"},
+	"<<kafka-passed-over>>|<<kafka-got-offset offset=0 message=1>>|<<kafka-returned messages=[[1,2],...>>"},
     {"-w kafka --node broken:kafka-rewinds --node-count 1 --rate 100 --time-limit 2",
-	"A client went back in a log|poll {offsets: {\"4\": 1, \"5\": 2,|\"5\": [[0,1],[1,2]]"},
+	"<<kafka/nonmonotonic-poll>>|poll {offsets: {\"4\": 1, \"5\": 2,|\"5\": [[0,1],[1,2]]"},
     {"-w kafka --node broken:kafka-reorders --node-count 1 --rate 100 --time-limit 2",
-	"the second one got a lower offset|msg: 1} send_ok {offset: 3}|msg: 2} send_ok {offset: 2}"},
+	"<<kafka/nonmonotonic-send>>|msg: 1} send_ok {offset: 3}|msg: 2} send_ok {offset: 2}"},
     {"-w txn-list-append --node broken:txn-stale --node-count 3 --concurrency 4n --rate 100 --time-limit 4 --latency "
      "20",
-	"stale read|T1 read key 32 without 6, which T2 wrote."},
+	"<<check/G-single-item-realtime>>|<<txn-read-without reader=1 key=32 value=6 writer=2>>."},
     {"-w txn-list-append --node broken:txn-twice --node-count 3 --concurrency 2n --rate 50 --time-limit 4 --latency 50 "
      "--latency-dist uniform --consistency-models read-uncommitted",
-	"that was appended only once|3 is there more than once."},
+	"<<check/duplicate-elements>>|<<txn-repeated value=...3>>."},
     {"-w txn-rw-register --node broken:txn-lost-update --node-count 3 --concurrency 8n --rate 200 --time-limit 4 "
      "--latency 50 --consistency-models snapshot-isolation",
-	"read 4 from key 16 and then wrote to it (row 239), and so did another"},
+	"<<txn-lost-update value=4 key=16 row= (row 239)>>"},
     {"-w unique-ids --node broken:unique-ids-counter --node-count 2 --rate 50 --time-limit 3",
-	"A generate at n0 returned 1 (row 1), and so did another at n1 (row 2)."},
+	"<<id-repeated-seen node=n0 id=1 (row 1) other-node=n1 (row 2)>>."},
     {"-w unique-ids --node unique-ids --node-count 2 --rate 20 --time-limit 3 --ordered-ids 100",
-	"An id is not greater|One generate at n1 succeeded|and then a generate at n0"},
+	"<<unique-ids/unordered-ids>>|<<pair-succeeded kind=generate node=n1 second-kind=a generate second-node=n0>>"},
     {"-w echo --node broken:echo-swapped --node-count 1 --concurrency 4n --rate 50 --time-limit 3",
-	"but got \"Please echo 88\" back|n0 echo {echo: \"Please echo 88\"}"},
+	"<<echo-changed got=\"Please echo 88\">>|n0 echo {echo: \"Please echo 88\"}"},
     {"-w lock --node broken:lock-island --node-count 2 --rate 20 --time-limit 3",
-	"Two clients held the lock|n1 acquire {ttl: 659} acquire_ok {token: 1}|n0 acquire {ttl: 1829} acquire_ok "
+	"<<lock/overlap>>|n1 acquire {ttl: 659} acquire_ok {token: 1}|n0 acquire {ttl: 1829} acquire_ok "
 	"{token: 1}"},
     {"-w election --node broken:election-island --node-count 2 --time-limit 3",
 	"0.000 s c4 -> n0 leader leader_ok {node: \"n0\", term: 1}|n1 leader leader_ok {node: \"n1\", term: 1}"},
     {"-w election --node election-raft --node-count 3 --time-limit 20 --nemesis kill,partition --nemesis-interval 2 "
      "--seed 15",
-	"the leader of the same term|s n0, n1 and n2 are killed"},
+	"<<election/two-leaders>>|s n0, n1 and n2 are killed"},
     {"-w election --node election-raft --node-count 3 --time-limit 3 --latency 3000",
-	"did not say who leads|n0 leader error {code: 11"},
+	"<<election/no-leader>>|n0 leader error {code: 11"},
     {"-w limit --node broken:limit-island --node-count 3 --rate 20 --key-count 1 --time-limit 8",
-	"tokens of key 0. The limit allows"},
+	"<<limit-exceeded key=0>>"},
     {"-w limit --node broken:limit-island --node-count 5 --rate 20 --time-limit 5",
-	"refused although demand was low|n1 take {key: 1, tokens: 3, rate: 33, burst: 66} error {code: 11"},
+	"<<limit-starved outcome=<<limit-refused>>>>|n1 take {key: 1, tokens: 3, rate: 33, burst: 66} error {code: 11"},
     {"-w mapreduce --node broken:mapreduce-adds-answers --time-limit 8 --latency 100 --latency-dist exponential",
-	"The count of \"p9\" is 2, but should be 1|n3 -> n5 map {text: \"p9 ran\"} map_ok|n3 -> n2 map {text: \"p9 "
+	"<<mapreduce-count word=\"p9\" actual=2 expected=1>>|n3 -> n5 map {text: \"p9 ran\"} map_ok|n3 -> n2 map "
+	"{text: \"p9 "
 	"ran\"} map_ok"},
     {"-w clock --node broken:clock-lazy --time-limit 5 -- --mistake stopped", "ms too early"},
-    {"-w clock --node broken:clock-lazy --time-limit 5 -- --mistake zoned", "The true time was"},
-    {"-w clock --node broken:clock-lazy --time-limit 10 -- --mistake vague", "an interval of at most 500 ms"},
-    {"-w consensus --node broken:consensus-lazy --time-limit 5", "has two decisions"},
-    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake zero", "no client had proposed that value"},
-    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake deny", "got a definite error"},
-    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake leader", "get no decision at n"},
-    {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20", "But the set succeeded"},
+    {"-w clock --node broken:clock-lazy --time-limit 5 -- --mistake zoned", "<<clock-wrong-date>>"},
+    {"-w clock --node broken:clock-lazy --time-limit 10 -- --mistake vague", "<<clock-imprecise width=500>>"},
+    {"-w consensus --node broken:consensus-lazy --time-limit 5", "<<consensus-two-decisions>>"},
+    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake zero", "<<consensus-unproposed>>"},
+    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake deny", "<<consensus-refused-proposal>>"},
+    {"-w consensus --node broken:consensus-lazy --time-limit 5 -- --mistake leader",
+	"<<consensus-undecided node=n...>>"},
+    {"-w zookeeper --node broken:zookeeper-ignores-versions --rate 100 --time-limit 20",
+	"<<zookeeper-set-ignores-version>>"},
     {"-w gfs --node broken:gfs-own-offsets --rate 50 --time-limit 10 --latency 30 --latency-dist exponential",
-	"It has the record at offset"},
+	"<<gfs-record-elsewhere>>"},
     {"-w text --node broken:text-sends-indexes --rate 20 --time-limit 10 --latency 100", "was before"},
     {"-w cache --node broken:cache-island --node-count 2 --rate 20 --time-limit 5",
-	"A get of key 3 at n1 ended with 3027|n0 put {key: 3, value: 5045} put_ok"},
+	"<<cache-get kind=get key=3 node=n1 value=3027>>|n0 put {key: 3, value: 5045} put_ok"},
     {"-w members --node broken:members-all --node-count 3 --time-limit 60 --nemesis kill",
-	"A request to n2 returned [\"n0\",\"n1\",\"n2\"]|This is the whole run|10.210 s n1 is killed"},
+	"<<members-request node=n2 answer=[\"n0\",\"n1\",\"n2\"]>>|This is the whole run|10.210 s n1 is killed"},
     {"-w members --node members-heartbeat --node-count 2 --time-limit 3 --latency 4000",
-	"That leaves out n1, which was alive.|n0 -> n1 ask alive {silence: {n1: 0}}"},
+	"<<members-left-out node=n1>>.|n0 -> n1 ask alive {silence: {n1: 0}}"},
 };
 
 /* The explanation of the first seed that fails, in one line. */
@@ -165,31 +178,17 @@ explain(const char *command)
 	return text;
 }
 
-/* Texts are broken into lines: what is looked for may be on two of them. */
-static void
-unfold(char *text)
-{
-	char *to = text;
-
-	for (const char *at = text; *at != '\0'; at++) {
-		char c = *at == '\n' ? ' ' : *at;
-
-		if (c != ' ' || to == text || to[-1] != ' ')
-			*to++ = c;
-	}
-	*to = '\0';
-}
-
 static bool
 has_in_order(const char *text, const char *words)
 {
-	char copy[256], *rest = copy;
+	char copy[512], *rest = copy, regex[SENTENCE_REGEX_MAX] = "";
 
 	strlcpy(copy, words, sizeof(copy));
-	for (const char *word; (word = strsep(&rest, "|")) != NULL; text += strlen(word))
-		if ((text = strstr(text, word)) == NULL)
-			return false;
-	return true;
+	for (const char *word; (word = strsep(&rest, "|")) != NULL;) {
+		strlcat(regex, ".*", sizeof(regex));
+		append_regex_of(regex, word);
+	}
+	return matches_regex(text, regex);
 }
 
 static void
@@ -239,16 +238,23 @@ test_stored(void **state)
 	} valid[] = {
 	    {"-w echo --node echo --node-count 1", NULL, "the run is valid."},
 	    {"-w broadcast --node broadcast --node-count 3", "7",
-		"7 is in the value of|broadcast {message: 7}|entries: [5,6,7,"},
-	    {"-w g-set --node g-set --node-count 3", "7", "7 is in the value of|add {element: 7} add_ok"},
-	    {"-w causal --node causal-vector --node-count 3", "7", "7 is in the value of|post {post: 7,"},
-	    {"-w or-set --node or-set --node-count 3", "3", "3 is in the value of|{element: 3}"},
+		"<<subject-found subject=7 place=<<subject-in-value>>>>|broadcast {message: 7}|entries: [5,6,7,"},
+	    {"-w g-set --node g-set --node-count 3", "7",
+		"<<subject-found subject=7 place=<<subject-in-value>>>>|add {element: 7} add_ok"},
+	    {"-w causal --node causal-vector --node-count 3", "7",
+		"<<subject-found subject=7 place=<<subject-in-value>>>>|post {post: 7,"},
+	    {"-w or-set --node or-set --node-count 3", "3",
+		"<<subject-found subject=3 place=<<subject-in-value>>>>|{element: 3}"},
 	    {"-w g-counter --node g-counter --node-count 3", NULL, "the run is valid."},
 	    {"-w pn-counter --node pn-counter --node-count 3", NULL, "the run is valid."},
-	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0", "0 is the key of|{key: 0"},
-	    {"-w kafka --node kafka --node-count 3", "9", "9 is the key of|send {key: \"9\""},
-	    {"-w txn-list-append --node txn-list-append --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
-	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9", "9 is in the value of|txn {txn: |\",9,"},
+	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0",
+		"<<subject-found subject=0 place=<<subject-is-key>>>>|{key: 0"},
+	    {"-w kafka --node kafka --node-count 3", "9",
+		"<<subject-found subject=9 place=<<subject-is-key>>>>|send {key: \"9\""},
+	    {"-w txn-list-append --node txn-list-append --node-count 3", "9",
+		"<<subject-found subject=9 place=<<subject-in-value>>>>|txn {txn: |\",9,"},
+	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9",
+		"<<subject-found subject=9 place=<<subject-in-value>>>>|txn {txn: |\",9,"},
 	    {"-w unique-ids --node unique-ids --node-count 3", NULL, "the run is valid."},
 	};
 	char command[512], output[8192];

@@ -17,6 +17,8 @@ from tempfile import mkdtemp
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "sentences"))
+import sentences
 from named_tests import run_named
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -44,7 +46,7 @@ def equal(actual: object, expected: object) -> None:
 
 
 def contains(text: str, part: str) -> None:
-    assert part in text, f"no {part!r} in {text[:2000]!r}"
+    assert sentences.find(part, text), f"no {part!r} in {text[:2000]!r}"
 
 
 def written(name: str, text: str) -> Path:

@@ -8,6 +8,8 @@
     PATH = JSON         a member has this value, as in `cause.faults.needed = [1]`
     whole run           no row before the failure is left out, and the output says so, which needs all messages
     !TEXT               none of these parts has the text
+
+A TEXT names a sentence of a finding as <<NAME FACT=VALUE ...>>, and does not quote it (tests/README.md).
 """
 import json
 import re
@@ -16,7 +18,9 @@ from pathlib import Path
 from typing import Any
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[2] / "sentences"))
 from rows import text_of
+from sentences import find
 
 
 def parts_of(explanation: dict[str, Any], output: str) -> dict[str, str]:
@@ -43,7 +47,7 @@ def false_claims(explanation: dict[str, Any], output: str, claims: list[str]) ->
     false = []
     for claim in claims:
         if claim.startswith("!"):
-            holds = not any(claim[1:] in text for text in parts.values())
+            holds = not any(find(claim[1:], text) for text in parts.values())
         elif claim == "whole run":
             holds = explanation["left-out"] == explanation["later"] and "This is the whole run" in parts["output"]
         elif equation := re.fullmatch(r"([a-z.-]+) = (.*)", claim):
@@ -52,8 +56,9 @@ def false_claims(explanation: dict[str, Any], output: str, claims: list[str]) ->
             name, _, text = claim.partition(": ")
             if name not in parts:
                 name, text = "rows", claim
-            holds = text in unread[name]
-            unread[name] = unread[name].split(text, 1)[-1]
+            found = find(text, unread[name])
+            holds = found is not None
+            unread[name] = unread[name][found.end() if found else 0:]
         if not holds:
             false.append(claim)
     return false
