@@ -41,6 +41,7 @@ struct node_break {
 	const char *assumes; /* the assumption, as the rest of the sentence "It assumes ..." */
 	const char *flags;   /* the rest of the command `eddy sim -w WORKLOAD --node NODE ...` */
 	const char *says;    /* a part of eddy's finding */
+	const char *finding; /* in place of `says`, in a built-in node: the name of the finding's sentence */
 };
 
 struct node_about {

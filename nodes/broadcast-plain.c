@@ -219,10 +219,10 @@ static const struct node_about about = {
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .says = "was acknowledged, but"},
+		   .finding = "missing-value"},
 	{.assumes = "that the hub, which is the first node, does not stop for good",
 	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .says = "is missing at the survivor"}},
+	    .finding = "survivor-lacks-value"}},
 };
 
 const struct program broadcast_plain_program = {

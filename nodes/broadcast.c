@@ -65,7 +65,7 @@ static const struct node_about about = {
     .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program broadcast_program = {

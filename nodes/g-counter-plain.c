@@ -186,7 +186,7 @@ static const struct node_about about = {
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "The counter is wrong"}},
+	.finding = "counter-unexplained"}},
 };
 
 const struct program g_counter_plain_program = {

@@ -62,7 +62,7 @@ static const struct node_about about = {
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "The counter is wrong"}},
+	.finding = "counter-unexplained"}},
 };
 
 const struct program g_counter_program = {

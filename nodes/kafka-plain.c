@@ -348,10 +348,10 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 2",
     .breaks = {{.assumes = "that a forwarded send arrives once",
 		   .flags = "--rate 50 --time-limit 10 --nemesis duplicate",
-		   .says = "was reported at two offsets"},
+		   .finding = "kafka-two-offsets"},
 	{.assumes = "that the owner of a key does not stop for good",
 	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .says = "fails at the survivor"}},
+	    .finding = "survivor-fails"}},
 };
 
 const struct program kafka_plain_program = {

@@ -542,7 +542,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 2",
     .breaks = {{.assumes = "that an owner remembers its offsets",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "but no poll returned it"}},
+	.finding = "kafka-lost"}},
 };
 
 const struct program kafka_program = {

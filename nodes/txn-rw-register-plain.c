@@ -283,7 +283,7 @@ static const struct node_about about = {
 	{.assumes = "that the node which took a write reaches all others in the end",
 	    .flags = "--node-count 3 --time-limit 1 --consistency-models read-committed --nemesis partition "
 		     "--liveness 10 --core one,cut-link",
-	    .says = "survivor"}},
+	    .finding = "survivors-disagree"}},
 };
 
 const struct program txn_rw_register_plain_program = {

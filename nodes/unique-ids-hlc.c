@@ -126,7 +126,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that wall clocks agree",
 	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2 --ordered-ids 1",
-	.says = "An id is not greater"}},
+	.finding = "unique-ids/unordered-ids"}},
 };
 
 const struct program unique_ids_hlc_program = {

@@ -79,7 +79,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that nobody needs them in order",
 	.flags = "--rate 50 --time-limit 10 --ordered-ids 1000",
-	.says = "An id is not greater"}},
+	.finding = "unique-ids/unordered-ids"}},
 };
 
 const struct program unique_ids_program = {

@@ -93,9 +93,10 @@ breaks(struct arena *arena, const char *node, const struct node_about *about)
 	json_t *all = json_array();
 
 	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++)
-		if (b->assumes != NULL && b->flags != NULL && b->says != NULL)
+		if (b->assumes != NULL && b->flags != NULL && (b->says != NULL || b->finding != NULL))
 			json_array_append_new(all,
-			    json_pack("{s:s, s:s, s:s}", "assumes", b->assumes, "says", b->says, "command",
+			    json_pack("{s:s, s:s*, s:s*, s:s}", "assumes", b->assumes, "says", b->says, "finding",
+				b->finding, "command",
 				arena_printf(arena, "eddy sim -w %s --node %s %s", about->workload, node, b->flags)));
 	return all;
 }

@@ -107,7 +107,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "disks, or that fewer than a third of the nodes forget",
 	.flags =
 	    "--node-count 4 --concurrency 2n --rate 20 --time-limit 5 --nemesis kill --nemesis-interval 1 --strict",
-	.says = "got error 20, which fits no order"}},
+	.finding = "register-no-order before=<<register-error code=20>>"}},
 };
 
 const struct program lin_kv_hotstuff_program = {

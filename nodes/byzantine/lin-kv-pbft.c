@@ -92,7 +92,7 @@ static const struct node_about about = {
     .play = "--node-count 4 --latency 20 --rate 2 --opening 2100",
     .breaks = {{.assumes = "that fewer than a third lie",
 	.flags = "--seed 2 --node-count 3 --liars 1 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie",
-	.says = "was never written"}},
+	.finding = "unwritten-value-of-key"}},
 };
 
 const struct program lin_kv_pbft_program = {

@@ -113,7 +113,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that more than two thirds of the nodes are connected",
 	.flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval 2 "
 		 "--availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program lin_kv_tendermint_program = {

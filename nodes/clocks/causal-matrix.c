@@ -371,7 +371,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was read, but a later read lacks it"}},
+	.finding = "causal-post-vanished"}},
 };
 
 const struct program causal_matrix_program = {

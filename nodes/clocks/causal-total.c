@@ -331,7 +331,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that a clock is never forgotten",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was read, but a later read lacks it"}},
+	.finding = "causal-post-vanished"}},
 };
 
 const struct program causal_total_program = {

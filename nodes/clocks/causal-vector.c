@@ -263,7 +263,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that concurrent posts may be seen in any order",
 	.flags = "--rate 50 --time-limit 10 --latency 50 --consistency-models prefix",
-	.says = "Two reads disagree on the place"}},
+	.finding = "causal-other-order"}},
 };
 
 const struct program causal_vector_program = {

@@ -263,7 +263,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 2500",
     .breaks = {{.assumes = "a bound on the drift",
 	.flags = "--nemesis clock -- --drift-ppm 0",
-	.says = "Two intervals cannot both contain the true time"}},
+	.finding = "clock-disjoint"}},
 };
 
 const struct program clock_sync_program = {

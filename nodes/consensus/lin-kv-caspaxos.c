@@ -94,7 +94,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "disks, or a majority that survives",
 	.flags = "--seed 3 --node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval "
 		 "2 --liveness 10",
-	.says = "A node fails the liveness check"}},
+	.finding = "not-live"}},
 };
 
 const struct program lin_kv_caspaxos_program = {

@@ -115,7 +115,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "disks, or a majority that survives",
 	.flags = "--seed 8 --node-count 3 --concurrency 2n --rate 20 --time-limit 5 --nemesis kill --nemesis-interval "
 		 "2 --liveness 10",
-	.says = "A node fails the liveness check"}},
+	.finding = "not-live"}},
 };
 
 const struct program lin_kv_epaxos_program = {

@@ -144,11 +144,11 @@ static const struct node_about about = {
     .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
     .breaks = {{.assumes = "that no node lies",
 		   .flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie --seed 50",
-		   .says = "was never written"},
+		   .finding = "unwritten-value-of-key"},
 	{.assumes = "that the quorums of Flexible Paxos meet",
 	    .flags = "--node-count 5 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval "
 		     "2 -- --quorums 3,2",
-	    .says = "A read of key"}},
+	    .finding = "register-read"}},
 };
 
 const struct program lin_kv_paxos_program = {

@@ -878,7 +878,7 @@ static const struct node_about about = {
     .play = "--opening 3000",
     .breaks = {{.assumes = "that a forwarded command arrives once",
 	.flags = "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
-	.says = "A read of key"}},
+	.finding = "register-read"}},
 };
 
 const struct program lin_kv_plain_program = {

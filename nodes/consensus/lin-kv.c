@@ -219,7 +219,7 @@ static const struct node_about about = {
     .state_limit = "256 MiB. Near this limit, a snapshot stalls the leader for a while",
     .breaks = {{.assumes = "that no node lies",
 	.flags = "--seed 94 --node-count 4 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie",
-	.says = "A read of key"}},
+	.finding = "register-read"}},
 };
 
 const struct program lin_kv_program = {

@@ -318,7 +318,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program g_set_merkle_program = {

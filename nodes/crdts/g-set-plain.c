@@ -166,7 +166,7 @@ static const struct node_about about = {
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program g_set_plain_program = {

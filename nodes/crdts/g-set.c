@@ -132,7 +132,7 @@ static const struct node_about about = {
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program g_set_program = {

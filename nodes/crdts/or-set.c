@@ -453,7 +453,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was added, but a read lacks it"}},
+	.finding = "or-set-lost"}},
 };
 
 const struct program or_set_program = {

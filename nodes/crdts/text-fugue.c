@@ -199,7 +199,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that a node keeps its edits until they have spread",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "A character is missing"}},
+	.finding = "text/lost-character"}},
 };
 
 const struct program text_fugue_program = {

@@ -275,7 +275,7 @@ static const struct node_about about = {
     .play = "--opening 3700",
     .breaks = {{.assumes = "that messages arrive in time",
 	.flags = "--time-limit 10 --latency 30000",
-	.says = "In the end a node did not say who leads"}},
+	.finding = "election/no-leader"}},
 };
 
 const struct program election_bully_program = {

@@ -265,7 +265,7 @@ static const struct node_about about = {
     .play = "--node-count 9 --opening 3000",
     .breaks = {{.assumes = "that the diameter is known",
 	.flags = "--node-count 9 --time-limit 10 -- --diam 3",
-	.says = "Two nodes were named as the leader of the same term"}},
+	.finding = "election/two-leaders"}},
 };
 
 const struct program election_floodmax_program = {

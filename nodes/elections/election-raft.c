@@ -329,7 +329,7 @@ static const struct node_about about = {
     .play = "--opening 3700",
     .breaks = {{.assumes = "that votes are never forgotten",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --seed 13",
-	.says = "Two nodes were named as the leader of the same term"}},
+	.finding = "election/two-leaders"}},
 };
 
 const struct program election_raft_program = {

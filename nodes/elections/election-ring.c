@@ -398,7 +398,7 @@ static const struct node_about about = {
     .play = "--opening 4400",
     .breaks = {{.assumes = "that a round takes less than 3 s",
 	.flags = "--rate 50 --time-limit 10 --latency 2000",
-	.says = "named different leaders"}},
+	.finding = "election/other-leader"}},
 };
 
 const struct program election_ring_program = {

@@ -363,7 +363,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "disks, or a node that survives",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --liveness 10",
-	.says = "did not get a greater token"}},
+	.finding = "lock/old-token"}},
 };
 
 const struct program lock_lease_program = {

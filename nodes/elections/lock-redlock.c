@@ -367,7 +367,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --latency 20",
     .breaks = {{.assumes = "that wall clocks do not jump",
 	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",
-	.says = "A later acquire did not get a greater token"}},
+	.finding = "lock/old-token"}},
 };
 
 const struct program lock_redlock_program = {

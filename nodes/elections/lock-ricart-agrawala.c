@@ -329,7 +329,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is started again",
 	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 0.3",
-	.says = "did not get a greater token"}},
+	.finding = "lock/old-token"}},
 };
 
 const struct program lock_ricart_agrawala_program = {

@@ -165,7 +165,7 @@ static const struct node_about about = {
     .promise = "from 10 s after the last fault, every node lists exactly the living nodes",
     .breaks = {{.assumes = "that a silent node is dead",
 	.flags = "--time-limit 30 --latency 3000",
-	.says = "A live node is missing from the list of members"}},
+	.finding = "members/missing-member"}},
 };
 
 const struct program members_heartbeat_program = {

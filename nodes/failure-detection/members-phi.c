@@ -180,7 +180,7 @@ static const struct node_about about = {
     .promise = "as for `members-heartbeat`",
     .breaks = {{.assumes = "that answers take less than 5 s",
 	.flags = "--time-limit 30 --latency 3000",
-	.says = "A live node is missing from the list of members"}},
+	.finding = "members/missing-member"}},
 };
 
 const struct program members_phi_program = {

@@ -83,7 +83,7 @@ static const struct node_about about = {
     .promise = "as for `members-heartbeat`",
     .breaks = {{.assumes = "that a suspect can object in time",
 	.flags = "--time-limit 30 --latency 3000",
-	.says = "A live node is missing from the list of members"}},
+	.finding = "members/missing-member"}},
 };
 
 const struct program members_swim_program = {

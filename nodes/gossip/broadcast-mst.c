@@ -645,7 +645,7 @@ static const struct node_about about = {
     .play = "--node-count 6",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program broadcast_mst_program = {

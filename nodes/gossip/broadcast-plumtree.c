@@ -211,7 +211,7 @@ static const struct node_about about = {
     .play = "--node-count 4",
     .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 2",
-	.says = "was acknowledged, but"}},
+	.finding = "missing-value"}},
 };
 
 const struct program broadcast_plumtree_program = {

@@ -432,7 +432,7 @@ static const struct node_about about = {
     .play = "--node-count 4 --rate 4",
     .breaks = {{.assumes = "that coins break a tie",
 	.flags = "--node-count 4 --latency 100 -- --no-coin",
-	.says = "get no decision"}},
+	.finding = "consensus-undecided"}},
 };
 
 const struct program consensus_ben_or_program = {

@@ -280,7 +280,7 @@ static const struct node_about about = {
     .play = "--node-count 4 --rate 4",
     .breaks = {{.assumes = "that every message arrives within its round",
 	.flags = "--nemesis partition",
-	.says = "has two decisions"}},
+	.finding = "consensus-two-decisions"}},
 };
 
 const struct program consensus_floodset_program = {

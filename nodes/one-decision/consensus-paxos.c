@@ -513,7 +513,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --rate 4",
     .breaks = {{.assumes = "that proposers give way to each other",
 	.flags = "--latency 100 --rate 50 -- --fixed-retry 250",
-	.says = "get no decision"}},
+	.finding = "consensus-undecided"}},
 };
 
 const struct program consensus_paxos_program = {

@@ -286,10 +286,10 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",
 		   .flags = "--rate 20 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .says = "A get missed an acknowledged put"},
+		   .finding = "index/outdated-record"},
 	{.assumes = "that a forwarded put arrives once",
 	    .flags = "--rate 100 --time-limit 10 --nemesis duplicate",
-	    .says = "A find lists a key that no longer has the attribute"}},
+	    .finding = "index/outdated-entry"}},
 };
 
 const struct program index_by_document_program = {

@@ -344,10 +344,10 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that clients accept a stale find",
 		   .flags = "--rate 20 --time-limit 10",
-		   .says = "A find lacks a key that has the attribute"},
+		   .finding = "index/missing-entry"},
 	{.assumes = "that no node is killed",
 	    .flags = "--rate 20 --time-limit 10 --nemesis kill --nemesis-interval 2 --consistency-models eventual",
-	    .says = "A get missed an acknowledged put"}},
+	    .finding = "index/outdated-record"}},
 };
 
 const struct program index_by_term_program = {

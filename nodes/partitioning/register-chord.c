@@ -199,7 +199,7 @@ static const struct node_about about = {
     .play = "--latency 50",
     .breaks = {{.assumes = "that something merges rings after a partition",
 	.flags = "--consistency-models eventual --rate 20 --time-limit 20 --nemesis partition -- --no-merge",
-	.says = "A final read returned what had been overwritten"}},
+	.finding = "register/overwritten-value"}},
 };
 
 const struct program register_chord_program = {

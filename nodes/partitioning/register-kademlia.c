@@ -149,7 +149,7 @@ static const struct node_about about = {
     .state_limit = "64 KiB for a request. The state has no limit, because nodes hand it over in parts",
     .breaks = {{.assumes = "that a read may be stale while the closest nodes are out of reach",
 	.flags = "--rate 20 --time-limit 20 --nemesis partition",
-	.says = "the key should have held"}},
+	.finding = "register-should-hold"}},
 };
 
 const struct program register_kademlia_program = {

@@ -430,7 +430,7 @@ static const struct node_about about = {
     .play = "--node-count 4",
     .breaks = {{.assumes = "that the controller does not die during a write",
 	.flags = "--replay tests/scenarios/register/write-hole",
-	.says = "A read of key 1 returned 15"}},
+	.finding = "register-read key=1 value=15"}},
 };
 
 const struct program register_parity_program = {

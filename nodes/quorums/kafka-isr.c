@@ -223,10 +223,10 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that only an in-sync replica is elected",
 		   .flags = "--seed 3 --node-count 3 --concurrency 4n --rate 20 --time-limit 40 --nemesis partition "
 			    "-- --unclean-leader-election",
-		   .says = "both have offset"},
+		   .finding = "kafka-same-offset"},
 	{.assumes = "that a send waits for all in-sync replicas",
 	    .flags = "--node-count 3 --concurrency 4n --rate 20 --time-limit 20 --nemesis partition -- --acks 1",
-	    .says = "both have offset"}},
+	    .finding = "kafka-same-offset"}},
 };
 
 const struct program kafka_isr_program = {

@@ -126,7 +126,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "a disk, or a member that survives",
 	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 "
 		 "--liveness 20",
-	.says = "A node fails the liveness check"}},
+	.finding = "not-live"}},
 };
 
 const struct program lin_kv_chain_program = {

@@ -344,7 +344,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "a disk",
 	.flags = "--node-count 3 --rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 0.5",
-	.says = "A read of key"}},
+	.finding = "register-read"}},
 };
 
 const struct program register_abd_program = {

@@ -674,7 +674,7 @@ static const struct node_about about = {
     .play = "--node-count 4",
     .breaks = {{.assumes = "that clients can bear an old value",
 	.flags = "--rate 50 --time-limit 10 --nemesis partition --nemesis-interval 2",
-	.says = "A read of key"}},
+	.finding = "register-read"}},
 };
 
 const struct program register_dynamo_program = {

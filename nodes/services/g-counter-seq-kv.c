@@ -259,7 +259,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that the service answers",
 	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program g_counter_seq_kv_program = {

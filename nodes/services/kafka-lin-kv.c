@@ -451,7 +451,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 2",
     .breaks = {{.assumes = "that the service answers",
 	.flags = "--seed 7 --rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability 0.95",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program kafka_lin_kv_program = {

@@ -97,7 +97,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that the service answers in time",
 	.flags = "--concurrency 2n --rate 50 --time-limit 10 --latency 2000",
-	.says = "never replied to a cas"}},
+	.finding = "never-replied request=a cas"}},
 };
 
 const struct program lin_kv_proxy_program = {

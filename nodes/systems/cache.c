@@ -418,7 +418,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --rate 4 --opening 2100",
     .breaks = {{.assumes = "that values are dropped within the 2 s that clients allow",
 	.flags = "--rate 50 --time-limit 10 -- --max-age 5000",
-	.says = "A get returned a value that had been replaced"}},
+	.finding = "cache/stale-value"}},
 };
 
 const struct program cache_program = {

@@ -467,11 +467,11 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that the offset is committed together with the results, and not after them",
 		   .flags = "--rate 50 --time-limit 20 --latency 20 --nemesis kill --nemesis-interval 2 -- "
 			    "--semantics at-least-once",
-		   .says = "A record has two results"},
+		   .finding = "consumer-group/repeated-result"},
 	{.assumes = "that the offset is not committed before the results either",
 	    .flags = "--rate 50 --time-limit 20 --latency 20 --nemesis kill --nemesis-interval 2 -- "
 		     "--semantics at-most-once",
-	    .says = "An acknowledged record has no result"}},
+	    .finding = "consumer-group/missing-result"}},
 };
 
 const struct program consumer_group_program = {

@@ -533,7 +533,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that the backends can do all the work",
 	.flags = "--rate 50 --concurrency 10n --time-limit 10 --availability total -- --work-ms 500",
-	.says = "Valid requests were refused"}},
+	.finding = "check/refused-request"}},
 };
 
 const struct program echo_balancer_program = {

@@ -278,10 +278,10 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that no node is killed",
 		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .says = "The counter is wrong"},
+		   .finding = "counter-unexplained"},
 	{.assumes = "that the server, which is the first node, does not stop for good",
 	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .says = "at the survivor"}},
+	    .finding = "survivor-counter"}},
 };
 
 const struct program g_counter_retry_program = {

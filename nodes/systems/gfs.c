@@ -104,7 +104,7 @@ static const struct node_about about = {
     .play = "--node-count 4",
     .breaks = {{.assumes = "that stale replicas are recognised",
 	.flags = "--rate 20 --time-limit 60 --nemesis kill --nemesis-interval 3 -- --data-dir any --no-versions",
-	.says = "A replica lacks an acknowledged record"}},
+	.finding = "gfs/missing-record"}},
 };
 
 const struct program gfs_program = {

@@ -461,7 +461,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that a limit's home answers in time",
 	.flags = "--rate 1 --time-limit 20 --latency 2000",
-	.says = "A take was refused although demand was low"}},
+	.finding = "limit-starved outcome=<<limit-refused>>"}},
 };
 
 const struct program limit_bucket_program = {

@@ -305,7 +305,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --opening 2100",
     .breaks = {{.assumes = "that no message arrives twice",
 	.flags = "--rate 50 --time-limit 60 --nemesis duplicate",
-	.says = "A take was refused although demand was low"}},
+	.finding = "limit-starved outcome=<<limit-refused>>"}},
 };
 
 const struct program limit_window_program = {

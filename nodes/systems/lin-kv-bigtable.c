@@ -115,7 +115,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --latency 25 --live-keys 8 --rate 6",
     .breaks = {{.assumes = "that a forwarded operation arrives once",
 	.flags = "--node-count 3 --concurrency 2n --rate 100 --time-limit 20 --nemesis duplicate --nemesis-interval 2",
-	.says = "A read of key"}},
+	.finding = "register-read"}},
 };
 
 const struct program lin_kv_bigtable_program = {

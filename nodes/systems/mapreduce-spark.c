@@ -571,7 +571,7 @@ static const struct node_about about = {
     .play = "--node-count 4 --concurrency 1 --opening 2100",
     .breaks = {{.assumes = "that all attempts of a task have the same output",
 	.flags = "--time-limit 60 --latency 50 --nemesis kill --nemesis-interval 1 -- --random-salt",
-	.says = "The counts of words are wrong"}},
+	.finding = "mapreduce-wrong"}},
 };
 
 const struct program mapreduce_spark_program = {

@@ -164,7 +164,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that only one attempt of a task counts",
 	.flags = "--time-limit 10 --latency 50 --latency-dist exponential -- --no-atomic-commit",
-	.says = "The counts of words are wrong"}},
+	.finding = "mapreduce-wrong"}},
 };
 
 const struct program mapreduce_program = {

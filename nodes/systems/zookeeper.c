@@ -82,7 +82,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that a read without a sync may be stale",
 	.flags = "--rate 100 --concurrency 4n --time-limit 10 --latency 50 --latency-dist exponential "
 		 "--consistency-models linearizable",
-	.says = "A read was stale"}},
+	.finding = "zookeeper/stale-read"}},
 };
 
 const struct program zookeeper_program = {

@@ -580,7 +580,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that votes and decisions are on a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.says = "A final balance does not follow from the transfers"}},
+	.finding = "bank/wrong-balance"}},
 };
 
 const struct program bank_2pc_program = {

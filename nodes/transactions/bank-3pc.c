@@ -128,7 +128,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that a silent node is dead",
 	.flags =
 	    "--node-count 3 --rate 20 --time-limit 20 --latency 50 --nemesis partition --nemesis-interval 5 --seed 11",
-	.says = "The balances of a read do not add up to the total"}},
+	.finding = "bank/wrong-total"}},
 };
 
 const struct program bank_3pc_program = {

@@ -728,7 +728,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that checkpoints are on a disk",
 	.flags = "--node-count 3 --rate 50 --time-limit 10 --latency 20 --consistency-models eventual --nemesis kill "
 		 "--nemesis-interval 2",
-	.says = "A final balance does not follow from the transfers"}},
+	.finding = "bank/wrong-balance"}},
 };
 
 const struct program bank_checkpoint_program = {

@@ -567,7 +567,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --rate 4",
     .breaks = {{.assumes = "that deadlocks are found",
 	.flags = "--node-count 3 --concurrency 3n --rate 20 --time-limit 40 --latency 50 -- --no-probes",
-	.says = "One kind of operation kept failing while there was no fault"}},
+	.finding = "check/always-refused"}},
 };
 
 const struct program bank_deadlock_program = {

@@ -199,7 +199,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that a read waits for the projection",
 	.flags = "--node-count 3 --time-limit 5 -- --stale-reads",
-	.says = "A balance does not follow from the transfers"}},
+	.finding = "bank/impossible-balance"}},
 };
 
 const struct program bank_events_program = {

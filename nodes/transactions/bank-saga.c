@@ -331,7 +331,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that clients may see a half-done transfer",
 	.flags = "--rate 50 --time-limit 10 --latency 20",
-	.says = "The balances of a read do not add up to the total"}},
+	.finding = "bank/wrong-total"}},
 };
 
 const struct program bank_saga_program = {

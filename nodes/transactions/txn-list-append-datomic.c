@@ -418,7 +418,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that the service answers",
 	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program txn_list_append_datomic_program = {

@@ -139,7 +139,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that clocks keep their bound",
 	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",
-	.says = "A transaction missed a write that came before it in real time"}},
+	.finding = "check/G-single-item-realtime"}},
 };
 
 const struct program txn_list_append_spanner_program = {

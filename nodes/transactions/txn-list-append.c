@@ -46,7 +46,7 @@ static const struct node_about about = {
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that a node can reach a majority",
 	.flags = "--rate 50 --time-limit 10 --nemesis partition --nemesis-interval 5 --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program txn_list_append_program = {

@@ -59,7 +59,7 @@ static const struct node_about about = {
     .breaks = {{.assumes = "that the services answer",
 	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --consistency-models "
 		 "snapshot-isolation --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program txn_rw_register_mvcc_program = {

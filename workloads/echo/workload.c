@@ -45,7 +45,7 @@ static const struct node_about about = {
     .play = "--node-count 3",
     .breaks = {{.assumes = "that the node is alive",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 static const char *const kinds[] = {"echo", NULL};

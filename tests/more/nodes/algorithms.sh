@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Every node is valid by its name alone, and its record has a command that ends as invalid with the words that the record
-# quotes. The catalogue agrees with the records. Where a plain node compares itself with its tuned sibling, the figures
+# Every node is valid by its name alone, and its record has a command that ends as invalid with the finding that the record
+# names or quotes. The catalogue agrees with the records. Where a plain node compares itself with its tuned sibling, the figures
 # are right. REWRITE=1 writes the catalogue and all numbers anew.
 # shellcheck disable=SC2086 # flags that are words
 
@@ -18,10 +18,12 @@ check 'the catalogue agrees with the records' tests/catalogue.py "$eddy"
 import json, sys
 for node in json.load(sys.stdin):
     for run in node["breaks"]:
-        print(run["says"] + "|" + run["command"].removeprefix("eddy"))' >"$scratch/commands"
+        says = "<<" + run["finding"] + ">>" if "finding" in run else run["says"]
+        print(says + "|" + run["command"].removeprefix("eddy"))' >"$scratch/commands"
 
 breaks() { # WORDS ARGUMENTS
-	expect 1 "$eddy" sim --minimise-budget 0 ${2# sim} >"$scratch/report" && [ -n "$1" ] && grep -v '^ ' "$scratch/report" | grep -qF -e "$1" && return
+	expect 1 "$eddy" sim --minimise-budget 0 ${2# sim} >"$scratch/report" && [ -n "$1" ] &&
+		grep -v '^ ' "$scratch/report" | grep_sentences -F "$1" - && return
 	cat "$scratch/report"
 	return 1
 }
