@@ -35,9 +35,18 @@ take_apart() {
 	' "$1"
 }
 
+# as_renewed FUNCTION COPY OUTPUT: the function must accept a page's copy of eddy's output. Between the rewording of a
+# finding and `make renew`, it gets the copy with the new words. So only tests/more/core/sentences.sh reports that.
+# shellcheck disable=SC2154 # tests/lib.sh sets the variables
+as_renewed() {
+	"$@" >/dev/null || { "$project_root/tests/sentences/reword.py" "$2" >"$scratch/reworded" && "$1" "$scratch/reworded" "$3"; }
+}
+
 # has_lines QUOTE OUTPUT: the output must have the quoted lines in their order. " ..." stands for the rest of a line.
 # A row may be quoted without its place in the source.
-has_lines() {
+has_lines() { as_renewed has_these_lines "$@"; }
+
+has_these_lines() {
 	awk '
 		BEGIN { next_one = 1 }
 		{ sub(/ +$/, "") }

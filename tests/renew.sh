@@ -1,7 +1,7 @@
 #!/bin/bash
 #
 # `make renew`: rewrites all that a change has outdated, and lists the files that it has changed. Read their difference
-# before you commit it. Its parts are:
+# before you commit it. It first carries reworded findings to the pages (tests/sentences/reword.py). Its parts are:
 #
 #	seed/NAME		the context and the known seed of a planted bug in C
 #	scenario/NAME		the context and the scenario of a bug of the Raft in Python
@@ -77,7 +77,7 @@ outdated_parts() {
 	local part
 
 	while read -r part; do
-		[ "$(stamp_of "$part" "$scratch/before")" = "$(cat "$stamps/${part/\//+}" 2>/dev/null)" ] || echo "$part"
+		[ "$(stamp_of "$part" "$scratch/reworded")" = "$(cat "$stamps/${part/\//+}" 2>/dev/null)" ] || echo "$part"
 	done <"$scratch/chosen"
 }
 
@@ -108,6 +108,8 @@ write_table() {
 
 begin_suite "$@"
 checksums >"$scratch/before"
+tests/sentences/reword.py || exit
+checksums >"$scratch/reworded"
 outdated_parts >"$scratch/outdated"
 echo "$(grep -c . "$scratch/outdated") of $(grep -c . "$scratch/chosen") parts may be outdated."
 run_parts "$processors" <"$scratch/outdated"

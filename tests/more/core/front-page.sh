@@ -36,5 +36,5 @@ take_apart README.md "$scratch/steps"
 flags=$(sed 's,^build/bin/eddy sim \(.*\) --store .*,\1,' "$scratch/steps/001.command")
 check 'the failed run fails' expect 1 "$eddy" sim $flags --minimise-budget 3600 --store "$scratch/store"
 [ -z "${REWRITE:-}" ] || cp "$scratch/store/minimised/latest/messages.svg" $picture
-check "it draws $picture (\`make renew\` writes it)" cmp "$scratch/store/minimised/latest/messages.svg" $picture
+check "it draws $picture (\`make renew\` writes it)" as_renewed cmp $picture "$scratch/store/minimised/latest/messages.svg"
 finish

@@ -24,7 +24,7 @@ follow() {
 draws() {
 	drawn=$student/eddy-results/latest/messages.svg
 	[ -z "${REWRITE:-}" ] || cp "$drawn" "$folder/$1"
-	cmp "$drawn" "$folder/$1"
+	as_renewed cmp "$folder/$1" "$drawn"
 }
 
 # Prints the files that the chapter links to.

@@ -7,6 +7,7 @@
 set -u
 cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib.sh
+. tests/quotes.sh
 about='manual: '
 tree=$(pwd)
 export share=$scratch/share
@@ -22,6 +23,8 @@ shown() { mandoc -Tascii "$1" | sed $'s/.\b//g'; }
 
 # mandoc looks for the pages that one refers to in the current directory, too. The machine's date must not decide.
 well_formed() { cp "$share"/man/man*/* . && ! mandoc -Tlint eddy*.[1-9] 2>&1 | grep -v 'date in the future'; }
+
+has_example() { grep -x -e "$(sed 's/ *\.\.\. */.*/g' "$1")" "$2"; }
 
 # A command begins with "$ ". The line below it must be in its output, where "..." stands for any text. A command
 # without such a line must succeed.
@@ -40,7 +43,7 @@ examples_hold() {
 		wanted=${command%.sh}.wanted
 		cat "$command" || return
 		sh "$command" >output 2>&1 || [ -e "$wanted" ] || ! cat output || return
-		[ ! -e "$wanted" ] || grep -x -e "$(sed 's/ *\.\.\. */.*/g' "$wanted")" output || ! cat output || return
+		[ ! -e "$wanted" ] || as_renewed has_example "$wanted" output || ! cat output || return
 	done
 }
 

@@ -21,8 +21,11 @@ from functools import partial
 
 sys.path.insert(0, os.path.abspath(os.path.join(os.path.dirname(__file__), "../../gallery")))
 sys.path.append(os.path.abspath(os.path.join(os.path.dirname(__file__), "..")))
+sys.path.append(os.path.abspath(os.path.join(os.path.dirname(__file__), "../../sentences")))
 import rows
+import sentences
 from named_tests import run_named
+from reword import reworded
 from screen import Screen
 from stored import Run, from_edn, is_client
 
@@ -158,7 +161,7 @@ def check_explanation(output, folder, scenario, wanted=()):
         explanation = rows.check_stored(output, folder)
         check_cause(explanation, scenario)
         for want in wanted:
-            is_said = re.search(want[2:], explanation.screen.facts(), re.M) is not None
+            is_said = re.search(sentences.regex(want[2:]), explanation.screen.facts(), re.M) is not None
             assert is_said == (want[0] == "+"), f"not as expected: {want}"
     except AssertionError as error:
         raise AssertionError("\n".join([*scenario.lines, output, str(error)])) from None
@@ -225,6 +228,8 @@ def documented():
     for command, quote in re.findall(r"^\$ build/bin/eddy (.*)\n((?:[^$`].*\n)*)", page, re.M):
         words = shlex.split(command)
         _, output = eddy(*words, *(UNHURRIED if words[0] == "sim" else []))
+        if not set(quote.splitlines()) <= {"...", *output.splitlines()}:
+            quote = reworded(quote)  # as `make renew` will write it
         for line in quote.splitlines():
             assert line == "..." or line in output.splitlines(), f"{output}\nthis line is missing: {line}"
 
