@@ -11,7 +11,18 @@ from pathlib import Path
 
 import rows
 from screen import Screen
+from sentences import regex
 from stored import Run
+
+FINDING = regex(r"<<missing-value-seen value=(?P<value>\d+) how=\w+ \(row (?P<row>\d+)\) read=final node=(?P<node>n\d) "
+                r"row= \(row \d+\)>>")
+
+
+def with_fact(name, text):
+    """Returns a replacement for FINDING that changes one fact. {} stands for the true one."""
+    return lambda said: (said.string[said.start():said.start(name)] + text.format(said[name]) +
+                         said.string[said.end(name):said.end()])
+
 
 # A change is a regular expression and its replacement. The log of a run that ends its process can refute these, too.
 OF_MESSAGES = [(r"(?<=n\d -> )n\d", "n7"), (r"pass \{message: ", r"\g<0>7"), (r"messages: \[\]", "messages: [...]"),
@@ -21,9 +32,9 @@ RUNS = {
     "--nemesis-interval 1": OF_MESSAGES + [
         (r"10\.(\d+ s  )", r"11.\1"), (r"lost \(partition", "lost (loss"), ("broadcast_ok", "no reply"),
         ("2 times", "3 times"), (r"(a partition [a-z ]*)n\d", r"\1n7"), ("the partition heals", "the losses end"),
-        (r"final read at n\d", "final read at n7"), (r"Value (\d)", r"Value 7\1"), (r"fault in row \d+", "fault in row 1"),
+        (FINDING, with_fact("node", "n7")), (FINDING, with_fact("value", "7{}")), (r"fault in row \d+", "fault in row 1"),
         (r"attempt\s+to\s+send\s+", r"\g<0>7"), (r"(send\s+\d+\s+to\s+)n\d", r"\1n7"),
-        (r"\(row \d+\), but", "(row 77), but"), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes"[^}]*\},', "")],
+        (FINDING, with_fact("row", "77")), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes"[^}]*\},', "")],
     "-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 1 --latency 20 "
     "--minimise-budget 0": [
         (r"\d+ of \d+ are left", r"1\g<0>"), ("These are the nearest rows.*", "This is the whole run:"),

@@ -23,7 +23,8 @@
 #	Run:		-w WORKLOAD and flags of eddy sim [-- of the node]
 #	Found:		checker: what its report says, an extended regular expression
 #	Cause:		another one, for a line that screen.py makes of the explanation. There may be several, or none.
-#			Name the needed fault and the deciding row or finding, but no numbers of rows and no times
+#			Name the needed fault and the deciding row or finding, but no numbers of rows and no times.
+#			A finding stands as <<NAME FACT=VALUE ...>> (tests/README.md)
 #	Hidden:		the same for a deciding row that the slice misses. --transcript must show it
 #	Seed:		the known seed. `make renew` writes this line
 #
@@ -87,7 +88,7 @@ is_explained() {
 
 	while read -r pattern; do
 		facts=${facts:-$(tests/gallery/screen.py <<<"$replayed")}
-		grep -Eq -e "$pattern" <<<"$facts" || { echo "Its explanation does not say $pattern" && return 1; }
+		grep_sentences -E "$pattern" - <<<"$facts" >/dev/null || { echo "Its explanation does not say $pattern" && return 1; }
 	done < <(cause_of "$1")
 }
 

@@ -14,11 +14,16 @@ import sys
 from functools import cache
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "sentences"))
 from screen import Screen, unwrapped
+from sentences import regex
 from stored import FAULTS, Message, Run, is_client, targets
 
 TIME = r"(-?\d+\.\d{3} s)"
 NODE = r"\bn\d+\b"
+
+# The groups are sums, which no single row shows.
+SUMS = [r"<<counter-sum sum=(-?\d+)>>", r"<<bank-total actual=(-?\d+) expected=(-?\d+).*?>>"]
 
 to_json = json.JSONEncoder(ensure_ascii=False).encode
 
@@ -66,6 +71,13 @@ def words(text):
 
 def is_deadline(reply):
     return reply.type == "error" and reply.body["code"] == 0 and reply.body["text"].startswith("no answer within ")
+
+
+def without_sums(seen):
+    for said in (said for pattern in SUMS for said in re.finditer(regex(pattern), seen)):
+        for start, end in said.regs[1:]:
+            seen = seen[:start] + "_" * (end - start) + seen[end:]
+    return seen
 
 
 class Explanation:
@@ -280,8 +292,8 @@ class Explanation:
         seen = finding.get("seen", "")
         assert (unwrapped(f"{finding['title']} {seen}") in self.screen.finding or
                 unwrapped(seen) == self.screen.finding), "the finding is not as in JSON"
-        for node, number in re.findall(r"(\S+) answers nothing from row (\d+) on", seen):
-            request = self.requests(number)[0]
+        for said in re.finditer(regex(r"<<silent-node node=(?P<node>\S+) row=(?P<row>\d+)>>"), seen):
+            node, request = said["node"], self.requests(said["row"])[0]
             later = [m for m in run.messages.values() if m.src == node and m.place > request.arrivals[0]]
             assert request.dest == node and all("in_reply_to" not in m.body or is_deadline(m) for m in later), "it answers"
         marked = {row.get("operation") for row in self.rows.values() if row["witness"]}
@@ -289,24 +301,24 @@ class Explanation:
             op = run.starts.get(index, run.history[index])
             assert op["index"] in marked or "client" not in op, f"the witness {index} is not marked"
         moments = {*run.times, *(one["time"] for one in run.history + self.data["rows"])}
-        if "reads caught up by" in seen:  # the questions after a failed test are off the record
+        if re.search(regex("<<late-not-lost>>"), seen):  # the questions after a failed test are off the record
             late = int(re.search(r":eddy/late (\d+)", (run.folder / "results.edn").read_text())[1])
             assert late >= max(moments), "the nodes caught up before the end of the test"
             moments.add(late)
         assert set(re.findall(TIME, seen)) <= set(map(seconds, moments)), "nothing happened at a time of the finding"
-        for clause, number in re.findall(r"(.*?) \(row (\d+)\)", seen):
+        for clause, number in re.findall(r"(.*?) \(row (\d+)\)", without_sums(seen)):
             assert self.rows[int(number)]["witness"], f"row {number} is cited, but not marked"
             self.check_clause(clause.rpartition(". ")[2], number)
         for pattern, holds in self.relations().items():
-            for said in re.finditer(pattern, unwrapped(seen)):
-                assert holds(*said.groups()), f"the finding is false: {said[0]}"
+            for said in re.finditer(regex(pattern), unwrapped(seen)):
+                assert holds(**said.groupdict()), f"the finding is false: {said[0]}"
 
     def check_clause(self, clause, number):
         """The words before a citation describe its operation: the node, the kind, the values and the outcome."""
         op, end = self.operation(number)
         known = words(written([one.get(key) for one in (op, end) for key in ("f", "node", "value")] +
                               [[m.src, m.dest, m.type, *m.content()] for m in self.requests(number)]))
-        values = re.findall(r'\b(?:returned|read|as|(?<!total )(?<!instead )(?<!sum )(?:of|to)|at|from|with|before|key|offset|'
+        values = re.findall(r'\b(?:returned|read|as|of|to|at|from|with|before|key|offset|'
                             r'message|value|account|term) (null|n\d+|-?\d+(?![.\d]| m?s\b)|["[]\S*)', clause, re.I)
         kinds = {one["f"] for one in self.run.starts.values()} & set(re.findall(r"\b(?:[Aa]n?|One|final) (\w+)", clause))
         false = words(" ".join(value for value in values if " ... " not in clause)) - known
@@ -329,16 +341,24 @@ class Explanation:
             return (len(ended) == int(count) and all(op["type"] != "ok" for op in ended) and
                     seconds(ended[-1]["time"]) == end)
 
+        def is_missing(value, known, node, row):
+            read = self.operation(row)[1]
+            return (int(value) not in (read["value"] or []) and read.get("node", node) == node and
+                    (known is None or value in words(written([op.get("value") for op in self.operation(known)]))))
+
         done = [op for op in self.run.history if op["type"] == "ok"]
         named = dict(re.findall(r"(T\d+) \(row (\d+)\)", self.screen.finding))
         return {
-            r"\(row (\d+)\)\. After that, .*?\(row (\d+)\)": precedes,
-            r"(T\d+) ended before (T\d+) began": lambda a, b: precedes(named[a], named[b]),
-            r"No (\S+) succeeded from (\S+) s to (\S+) s": none_succeeded,
-            rf"Every (\S+) (?:at (n\d+) )?failed(?: since .*?row (\d+)\))?: (\d+) in all, .*? until {TIME}": all_failed,
-            r"adds sum to (-?\d+)": lambda total: int(total) == sum(op["value"] for op in done if op["f"] == "add"),
-            r"Value (\d+) [^.]* lacks it \(row (\d+)\)":
-                lambda value, row: int(value) not in (self.operation(row)[1]["value"] or []),
+            r"<<register-after-that before=\(row (?P<a>\d+)\)\. node=\S+ kind=\S+ outcome=.*?\(row (?P<b>\d+)\)>>": precedes,
+            r"<<txn-went-back first=\(row (?P<a>\d+)\) second=.*?\(row (?P<b>\d+)\)>>": precedes,
+            r"<<txn-ended-before first=(?P<a>\d+) second=(?P<b>\d+)>>": lambda a, b: precedes(named["T" + a], named["T" + b]),
+            r"<<kind-always-refused kind=(?P<f>\S+) from=(?P<start>\S+) to=(?P<end>\S+) count=.*?>>": none_succeeded,
+            r"<<stall-seen operations=(?P<f>\S+)(?: at (?P<node>n\d+))? since=(?:<<stall-since row= \(row (?P<success>\d+)\)>>)? "
+            r"count=(?P<count>\d+) from=.*? until=(?P<end>-?\d+\.\d{3} s)>>": all_failed,
+            r"<<counter-sum sum=(?P<total>-?\d+)>>":
+                lambda total: int(total) == sum(op["value"] for op in done if op["f"] == "add"),
+            r"<<missing-value-seen value=(?P<value>\d+) how=[^.]*?(?:\(row (?P<known>\d+)\))? read=[^.]* "
+            r"node=(?P<node>[^.]*?) row= \(row (?P<row>\d+)\)>>": is_missing,
         }
 
     def carriers(self, value, before=None):

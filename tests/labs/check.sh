@@ -17,7 +17,7 @@ start() {
 	student=$scratch/$lab-$1 language=$1
 	shift
 	check "starts in $language" "$eddy" lab start "$lab" --lang "$language" --out "$student"
-	check "the skeleton in $language fails stage 1" fails_at 1 'got an error' --in "$student" --minimise-budget 0 "$@"
+	check "the skeleton in $language fails stage 1" fails_at 1 '<<got-error>>' --in "$student" --minimise-budget 0 "$@"
 	check "the skeleton in $language leaks nothing" lacks '^Warning: '
 	check "the skeleton in $language has no warnings" test ! -s "$student/eddy-results/build/node.log"
 	check "every task needs work in $language" grep -q '^{"points": *0,' "$student/eddy-results/marks.json"

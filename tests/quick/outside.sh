@@ -16,9 +16,9 @@ check 'a right node is valid' says 0 '^hash ' register --store store
 hash=$(grep '^hash ' "$said")
 check 'the same seed gives the same run' says 0 "$hash" register
 check 'each client does the final operation' test "$(grep -c ':ok.*:final? true' store/register/latest/history.edn)" = 2
-check 'a stale read does not fit the model' says 1 'does not fit the model register' \
+check 'a stale read does not fit the model' says 1 '<<outside-model model=register>>' \
 	register --node broken:lin-kv-stale --concurrency 4n --rate 100 --latency 50 --store store
-check 'eddy why tells it again' says 0 'does not fit the model register' "$eddy" why
+check 'eddy why tells it again' says 0 '<<outside-model model=register>>' "$eddy" why
 check 'eddy check finds it again' says 1 'eddy/workload "./register"' "$eddy" check -w ./register store/latest
 
 # ---- one that cannot be loaded --------------------------------------------------

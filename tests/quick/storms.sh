@@ -10,8 +10,8 @@ about='storms: '
 . tests/storms/lib.sh
 
 check 'forwarding on a ring' storms forward "n0 -> n1 broadcast .message: 0. $often" --node-count 4 --store "$scratch"
-check 'eddy why explains it' says 0 '^Message storm: .*"broadcast".* keeps circling between n' "$eddy" why --store "$scratch"
-check 'forwarding that multiplies' storms echo-back 'they multiplied' --node-count 3 --topology total
+check 'eddy why explains it' says 0 '^<<storm body=.*"broadcast".* place=between nodes=n...>>' "$eddy" why --store "$scratch"
+check 'forwarding that multiplies' storms echo-back '<<storm-multiplied>>' --node-count 3 --topology total
 check 'errors that answer errors' storms error-error \
 	"n0 -> n1 error [^}]*. $often.* n1 -> n0 error [^}]*. $often" --node-count 2
 check 'a token that the first request starts' is_chatty late-token --node-count 2 --rate 2

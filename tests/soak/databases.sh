@@ -64,10 +64,10 @@ prove_standby() {
 	check 'a folder is prepared' prepare_postgres
 	pair='--bin examples/servers/standby.py --node-count 2 --latency 20'
 	run="-w lin-kv $pair --node-files $scratch/pg --concurrency 2n --rate 100 --time-limit 2"
-	shows 'a read is stale' '^A read of key' $run
+	shows 'a read is stale' '^<<register-read>>' $run
 	passes remote_apply $run -- --commit remote_apply
 	run="-w g-set $pair --node-files $scratch/pg --time-limit 15 --nemesis partition --nemesis-interval 2"
-	shows 'a failover loses a commit' 'was acknowledged, but is missing' $run
+	shows 'a failover loses a commit' '<<missing-value how=acknowledged>>' $run
 	passes 'synchronous commit' $run -- --commit on
 	check 'a standby can start from a base backup' serve -w g-set $pair --time-limit 2 --availability total
 }
@@ -107,7 +107,7 @@ nats_of() {
 prove_nats() {
 	run='-w g-set --bin examples/servers/jetstream.py --node-count 3 --concurrency 10n --time-limit 15
 		--nemesis kill,disk --nemesis-interval 5 --recovery 30'
-	shows 'a power failure loses a write' 'was acknowledged, but is missing' $run -- --server "$(nats_of trixie)"
+	shows 'a power failure loses a write' '<<missing-value how=acknowledged>>' $run -- --server "$(nats_of trixie)"
 	passes 'sync_interval: always' $run -- --server "$(nats_of trixie)" --sync-always
 	check 'an older server is refused' \
 		says 2 'needs NATS 2.10' examples/servers/jetstream.py --server "$(nats_of bookworm)" --sync-always
@@ -116,10 +116,10 @@ prove_nats() {
 prove_zookeeper() {
 	run='-w lin-kv --bin examples/servers/zookeeper.py --node-count 3 --concurrency 2n --rate 100 --latency 20
 		--time-limit 3 --recovery 0'
-	shows 'a read is stale' '^A read of key' $run --minimise-work 120
+	shows 'a read is stale' '^<<register-read>>' $run --minimise-work 120
 	passes 'a write before each read' $run -- --before-read write
 	deposed='--replay examples/servers/deposed-leader --minimise-budget 0'
-	check 'a sync is no cure' says 1 'returned 1, but the key should have held 2' serve $deposed
+	check 'a sync is no cure' says 1 '<<register-should-hold before=<<register-returned value=1...>> value=2...>>' serve $deposed
 	check 'a write is one there, too' serve $deposed -- --before-read write
 }
 
@@ -140,7 +140,7 @@ prove_znodes() {
 		--time-limit 20 --minimise-budget 0"
 	check 'our node answers as Apache does' answers_agree
 	deposed='--replay tests/scenarios/zookeeper/deposed-leader --minimise-budget 0'
-	check "Apache's sync is weaker than ours" says 1 '^A read was stale' serve $deposed
+	check "Apache's sync is weaker than ours" says 1 '^<<zookeeper/stale-read>>' serve $deposed
 	check 'our node passes that scenario' serve $deposed --node zookeeper -- --data-dir disk
 	check 'the checker accepts Apache' serve $run --availability total
 	check 'also under faults' says 0 ': all valid$' \

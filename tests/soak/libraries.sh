@@ -68,7 +68,7 @@ loops() {
 	for seed in $(seq 30); do
 		installed=$(replay --seed "$seed" --trace 2>&1 | grep -c 'deliver .*"install_snapshot_ok"')
 		[ "$installed" -gt 100 ] || continue
-		says 1 'Too few operations succeeded' replay --seed "$seed" && replay --seed "$seed" -- --workaround=true
+		says 1 '<<too-few-succeeded>>' replay --seed "$seed" && replay --seed "$seed" -- --workaround=true
 		return
 	done
 	return 1

@@ -1,6 +1,7 @@
 /* The checker of the workload consumer-group: examples under each of the three promises, and its findings. */
 #include "check_help.h"
 #include "harness/explain/finding.h"
+#include "sentence_help.h"
 #include "workloads/consumer-group/consumer_group.h"
 
 /* All is about partition 0. The settling time is 10 s. */
@@ -104,9 +105,9 @@ static void
 a_pass_says_which_promise_was_kept(void **state)
 {
 	static const char *const passes[][2] = {
-	    {BOTH KILL(3) FETCH(4, 0, B), "At most once: 2 records acknowledged, and 1 without a result."},
-	    {BOTH FETCH(3, 0, A A A B), "At least once: 2 records acknowledged, and 1 with several results."},
-	    {BOTH FETCH(3, 0, A B), "Exactly once: 2 records acknowledged, each with one result."},
+	    {BOTH KILL(3) FETCH(4, 0, B), "<<group-at-most-once records=2 records count=1>>."},
+	    {BOTH FETCH(3, 0, A A A B), "<<group-at-least-once records=2 records count=1>>."},
+	    {BOTH FETCH(3, 0, A B), "<<group-exactly-once records=2 records>>."},
 	};
 
 	(void)state;
@@ -118,7 +119,7 @@ a_pass_says_which_promise_was_kept(void **state)
 		history_from(&history, passes[i][0]);
 		result = check_consumer_group(&history.arena, &history, &options);
 		assert_int_equal(verdict_of(result), VERDICT_VALID);
-		assert_string_equal(group_measures(&history.arena, result), passes[i][1]);
+		assert_worded(group_measures(&history.arena, result), passes[i][1]);
 		history_free(&history);
 	}
 }
@@ -128,13 +129,16 @@ findings_cite_their_witnesses(void **state)
 {
 	static const char *const findings[][2] = {
 	    {TRIES(1, fail, "a") FETCH(2, 0, A),
-		"The record \"a\" was refused. A fetch at a node has \"A\" at offset 0 of partition 0."},
-	    {BOTH FETCH(3, 0, A B B), "A fetch at a node has \"B\" at offsets 1 and 2 of partition 0."},
-	    {BOTH FETCH(3, 0, A B) FETCH(4, 2, B), "A fetch at a node has \"B\" at offset 1 of partition 0. "
-						   "A fetch at a node has \"B\" at offset 2."},
-	    {PRODUCE(1, "a") FETCH(20000, 0, ""),
-		"The record \"a\" was acknowledged. "
-		"At 20.000 s, a fetch at a node found no result at offset 0 of partition 0."},
+		"<<group-record record=\"a\" outcome=refused>>. <<group-fetch-has node=a node "
+		"result=\"A\" place=<<group-of-partition place=offset 0 partition=0>>>>."},
+	    {BOTH FETCH(3, 0, A B B), "<<group-fetch-has node=a node result=\"B\" place=<<group-of-partition "
+				      "place=<<group-offsets one=1 other=2>> partition=0>>>>."},
+	    {BOTH FETCH(3, 0, A B) FETCH(4, 2, B),
+		"<<group-fetch-has node=a node result=\"B\" place=<<group-of-partition place=offset 1 partition=0>>>>. "
+		"<<group-fetch-has node=a node result=\"B\" place=offset 2>>."},
+	    {PRODUCE(1, "a") FETCH(20000, 0, ""), "<<group-record record=\"a\" outcome=acknowledged>>. "
+						  "<<group-no-result time=20.000 s node=a node "
+						  "place=<<group-of-partition place=offset 0 partition=0>>>>."},
 	};
 
 	(void)state;
@@ -148,7 +152,7 @@ findings_cite_their_witnesses(void **state)
 		history_from(&history, findings[i][0]);
 		evidence.results = check_one(&history.arena, &history, &options, check_consumer_group, group_meanings);
 		assert_true(group_finding(&finding, &evidence));
-		assert_string_equal(finding.seen, findings[i][1]);
+		assert_worded(finding.seen, findings[i][1]);
 		history_free(&history);
 	}
 }

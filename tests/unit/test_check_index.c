@@ -2,6 +2,7 @@
 #include "check_help.h"
 #include "harness/explain/finding.h"
 #include "harness/value/random.h"
+#include "sentence_help.h"
 #include "workloads/index/secondary_index.h"
 
 /* Keys are numbers from 1, and attributes from 7. */
@@ -68,13 +69,15 @@ findings_cite_only_what_is_needed(void **state)
 {
 	static const char *const examples[][2] = {
 	    {PUT(1, "[1 8]") PUT(2, "[1 7]") FIND(3, "1") FIND(4, "") GET(5, "7"),
-		"A put of 1 with 7 was acknowledged. Then a find of 7 at a node lacks 1."},
+		"A <<index-put key=1 attribute=7>>. <<index-then>> <<index-find attribute=7 node=a node verb=lacks "
+		"key=1>>."},
 	    {PUT(1, "[1 7]") PUT(2, "[1 8]") GET(3, "7"),
-		"A put of 1 with 7 was acknowledged. Then a put of 1 with 8 was acknowledged. "
-		"Then a get of 1 at a node returned 7."},
+		"A <<index-put key=1 attribute=7>>. <<index-then>> <<index-put key=1 attribute=8>>. "
+		"<<index-then>> <<index-get key=1 node=a node value=7>>."},
 	    {BEGIN_PUT(1, 2, "[1 7]") FIND(2, "") GET(3, "7") FIND(4, "1") FINAL(""),
-		"A find of 7 at a node lists 1. Then a final find of 7 at a node lacks 1. "
-		"No order of the key's puts fits all answers."},
+		"A <<index-find attribute=7 node=a node verb=lists key=1>>. <<index-then>> final <<index-find "
+		"attribute=7 node=a node verb=lacks key=1>>. "
+		"<<index-no-order>>."},
 	};
 
 	(void)state;
@@ -87,7 +90,7 @@ findings_cite_only_what_is_needed(void **state)
 		history_from(&history, examples[i][0]);
 		evidence.results = check_one(&history.arena, &history, &exact, check_index, index_meanings);
 		assert_true(index_finding(&finding, &evidence));
-		assert_string_equal(finding.seen, examples[i][1]);
+		assert_worded(finding.seen, examples[i][1]);
 		history_free(&history);
 	}
 }

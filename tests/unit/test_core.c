@@ -163,15 +163,15 @@ test_a_run_demands_what_is_promised(void **state)
 
 	(void)state;
 	assert_int_equal(with_lasting("lin-kv-plain", "majority", deaf_leader), 1);
-	assert_shows(output, "A healthy node is stuck while faults last elsewhere");
-	assert_shows(output, "core was n1 and n2.");
+	assert_shows(output, "<<healthy-node-stuck>>");
+	assert_shows(output, "<<stall-core nodes=n1 and n2>>.");
 	assert_int_equal(with_lasting("lin-kv-plain", "majority,clean", deaf_leader), 0);
 	assert_int_equal(with_lasting("lin-kv-plain", "all", deaf_leader), 0);
 	assert_int_equal(with_lasting("lin-kv", "majority", deaf_leader), 0);
 	assert_int_equal(with_lasting("lin-kv", "majority", "kill - {\"n0\" [], \"n1\" []}"), 0);
 	assert_int_equal(with_lasting("lin-kv", "one", "kill - {\"n0\" [], \"n1\" []}"), 1);
 	assert_shows(output, "(--core one)");
-	assert_shows(output, "core was n2.");
+	assert_shows(output, "<<stall-core nodes=n2>>.");
 }
 
 static void

@@ -3,6 +3,7 @@
 #include "harness/explain/finding.h"
 #include "harness/run/workload/registry.h"
 #include "mapreduce.h"
+#include "sentence_help.h"
 #include "workloads/mapreduce/word_count.h"
 #include "world.h"
 
@@ -54,20 +55,21 @@ static void
 explanations(void **state)
 {
 	static const char *const histories[][2] = {
-	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 5, \"y\" 1"),
-		"\"a\" is 2, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
-	    {TWO_SPLITS("\"a\" 1, \"x\" 2"),
-		"\"b\" is missing, but should be 1. Of the job's 4 different words, 3 have a wrong count."},
-	    {JOB("\"a\" \"b\" \"a\"", ok, "{\"a\" 1, \"b\" 1}"), "\"a\" is 1, but should be 2."},
-	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 6, \"y\" 1"),
-		"\"a\" is 2, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
-	    {TWO_SPLITS("\"a\" 1, \"b\" 1"),
-		"\"y\" is missing, but should be 1. Of the job's 4 different words, 2 have a wrong count."},
-	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 2, \"y\" 1"), "wrong: The count of \"x\" is 2, but should be 3."},
+	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 5, \"y\" 1"), "<<mapreduce-wrong-words before=<<mapreduce-count "
+							       "word=\"a\" actual=2 expected=1>>. words=4 wrong=2>>."},
+	    {TWO_SPLITS("\"a\" 1, \"x\" 2"), "<<mapreduce-wrong-words before=<<mapreduce-count word=\"b\" "
+					     "actual=missing expected=1>>. words=4 wrong=3>>."},
+	    {JOB("\"a\" \"b\" \"a\"", ok, "{\"a\" 1, \"b\" 1}"),
+		"<<mapreduce-count word=...\"a\" actual=1 expected=2>>."},
+	    {TWO_SPLITS("\"a\" 2, \"b\" 1, \"x\" 6, \"y\" 1"), "<<mapreduce-wrong-words before=<<mapreduce-count "
+							       "word=\"a\" actual=2 expected=1>>. words=4 wrong=2>>."},
+	    {TWO_SPLITS("\"a\" 1, \"b\" 1"), "<<mapreduce-wrong-words before=<<mapreduce-count word=\"y\" "
+					     "actual=missing expected=1>>. words=4 wrong=2>>."},
+	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 2, \"y\" 1"),
+		"<<mapreduce-wrong>>: <<mapreduce-count word=\"x\" actual=2 expected=3>>."},
 	    {TWO_SPLITS("\"a\" -9223372036854775808, \"b\" 1, \"x\" 3, \"y\" 1"),
-		"\"a\" is -9223372036854775808, but should be 1."},
-	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 3, \"y\" 1, \"z\" 1"),
-		"A job's result has a word that is in none of its splits"},
+		"<<mapreduce-count word=...\"a\" actual=-9223372036854775808 expected=1>>."},
+	    {TWO_SPLITS("\"a\" 1, \"b\" 1, \"x\" 3, \"y\" 1, \"z\" 1"), "<<mapreduce-invented-word>>"},
 	};
 	const struct check_options options = {0};
 
@@ -80,7 +82,7 @@ explanations(void **state)
 		history_from(&history, histories[i][0]);
 		evidence.results = check_one(&history.arena, &history, &options, check_mapreduce, mapreduce_meanings);
 		assert_true(mapreduce_finding(&finding, &evidence));
-		assert_non_null(strstr(words_join(finding.arena, finding.title, ": ", finding.seen), histories[i][1]));
+		assert_shows(words_join(finding.arena, finding.title, ": ", finding.seen), histories[i][1]);
 		history_free(&history);
 	}
 }

@@ -4,6 +4,7 @@
 #include "check_help.h"
 #include "harness/check/elle/consistency.h"
 #include "harness/run/workload/workload.h"
+#include "sentence_help.h"
 #include "workloads/kafka/kafka_check.h"
 
 #define DONE(time, process, f, asked, answered) OP(time, process, invoke, f, asked) OP(time, process, ok, f, answered)
@@ -164,16 +165,19 @@ results_explain_what_is_wrong(void **state)
 	}
 	history_from(&history, DONE(1, 0, generate, "nil", "7") DONE(2, 0, generate, "nil", "7"));
 	result = result_of("unique-ids", &history);
-	assert_prints(value_get(result, "eddy/explanation"),
-	    "[\"duplicated: Values that were returned more than once, although each may be returned only once.\"]");
+	lines = value_get(result, "eddy/explanation");
+	assert_int_equal(lines->count, 1);
+	assert_worded(lines->items[0]->text, "duplicated: <<check/duplicated>>.");
 	history_free(&history);
 	history_from(&history, DONE(1, 0, send, "[[:send \"a\" 1]]", "[[:send \"a\" [0 1]]]")
 				   DONE(2, 1, poll, "[[:poll]]", "[[:poll {\"a\" [[0 1]]}]]")
 				       DONE(3, 1, poll, "[[:poll]]", "[[:poll {\"a\" [[0 1]]}]]"));
 	result = result_of("kafka", &history);
-	assert_prints(value_get(result, "eddy/explanation"),
-	    "[\"nonmonotonic-poll: A client went back in a log: it polled a message again, or an earlier one.\" "
-	    "\"  for example: key \\\"a\\\", values [1 1], delta 0, operation 3 and operation 5\"]");
+	lines = value_get(result, "eddy/explanation");
+	assert_int_equal(lines->count, 2);
+	assert_worded(lines->items[0]->text, "nonmonotonic-poll: <<kafka/nonmonotonic-poll>>.");
+	assert_worded(
+	    lines->items[1]->text, "  for example: key \"a\", values [1 1], delta 0, operation 3 and operation 5");
 	history_free(&history);
 	history_from(&history, DONE(1, 0, generate, "nil", "7"));
 	result = result_of("unique-ids", &history);

@@ -99,7 +99,7 @@ test_only_covered_faults_are_judged(void **state)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		if (run_lasting("-w broadcast --node broadcast-plain", rows[i].covers, rows[i].faults) != 1)
 			fail_msg("--core %s passes:\n%s%s", rows[i].covers, rows[i].faults, output);
-		assert_shows(output, "is missing at the survivor");
+		assert_shows(output, "<<survivor-lacks-value>>");
 		if (run_lasting("-w broadcast --node broadcast-plain", rows[i].does_not, rows[i].faults) != 0)
 			fail_msg("--core %s fails:\n%s%s", rows[i].does_not, rows[i].faults, output);
 	}
@@ -114,15 +114,19 @@ test_failover_is_demanded(void **state)
 	static const struct {
 		const char *without, *with, *says;
 	} rows[] = {
-	    {"-w g-counter --node g-counter-retry", "-w g-counter --node g-counter-plain", "the adds make it at least"},
-	    {"-w kafka --node kafka-plain", "-w kafka --node kafka-lin-kv", "stuck-key: every send for key"},
-	    {"-w causal --node causal-total", "-w causal --node causal-matrix", "missing-at-survivor: post"},
-	    {"-w bank --node bank-2pc", "-w bank --node bank-events", "stuck-key: every"},
-	    {"-w register --node register-parity", "-w register --node register-abd", "stuck-key: every write for key"},
-	    {"-w cache --node cache", NULL, "stuck-key: every"},
-	    {"-w gfs --node gfs", NULL, "stuck-key: every append for file"},
+	    {"-w g-counter --node g-counter-retry", "-w g-counter --node g-counter-plain",
+		"<<survivor-counter limit=least>>"},
+	    {"-w kafka --node kafka-plain", "-w kafka --node kafka-lin-kv",
+		"stuck-key: <<survivor-fails kind=send subject=key ...>>"},
+	    {"-w causal --node causal-total", "-w causal --node causal-matrix",
+		"missing-at-survivor: <<survivor-lacks-value value=post ...>>"},
+	    {"-w bank --node bank-2pc", "-w bank --node bank-events", "stuck-key: <<survivor-fails>>"},
+	    {"-w register --node register-parity", "-w register --node register-abd",
+		"stuck-key: <<survivor-fails kind=write subject=key ...>>"},
+	    {"-w cache --node cache", NULL, "stuck-key: <<survivor-fails>>"},
+	    {"-w gfs --node gfs", NULL, "stuck-key: <<survivor-fails kind=append subject=file ...>>"},
 	    {"-w limit --node limit-bucket", NULL, "liveness       invalid"},
-	    {"-w index --node index-by-document", NULL, "stuck-key: every"},
+	    {"-w index --node index-by-document", NULL, "stuck-key: <<survivor-fails>>"},
 	};
 
 	(void)state;
@@ -159,8 +163,8 @@ test_a_lost_nodes_write_reaches_all_or_none(void **state)
 	    run_lasting(flags, "one,survivors", "op 6 0 txn [[:w 9 7]]\n" HUB_ALONE "fault 9 pause n0\n"), 0);
 	assert_int_equal(
 	    run_lasting(flags, "one,survivors", "op 6 0 txn [[:w 9 7]]\nfault 5 cut n0 n2\nfault 9 pause n0\n"), 1);
-	assert_shows(output, "The survivors n1 and n2 disagree on key 9");
-	assert_shows(output, "The survivors were n1, n2 and n3.");
+	assert_shows(output, "<<survivors-disagree one=n1 other=n2 key=key 9>>");
+	assert_shows(output, "<<stall-survivors who=<<stall-survivors-were>> nodes=n1, n2 and n3>>.");
 }
 
 int

@@ -2,6 +2,7 @@
 #include "check_help.h"
 #include "fugue.h"
 #include "harness/run/workload/registry.h"
+#include "sentence_help.h"
 #include "workloads/text/documents.h"
 #include "world.h"
 
@@ -107,10 +108,9 @@ static void
 sentences(void **state)
 {
 	static const char *const histories[][3] = {
-	    {TRY(0, insert, TYPING(0, "a"), fail) READ(1, "a"), "invented-character",
-		"But the insert of \"a\" got a definite error"},
-	    {READ(1, "a") ABC, "invented-character", "But nobody had typed \"a\" into that document."},
-	    {ABC DELETE(0, 0, "b", "ac"), "reordered", "Or else the delete took the wrong character."},
+	    {TRY(0, insert, TYPING(0, "a"), fail) READ(1, "a"), "invented-character", "<<text-refused-insert text=a>>"},
+	    {READ(1, "a") ABC, "invented-character", "<<text-untyped text=a>>."},
+	    {ABC DELETE(0, 0, "b", "ac"), "reordered", "<<text-wrong-delete>>."},
 	};
 
 	(void)state;
@@ -121,7 +121,7 @@ sentences(void **state)
 		history_from(&history, histories[i][0]);
 		result = check_text_editing(&history.arena, &history, &(struct check_options){0});
 		errors = value_get(value_get(result, histories[i][1]), "errs");
-		assert_non_null(strstr(value_get(errors->items[0], "seen")->text, histories[i][2]));
+		assert_shows(value_get(errors->items[0], "seen")->text, histories[i][2]);
 		history_free(&history);
 	}
 }

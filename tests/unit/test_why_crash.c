@@ -71,31 +71,32 @@ static const struct {
 	const char *title, *row; /* a part of the rows */
 	const char *hint;        /* a part of the hint; NULL: there must be none */
 } crashes[] = {
-    {TWO, ASK("") DIE("ping_ok", "No handler for $line"), "n0 exited with status 1 while it handled a ping_ok from n1",
-	"ping_ok", "So does the reply to a message that had no msg_id"},
-    {TWO, ASK("") DIE("ping_ok", "division by zero"), "n0 exited with status 1 while it handled a ping_ok from n1",
-	"ping_ok", NULL},
+    {TWO, ASK("") DIE("ping_ok", "No handler for $line"),
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> a ping_ok from n1", "ping_ok",
+	"So does the reply to a message that had no msg_id"},
+    {TWO, ASK("") DIE("ping_ok", "division by zero"),
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> a ping_ok from n1", "ping_ok", NULL},
     {TWO, ASK(",\"msg_id\":5") DIE("ping_ok", "KeyError: 'ping_ok'"),
-	"n0 exited with status 1 while it handled a ping_ok from n1", "ping_ok", NULL},
-    {TWO, ASK("") DIE("ping", "KeyError: 'msg_id'"), "n1 exited with status 1 while it handled a ping from n0",
-	"n0 -> n1  ping", NULL},
-    {"-w echo", DIE("echo", "unknown variant 'echo'"), "n0 exited with status 1 while it handled an echo from c2",
-	"c2 -> n0  echo", NULL},
-    {"-w echo", DIE("echo", "KeyError: 'value'"), "n0 exited with status 1 while it handled an echo from c2",
-	"c2 -> n0  echo", NULL},
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> a ping_ok from n1", "ping_ok", NULL},
+    {TWO, ASK("") DIE("ping", "KeyError: 'msg_id'"),
+	"n1 <<crash-exited status=1>> <<crash-while-handling>> a ping from n0", "n0 -> n1  ping", NULL},
+    {"-w echo", DIE("echo", "unknown variant 'echo'"),
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> an echo from c2", "c2 -> n0  echo", NULL},
+    {"-w echo", DIE("echo", "KeyError: 'value'"),
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> an echo from c2", "c2 -> n0  echo", NULL},
     {"-w echo", "echo) send lin-kv '\"type\":\"read\",\"key\":1,\"msg_id\":1' ;; " DIE("error", "no value"),
-	"n0 exited with status 1 while it handled an error from lin-kv", "error {code: 20", NULL},
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> an error from lin-kv", "error {code: 20", NULL},
     {"-w echo", DIE("echo", "fatal error: concurrent map writes"),
-	"n0 exited with status 1 while it handled an echo from c2", "c2 -> n0  echo", "sync.Mutex"},
-    {"-w echo", "init) exit 0", "n0 exited with status 0 before it answered init", "n0 exited with status 0",
-	"must not end by itself"},
+	"n0 <<crash-exited status=1>> <<crash-while-handling>> an echo from c2", "c2 -> n0  echo", "sync.Mutex"},
+    {"-w echo", "init) exit 0", "<<crash-before-init before=n0 <<crash-exited status=0>>>>",
+	"n0 <<crash-exited status=0>>", "must not end by itself"},
     {"-w echo", "init) :", "n0 did not answer init within 10 s (--init-timeout)", "n0  init", "flush stdout"},
     {"-w echo", "init) send $src '\"type\":\"init_ok\"'", "n0 did not answer init within 10 s (--init-timeout)",
 	"init_ok", NULL},
-    {"-w echo", "init) reply '\"type\":\"ok\"'", "n0 gave a wrong answer to init", "  ok", NULL},
+    {"-w echo", "init) reply '\"type\":\"ok\"'", "<<wrong-set-up-answer node=n0 request=init>>", "  ok", NULL},
     {"-w broadcast", "topology) :", "n0 did not answer topology within 5000 ms", "no reply", NULL},
-    {"-w echo --turn-limit 0.2", "init) read -r line", "n0 hung before it answered init", "n0 hung", "in a loop"},
-    {"-w echo --bin /", "x) :", "n0 could not be started", "", NULL},
+    {"-w echo --turn-limit 0.2", "init) read -r line", "<<crash-before-init before=n0 hung>>", "n0 hung", "in a loop"},
+    {"-w echo --bin /", "x) :", "<<not-started node=n0>>", "", NULL},
 };
 
 static const char *
@@ -123,7 +124,7 @@ test_crashes(void **state)
 		parse_scripted(&line, flags, crashes[i].cases);
 		run_test(&run, &line.options.test);
 		report_explain(&run, &line.options.test, &(struct report_context){0}, &screen);
-		assert_string_equal(screen_text(arena, &screen, SCREEN_TITLE), crashes[i].title);
+		assert_worded(screen_text(arena, &screen, SCREEN_TITLE), crashes[i].title);
 		assert_shows(rows_of(arena, &screen), crashes[i].row);
 		hint = screen_text(arena, &screen, SCREEN_HINT);
 		if (crashes[i].hint != NULL)

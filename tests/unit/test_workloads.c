@@ -10,6 +10,7 @@
 
 #include "harness/cluster/client.h"
 #include "harness/run/workload/workload.h"
+#include "sentence_help.h"
 
 /* ---- generators ---------------------------------------------------------------- */
 
@@ -322,7 +323,7 @@ assert_breach(const char *workload, const char *f, const char *value, const char
 		assert_int_equal(world.protocol.errors, 0);
 	} else {
 		assert_int_equal(world.protocol.errors, 1);
-		assert_string_equal(world.protocol.entries[0].cause, why);
+		assert_worded(world.protocol.entries[0].cause, why);
 		assert_string_equal(world.protocol.entries[0].node, "n0");
 	}
 	stop(&world);
@@ -337,18 +338,18 @@ test_answers_that_are_not_to_the_request(void **state)
 	assert_breach(
 	    "txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"r\",3,null],[\"append\",4,5]]", NULL);
 	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[]",
-	    "sent a txn_ok with 0 operations, but the request had 2");
+	    "<<txn-other-length sent=0 operations asked=2>>");
 	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"r\",3,[]]]",
-	    "sent a txn_ok with 1 operation, but the request had 2");
+	    "<<txn-other-length sent=1 operation asked=2>>");
 	assert_breach("txn-list-append", "txn", txn,
 	    "\"type\":\"txn_ok\",\"txn\":[[\"r\",\"3\",null],[\"append\",4,5]]",
-	    "was asked for key 3, answered key \"3\"");
+	    "<<txn-other-key asked=3 answered=\"3\">>");
 	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"append\",3,5],[\"append\",4,5]]",
-	    "was asked for [\"r\",3,null], answered [\"append\",3,5]");
+	    "<<txn-other-operation asked=[\"r\",3,null] answered=[\"append\",3,5]>>");
 	assert_breach("txn-list-append", "txn", txn, "\"type\":\"txn_ok\",\"txn\":[[\"r\",3,null],[\"append\",4,6]]",
-	    "was asked to write 5 to key 4, answered 6");
+	    "<<txn-other-write value=5 key=4 answered=6>>");
 	assert_breach("txn-rw-register", "txn", "[[\"w\",4,5]]", "\"type\":\"txn_ok\",\"txn\":[[\"w\",4,null]]",
-	    "was asked to write 5 to key 4, answered null");
+	    "<<txn-other-write value=5 key=4 answered=null>>");
 }
 
 /* A value that was written only to another key is reported, too. */
@@ -362,21 +363,21 @@ test_values_that_nobody_wrote(void **state)
 	    "\"type\":\"txn_ok\",\"txn\":[[\"w\",4,5],[\"r\",4,5],[\"r\",3,null]]", NULL);
 	assert_breach("txn-rw-register", "txn", txn,
 	    "\"type\":\"txn_ok\",\"txn\":[[\"w\",4,5],[\"r\",4,5],[\"r\",3,5]]",
-	    "answered a read of key 3 with 5, but 5 was never written to it");
+	    "<<unwritten-value-of-key key=3 value=5 again=5>>");
 	assert_breach("txn-list-append", "txn", "[[\"r\",1,null]]", "\"type\":\"txn_ok\",\"txn\":[[\"r\",1,[7]]]",
-	    "answered a read of key 1 with 7, but 7 was never written to it");
+	    "<<unwritten-value-of-key key=1 value=7 again=7>>");
 	assert_breach("lin-kv", "read", "[1,null]", "\"type\":\"read_ok\",\"value\":4",
-	    "answered a read of key 1 with 4, but 4 was never written to it");
+	    "<<unwritten-value-of-key key=1 value=4 again=4>>");
 	assert_breach("lin-kv", "read", "[1,null]", "\"type\":\"read_ok\",\"value\":null", NULL);
 	assert_breach("broadcast", "read", NULL, "\"type\":\"read_ok\",\"messages\":[999999999]",
-	    "answered a read with 999999999, but 999999999 was never written");
+	    "<<unwritten-value value=999999999 again=999999999>>");
 	assert_breach("g-set", "read", NULL, "\"type\":\"read_ok\",\"value\":[\"a\"]",
-	    "answered a read with \"a\", but \"a\" was never written");
+	    "<<unwritten-value value=\"a\" again=\"a\">>");
 	assert_breach("g-set", "read", NULL, "\"type\":\"read_ok\",\"value\":[]", NULL);
-	assert_breach("or-set", "read", NULL, "\"type\":\"read_ok\",\"value\":[3]",
-	    "answered a read with 3, but 3 was never written");
-	assert_breach("causal", "read", NULL, "\"type\":\"read_ok\",\"posts\":[3]",
-	    "answered a read with 3, but 3 was never written");
+	assert_breach(
+	    "or-set", "read", NULL, "\"type\":\"read_ok\",\"value\":[3]", "<<unwritten-value value=3 again=3>>");
+	assert_breach(
+	    "causal", "read", NULL, "\"type\":\"read_ok\",\"posts\":[3]", "<<unwritten-value value=3 again=3>>");
 }
 
 static void

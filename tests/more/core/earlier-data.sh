@@ -42,7 +42,7 @@ run=$scratch/runs/broadcast/a9c820c5
 check 'a stored run is explained' says 0 'was acknowledged, but is missing at' "$eddy" why "$run"
 check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"
 check 'it is checked again' says 1 ':lost-count [1-9]' "$eddy" check "$run"
-check 'a played scenario' says 1 'Value 1 .* n2' "$eddy" sim $stored/played
+check 'a played scenario' says 1 '<<missing-value value=1 node=n2>>' "$eddy" sim $stored/played
 node -e DecompressionStream 2>/dev/null || skip_rest "the playground's links and saved code: no Node.js from 18 on"
 check 'its link' unpack_link
 check 'saved code is found' load_draft

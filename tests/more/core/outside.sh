@@ -45,7 +45,7 @@ with AT=reply MISTAKE=exits register --junit one.xml >/dev/null 2>&1
 check 'JUnit of one run names it' grep -q 'the workload ./register was asked' one.xml
 check 'a failure on a smaller run is told, and does not count' says 1 'while shrinking, the workload .*status 3' \
 	with MODEL=null AT=judge MISTAKE=needs-writes register --minimise --minimise-budget 3600 --scenario kept
-check 'the scenario is not that run' says 1 'judge says: odd' \
+check 'the scenario is not that run' says 1 '<<outside-judge why=odd>>' \
 	with MODEL=null AT=judge MISTAKE=needs-writes "$eddy" sim --replay kept
 check 'real time ends with it' says 255 'The workload failed, not a node' \
 	with AT=reply MISTAKE=exits "$eddy" test -w ./register --bin "$programs/lin-kv-proxy" --time-limit 1000
@@ -90,7 +90,7 @@ check 'real time' says 0 '^Valid' "$eddy" test -w ./queue --bin queue/one_owner.
 if can_trace; then
 	check 'the right node of the page' says 0 '^Valid' "$eddy" sim -w ./queue --bin queue/one_owner.py \
 		--node-count 3 --nemesis partition --nemesis-interval 2 --time-limit 20 --turn-limit 600
-	check 'the wrong node of the page' says 1 "judge says: " "$eddy" sim -w ./queue --bin queue/all_copy.py \
+	check 'the wrong node of the page' says 1 '<<outside-judge>>' "$eddy" sim -w ./queue --bin queue/all_copy.py \
 		--node-count 3 --nemesis partition --nemesis-interval 2 --time-limit 20 --turn-limit 600
 fi
 
@@ -110,7 +110,7 @@ queue() {
 check 'a right node passes a swarm' says 0 'all valid' queue none --swarm --nemesis partition,loss,pause --seeds 1..6
 for pair in loses:lost drops:lost always-empty:lost duplicates:duplicated reorders:overtaken hides:overtaken \
 	denies:invented islands:overtaken; do
-	check "a node that has the bug ${pair%:*}" says 1 "judge says: ${pair#*:}" queue "${pair%:*}"
+	check "a node that has the bug ${pair%:*}" says 1 "<<outside-judge why=${pair#*:}>>" queue "${pair%:*}"
 done
 for bug in only-errors refuses-enqueues doubts-dequeues; do
 	check "a node that has the bug $bug" says 1 'no .*queue succeeded in any seed' queue $bug --seeds 1..2
@@ -126,5 +126,5 @@ check 'a right node passes it' says 0 '^Valid' "$eddy" sim --replay small -- -S 
 rm -r queue
 check 'eddy why needs no program' says 0 'came out twice' "$eddy" why -w ./queue
 element=$(sed -n 's/^[^0-9]*\([0-9]*\) came out twice.*/\1/p' "$said")
-check 'and follows an element' says 0 "$element is in the value of 3 operations" "$eddy" why "$element"
+check 'and follows an element' says 0 "<<subject-found subject=$element place=<<subject-in-value>> operations=3 operations>>" "$eddy" why "$element"
 finish

@@ -46,10 +46,10 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 	'<failure<skipped<skipped<failure'
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
-answer 1 node.py 'exited with status 1 while it handled an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
-answer 1 node.py 'n0 never replied to an echo' 'import helper' 'helper.run({"echo": print})'
+answer 1 node.py '<<crash-exited status=1>> <<crash-while-handling>> an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
+answer 1 node.py '<<never-replied node=n0 request=an echo>>' 'import helper' 'helper.run({"echo": print})'
 answer 1 node.py 'malformed reply: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
-answer 1 node.py 'used a service' 'import helper as h' \
+answer 1 node.py '<<budget-no-service>>' 'import helper as h' \
 	'h.run({"echo": lambda s, b: h.reply(s, b, {**b, "type": "echo_ok"}), "ts_ok": print},' \
 	'      lambda records: h.after(100, lambda: h.send("lin-tso", {"type": "ts", "msg_id": 1})))'
 echo 'import signal; signal.pause()' >"$me/node.py"
@@ -65,7 +65,7 @@ printf 'pass\n\npass\n' >>"$me/repair.py"
 check 'a repair may change three lines' "$eddy" lab --in "$me" --stage 4
 echo pass >>"$me/repair.py"
 check 'but not four' fails_at 4 '4 lines' --in "$me" --stage 4
-answer 4 repair.py 'exited with status' 'import node'
+answer 4 repair.py '<<crash-exited>>' 'import node'
 answer 1 node.c 'both node.c and node.py' ''
 
 refuses 'exists already' start echo --out "$me"
@@ -118,10 +118,12 @@ slip 5 's/{"time", handle/{"tim", handle/' 'dropped time from n[0-9]: unknown ty
 
 # one_value FLAGS...: the row of stage 4, the explanation below it and the files must all name the same value.
 one_value() {
+	lost=$(tests/sentences/sentences.sh regex -E '<<missing-value value=[0-9]* how=acknowledged node=n[0-9]*>>')
+	lost_in_rows=$(tests/sentences/sentences.sh regex -E '<<missing-value-seen>>')
 	expect 1 "$eddy" lab --in "$me" --stage 4 --junit "$scratch/junit.xml" "$@" >"$scratch/marked" &&
 		cat "$scratch/marked" "$me/eddy-results/marks.json" "$scratch/junit.xml" |
-		grep -o 'Value [0-9]* was acknowledged' | uniq -c | tee "$scratch/values" &&
-		[ "$(wc -l <"$scratch/values")" -eq 1 ] && [ "$(grep -c 'Value [0-9]* was' "$scratch/marked")" -ge 2 ]
+		grep -o -E "$lost" | uniq -c | tee "$scratch/values" &&
+		[ "$(wc -l <"$scratch/values")" -eq 1 ] && [ "$(grep -c -E "$lost|$lost_in_rows" "$scratch/marked")" -ge 2 ]
 }
 begin broadcast python "$scratch/forgetful"
 printf '%s\n' 'import helper as h' 'values = set()' \
@@ -220,8 +222,8 @@ check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds
 
 stages 'flags -w lin-kv --node-count 3 --concurrency 2n --rate 20 --time-limit 120 --latency 10' 'build 10 x' \
 	'run --nemesis partition --partitions one --nemesis-interval 6 stall-ms<=5000' 'seeds 3'
-check 'a single server stalls' says 1 'That was from [0-9.]+ s to' "$eddy" lab --in "$me" --node broken:lin-kv-forgets
-check 'which is the verdict of its page' grep -q 'Failed: [0-9]* milliseconds in which' \
+check 'a single server stalls' says 1 '<<budget-stall-times from=[0-9.]+ s>>' "$eddy" lab --in "$me" --node broken:lin-kv-forgets
+check 'which is the verdict of its page' has_line 'Failed: [0-9]* <<budget-stall>>' \
 	"$me/eddy-results/runs/latest/report.html"
 # Clients of a new key hear "no such key" until one of them writes it.
 stages 'build 10 x' 'run -w lin-kv --node-count 1 --concurrency 2 --rate 20 --time-limit 60 stall-ms<=200'
@@ -260,7 +262,7 @@ row() { check "$1 has $2" says 0 "^$2" cat "$scratch/$1/marks.csv"; }
 rows() {
 	row "$1" '"ada",100,100,20,30,20,30,""'
 	row "$1" '"dennis",96,100,16,'
-	row "$1" '"lazy",0,100,0,0,0,0,"No echo ever succeeded: an echo at n0 got an error'
+	row "$1" '"lazy",0,100,0,0,0,0,"<<never-succeeded kind=echo>>: <<got-error operation=an echo node=n0>>'
 	row "$1" '"link",0,.*links are not followed'
 	row "$1" "\"'=empty, \"\"really\"\"\",0,.*no source"
 }
@@ -313,7 +315,7 @@ begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"
 check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.py" --cooperative --time-limit 2
-check 'its bugs run under numbers' fails_at 3 'was acknowledged, but is missing at' --in "$me" --node lab:broadcast --bug 3
+check 'its bugs run under numbers' fails_at 3 '<<missing-value how=acknowledged>>' --in "$me" --node lab:broadcast --bug 3
 check 'its public nodes run' "$eddy" sim -q -w broadcast --node broadcast
 check 'and so does a C file' "$eddy" sim -q -w broadcast --node "$me/node.c"
 finish

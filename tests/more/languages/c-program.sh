@@ -44,7 +44,7 @@ check '--checked says that it cannot check it' says 0 'checked has no effect' si
 # ---- linking ----------------------------------------------------------------------
 
 check 'nodes have their own pids' says 0 'since it uses getpid' "$eddy" sim unique-ids pid.c
-check 'an earlier scenario keeps its run' says 1 'more than once' "$eddy" sim pid.scenario --minimise-budget 0
+check 'an earlier scenario keeps its run' says 1 '<<id-repeated>>' "$eddy" sim pid.scenario --minimise-budget 0
 check 'with a warning' has_line 'linked as when this run was recorded.* --linking safe'
 check 'whose advice works' says 0 '^Valid' "$eddy" sim pid.scenario --linking safe
 sed 's/getpid()/0/' pid.c >fixed.c

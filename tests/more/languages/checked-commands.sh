@@ -68,7 +68,7 @@ check 'is not among the first' lacks '^seeds 1\.\.[123]:'
 # ---- the same run as a process ----------------------------------------------------
 
 sed 's/u->count++;/u->count = (uint64_t)rand();/; s/unique_ids_program/node_program/' unique-ids.c >node.c
-check 'a restart repeats rand()' says 1 'more than once' \
+check 'a restart repeats rand()' says 1 '<<id-repeated>>' \
 	"$eddy" sim unique-ids node.c --node-count 1 --nemesis kill --minimise-budget 0
 check 'with a warning' has_line '^eddy: warning: .*rand.*node_random'
 

@@ -20,8 +20,8 @@ check 'and gets no note' lacks 'global variables'
 sed 's/struct unique_ids \*u = node_state(n)/static struct unique_ids ids; struct unique_ids *u = \&ids/' original.c >unique-ids.c
 check 'one node is right' says 0 '^Valid' simulate -w unique-ids --node unique-ids.c --node-count 1
 check 'a note names them' has_line 'global variables:.*ids'
-check 'nodes do not share them' says 1 'more than once' simulate unique-ids unique-ids.c --node-count 2
-check 'a kill resets them' says 1 'more than once' \
+check 'nodes do not share them' says 1 '<<id-repeated>>' simulate unique-ids unique-ids.c --node-count 2
+check 'a kill resets them' says 1 '<<id-repeated>>' \
 	simulate unique-ids unique-ids.c --node-count 1 --nemesis kill --nemesis-interval 1
 check 'a scenario from before still runs' says 0 '^Valid' "$eddy" sim linked
 check 'no files are left' rmdir tmp

@@ -43,17 +43,17 @@ fi
 
 check 'gossip passes 3c' says 0 'messages between servers per operation +[0-9.]+ +[0-9.]+$' in_python 3c ''
 check 'sending once passes 3b' in_python 3b once
-check 'but not 3c' says 1 'was acknowledged .*, but the final read at n. lacks it' in_python 3c once
+check 'but not 3c' says 1 '<<missing-value-seen how=acknowledged .* read=final node=n.>>' in_python 3c once
 check 'the short command, with words for the program' says 1 'n. -> n. .* lost \(partition\)' \
 	"$eddy" glomers 3c "$python" "$root/tests/labs/glomers/node.py" once
 check '-v has the checkers' says 1 'workload +invalid' "$eddy" glomers 3c "$nodes/../broken/broadcast-once" -v
 check 'the results of other challenges stay' test -s eddy-results/glomers/3b-test/latest/results.json
 check 'a failure keeps its messages' test -s eddy-results/glomers/3c-test/latest/messages.jsonl
-check 'a value read twice is only a warning' says 0 'PASSED, but .* more than once' in_python 3a twice
+check 'a value read twice is only a warning' says 0 'PASSED, but .*<<set-repeated-value>>' in_python 3a twice
 check 'and so is a stray reply' says 0 'PASSED, but n0 sent read_ok' in_python 3a strays
 check 'time-outs count as waits' says 0 'longest wait of a client, ms +5000' in_python 3a drops
-check 'the first of many is explained' says 0 '^n0 never replied to a broadcast' in_python 3a tires
-check 'and the first of many errors' says 0 '^Many operations failed, such as this one: ' in_python 3a refuses
+check 'the first of many is explained' says 0 '^<<never-replied node=n0 request=a broadcast>>' in_python 3a tires
+check 'and the first of many errors' says 0 '^<<many-failed>>: ' in_python 3a refuses
 check 'so is the first error 13' says 0 '^> .* error .code: 13, text: .oops' in_python 3a throws
 check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies
 check 'claims do not count' in_python 3a claims
@@ -158,10 +158,10 @@ in_log() {
 }
 
 check 'retries in the order of arrival are enough for one write to a key' in_txn '' --strict --seeds 1..3
-check 'storing nothing is a warning' says 0 'but a write to key .* at (n.) is not visible at \1' in_txn forgets
-check 'so is not replicating' says 0 'but a write to key .* at n1 is not visible at n0' in_txn alone --store aside
+check 'storing nothing is a warning' says 0 'but <<txn-invisible-write writer=(n.) node=\1>>' in_txn forgets
+check 'so is not replicating' says 0 'but <<txn-invisible-write writer=n1 node=n0>>' in_txn alone --store aside
 check 'and its reads are off the record' expect 1 grep -Eq ':time [0-9]{11}' aside/latest/history.edn
-check '--strict demands the write' says 1 'A write to key .* at (n.) is not visible at \1' \
+check '--strict demands the write' says 1 '<<txn-invisible-write writer=(n.) node=\1>>' \
 	in_txn forgets --strict --minimise-budget 0
 check 'sending once loses one' says 1 'writes: ..11.: 1.. +lost .partition.$' \
 	in_txn once --strict --minimise-budget 0
@@ -181,7 +181,7 @@ check 'a kill excuses a missing write' "$eddy" sim --replay one-write
 check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
 	simulate log.py skips -w kafka --time-limit 1 --rate 50
 check 'a poll may stop at a gap' in_log stops
-check 'but not read on' says 1 'skipped message .* write_ok .arrives at .* after row .* error .code: 20' \
+check 'but not read on' says 1 '<<kafka-skipped>> .* write_ok .arrives at .* after row .* error .code: 20' \
 	unwrapped in_log skips
 
 check 'nodes that hang are named' says 2 'n0 and n1 stopped answering by [0-9.]+ s' \

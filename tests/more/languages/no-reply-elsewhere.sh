@@ -50,13 +50,13 @@ short='--rate 10 --time-limit 3 --seed 1'
 # The further tests and the figures come first.
 check 'a challenge that passes with a warning' says 0 'PASSED, with a warning' in_window glomers 3a ./forgets.py --search 2 -- raises
 tail -n 49 "$said" >window
-check 'ends with all of its explanation' has_line '^n0 never replied to a broadcast' window
+check 'ends with all of its explanation' has_line '^<<never-replied node=n0 request=a broadcast>>' window
 check 'and has its figures above' has_line 'yours +ours'
 check 'but no line for the diagram' lacks '^Diagram '
 
 check 'a lab names its languages' says 0 '--lang, .* python' eddy lab start echo --out lab
 sed 's/^    helper.reply.*/    print(body)  # FORGETS/' lab/node.py >node.py && cp node.py lab
 in_lab() { (cd lab && in_window lab --stage 1); }
-check 'and shows the handler that does not reply' says 1 '^n0 never replied to an echo \(row 1\)' in_lab
+check 'and shows the handler that does not reply' says 1 '^<<never-replied node=n0 request=an echo>> \(row 1\)' in_lab
 check 'up to its last line' points_at node.py FORGETS 'gets as far as here'
 finish

@@ -43,7 +43,7 @@ check 'the row itself is its request' says 0 'OFFERS' eddy debug "$row"
 check 'which a timer has sent' says 0 '\)tick' eddy debug --sender "$row"
 check '--reply needs a row' says 254 'need a row' eddy debug --reply
 check 'eddy why has the paths' says 0 '^Diagram .*/kept/g-set/.*/report.html$' eddy why
-check 'and finds a value there' says 0 '^7 is in the value' eddy why 7
+check 'and finds a value there' says 0 '^<<subject-found subject=7 place=<<subject-in-value>>>>' eddy why 7
 check 'eddy why --code has each function with its rows' says 0 "^on_pull_ok .* ran at rows.* ${row}[,:]" eddy why --code
 check 'and marks what ran' has_line '\* \|.*ANSWERS'
 check 'and nothing else' has_line '[0-9]   \|.*IDLES'

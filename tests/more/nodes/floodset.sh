@@ -52,7 +52,7 @@ survivors_agree() {
 	done
 }
 
-two_rounds_disagree() { survivors_agree "$@" --rounds 2 | grep 'has two decisions'; }
+two_rounds_disagree() { survivors_agree "$@" --rounds 2 | grep_sentences -E '<<consensus-two-decisions>>' -; }
 
 check 'all nodes begin together' survivors_agree 0 2.8
 check 'one node begins a round earlier' survivors_agree 1 3.1

@@ -16,11 +16,11 @@ explains() {
 	says_text "$explains_status" "$words" unwrapped "$eddy" "$@"
 }
 
-check 'sloppy quorums are not linearizable' explains 1 'returned null, but the key should have held' \
+check 'sloppy quorums are not linearizable' explains 1 '<<register-should-hold before=<<register-returned value=null...>>>>' \
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
 check 'nor is their recorded history' explains 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
 check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
-check 'majorities need disks' explains 1 'returned null, but the key should have held' \
+check 'majorities need disks' explains 1 '<<register-should-hold before=<<register-returned value=null...>>>>' \
 	sim -w register --node register-abd --nemesis kill --nemesis-interval 2
 check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs the fault' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
@@ -28,7 +28,7 @@ check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: 
 check 'a value that nobody sent' says 1 'whole run:([ >0-9.]+ s c[0-9]+ -> [^>]*)+value: null.( [a-z.-]*:[0-9]+)? The run was' \
 	unwrapped "$eddy" sim -w register --node broken:register-island --consistency-models eventual
 
-check "the page's half-done transfer" explains 1 "$(grep '^A read at ' workloads/bank/README.md || echo no quote)" \
+check 'a half-done transfer' explains 1 '<<bank-total kind=read node=n1 actual=97 expected=100 (row 3)>>.' \
 	sim -w bank --node bank-saga --node-count 3 --latency 50 --time-limit 5 --store "$scratch/saga"
 grep -v ':f :snapshot' "$scratch/saga/bank/latest/history.edn" >"$scratch/jepsen.edn"
 check "Jepsen's model sees it, too" explains 1 ':first-error' check -m bank --total-amount 100 "$scratch/jepsen.edn"

@@ -137,7 +137,7 @@ def test_a_short_run_is_explained_while_the_whole_test_runs(page: Page) -> None:
     paste(page, POLLS_TOO_SOON)
     page.browser.click_on("#test-code")
     page.await_text("#exam-result", "a short run fails. The whole test is running")
-    contains(page.text("#exam-finding"), "no poll returned it")
+    contains(page.text("#exam-finding"), "<<kafka-lost>>")
     equal(page.text("#exam-further"), "This is from the short run.")
     equal(page.text(".rows .wrong"), "poll_ok {msgs: {}}")
     page.browser.click_on("#watch-run")
@@ -154,7 +154,7 @@ def test_the_finding_comes_before_the_shrinking(page: Page) -> None:
     equal(result(page), "FAILED")
     first, *_, last = [state for state in page.browser.run("states") if state[1]]
     equal((first[0], first[2], last[0], last[2], page.text("#exam-further")), ("FAILED", False, "FAILED", True, ""))
-    contains(first[1], "was given out more than once")
+    contains(first[1], "<<id-repeated>>")
 
 
 def test_a_short_run_does_not_decide_the_challenge(page: Page) -> None:
@@ -164,7 +164,7 @@ def test_a_short_run_does_not_decide_the_challenge(page: Page) -> None:
           "helper.run({ echo(src, body) { const isRight = ++count < 20 || Date.now() - start > 2000;\n"
           'helper.reply(src, body, { type: "echo_ok", echo: isRight ? body.echo : "" }); } });')
     equal((result(page), passed(page)), ("PASSED, but a further test fails", ["1 ☆"]))
-    contains(page.text("#exam-finding h3"), 'but got "" back')
+    contains(page.text("#exam-finding h3"), '<<echo-changed got="">>')
     equal(page.text("#exam-tests .failed b"), "A short run")
 
 

@@ -196,7 +196,7 @@ def test_an_exception_has_its_line():
 def test_a_request_without_a_reply_is_shrunk():
     said = outcome(echo_with("return;"))
     contains(said["scenario"], "--fail-on no-reply")
-    contains(said["title"], "n0 never replied to an echo (row 1)")
+    contains(said["title"], "<<never-replied node=n0 request=an echo>> (row 1)")
     equal((said["result"], len(said["rows"])), ("failed", 1))
 
 

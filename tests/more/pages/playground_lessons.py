@@ -80,7 +80,7 @@ def test_a_lesson_opens_its_runs(page: Page) -> None:
     page.browser.click_on("#lesson pre a")
     page.await_text("#advice", "edge -- --fixed")
     page.click("#to-end")
-    contains(page.verdict(), "clients got 40 tokens")
+    contains(page.verdict(), "<<limit-exceeded tokens=40>>")
     equal(page.each("#lesson", "open"), [False])
     choose(page, "node", "g-counter-plain")
     page.seek(0)

@@ -22,7 +22,7 @@ tells() {
 	says "$1" '^hash' "$eddy" sim --replay "$file" --transcript || return
 	shift
 	for regex; do
-		grep -E -q -e "$regex" "$said" || { cat "$said" && echo "expected: $regex" && return 1; }
+		has_line "$regex" || { echo "expected: $regex" && return 1; }
 	done
 }
 
@@ -32,9 +32,9 @@ once='-w broadcast --node broken:broadcast-once --strict --topology total --late
 two_values() { scenario "$once --node-count 3" 'end 5' conclude 'op 1 0 broadcast 7' 'op 1.01 0 broadcast 8' "$@"; }
 
 two_values 'fault 0 cut n1 n2' 'fault 1.05 drop n0 n1 1'
-check 'the second message is dropped' tells 1 'Value 8 .* n1' 'drops message 1 of those in flight from n0 to n1'
+check 'the second message is dropped' tells 1 '<<missing-value value=8 node=n1>>' 'drops message 1 of those in flight from n0 to n1'
 two_values 'fault 0 cut n1 n2' 'fault 0 pause n1' 'fault 2 hold n0 n1 0' 'fault 2 drop n0 n1 0' 'fault 3 resume n1'
-check 'messages to a paused node count, held ones do not' tells 1 'Value 8 .* n1' 'n1 resumes' 'releases all it holds'
+check 'messages to a paused node count, held ones do not' tells 1 '<<missing-value value=8 node=n1>>' 'n1 resumes' 'releases all it holds'
 two_values 'fault 0 cut n1 n2' 'fault 1.05 copy n0 n1 0' 'fault 1.05 drop n0 n1 0' 'fault 3 release n0 n1 0'
 check 'a copy replaces its original' tells 0 'releases message 0 of those held'
 two_values 'fault 1.05 drop n0 n1 2' 'fault 2 kill n2' 'fault 2 timer n2'
@@ -46,13 +46,13 @@ check 'a message to a service is released in the end' tells 0 'holds back messag
 # ---- links and nodes --------------------------------------------------------
 
 two_values 'fault 0 cut n0 n1' 'fault 0 cut n0 n2' 'fault 0 cut n1 n2' 'fault 0.5 heal n1 n0'
-check 'other cuts stay' tells 1 'Value 7 .* n2' 'the link between n1 and n0 heals'
+check 'other cuts stay' tells 1 '<<missing-value value=7 node=n2>>' 'the link between n1 and n0 heals'
 check 'and have bands of their own' expect 1 "$eddy" sim --replay "$file" --store "$scratch/store"
 check 'on the page' grep -q 'end of cut n0 | n1' "$scratch/store/latest/report.html"
 two_values 'fault 0 start partition - {"n1" ["n0" "n2"]}' 'fault 0.5 heal n0 n1'
 check 'a link of a partition heals' tells 0
 two_values 'fault 0 cut n0 n1' 'fault 0 cut n2 n1' 'fault 0 start partition flaky {"n1" ["n2"]} 0'
-check 'a flaky partition opens no cut' tells 1 'Value 7 .* n1'
+check 'a flaky partition opens no cut' tells 1 '<<missing-value value=7 node=n1>>'
 scenario '-w members --node members-heartbeat --node-count 3' 'op 30 0 members nil' 'op 30 1 members nil' \
 	'fault 1 kill n1' 'fault 1 kill n2' 'fault 1 cut n0 n1' 'fault 2 restart n1' 'fault 3 heal n0 n1'
 check 'a checker follows restarts and heals' tells 0 'members: \["n0", ?"n1"\]'

@@ -49,7 +49,7 @@ if has python3; then
 	check 'a kill loses what was not passed on' says 1 'minimised .* 1 of [0-9]* faults' \
 		sim $tcp --nemesis kill --rate 20 --seeds 1..10
 	check 'nothing is concluded from the bytes' expect 1 grep 'never reached\|no message of' "$said"
-	check 'the finding needs only the history' has_line '^Value .* was acknowledged, but is missing at'
+	check 'the finding needs only the history' has_line '^<<missing-value how=acknowledged>>'
 
 	counting='-w echo --bin tests/vtime/in_order.py --rate 50 --time-limit 5 --latency-dist exponential'
 	check 'messages overtake each other' says 255 'out of order' sim $counting --minimise=false

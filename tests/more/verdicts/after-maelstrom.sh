@@ -47,7 +47,7 @@ check 'a right log' says 0 'AGREE .valid for both' "$eddy" compare run
 sed '/list_committed_offsets_ok/s/\("offsets":{"[0-9]*":\)[0-9]*/\1999/' own/latest/messages.jsonl >changed
 mv changed own/latest/messages.jsonl
 "$runs/disguise.py" own/latest invented -w kafka --node-count 2 --concurrency 2n
-check 'an offset that only the journal has' says 0 'n[01] listed 999 for key' unwrapped "$eddy" why invented
+check 'an offset that only the journal has' says 0 '<<kafka-listed node=n[01] offset=999>>' unwrapped "$eddy" why invented
 for stripe in run/net-journal/*; do
 	mv "$stripe" aside
 	check "no commit is invented without $stripe" says 0 'cut or damaged' "$eddy" check --strict run
@@ -65,7 +65,7 @@ setup_fails() {
 disguise broadcast-plain -w broadcast --node-count 2 --time-limit 1
 check 'no answer to init' says 0 'n1 did not answer init It sent init_ok without in_reply_to' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; s/in_reply_to/reply/'
-check 'a wrong answer to topology' says 0 'n1 gave a wrong answer to topology .* "more" is not allowed' \
+check 'a wrong answer to topology' says 0 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \
 	setup_fails 'Malformed RPC response.' '/"src":"n1"/s/"topology_ok"/&,"more":1/'
 check 'a simulation is proposed' has_line 'eddy sim run'
 check 'no node is to blame' says 0 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
@@ -83,9 +83,9 @@ done
 # ---- terminals, logs in JSON, and pages -------------------------------------------------
 
 on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
-check 'check explains as why does' says 1 'INVALID Value 1 was .* missing at n1 .* lost .partition.* for Maelstrom, too' \
+check 'check explains as why does' says 1 'INVALID <<missing-value value=1 node=n1>> .* lost .partition.* for Maelstrom, too' \
 	on_terminal check "$runs/broadcast-lost"
-check 'also a bare history' says 1 'The acknowledged adds sum to ' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
+check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
 for command in check compare; do
 	check "$command sums up a pass" says 0 ': VALID .* operations succeeded.* Next: ' on_terminal $command "$runs/echo-values"
 done
@@ -99,7 +99,7 @@ for day, time, level, thread, logger, text in zip(*[iter(parts)] * 6):
     print(json.dumps({"@timestamp": f"{day}T{time.replace(',', '.')}Z", "message": message, "logger_name": logger,
                       "thread_name": thread, "stack_trace": stack}))
 END
-check '--logging-json' says 0 'n0 exited with status 1 .* no reply in 5.0 s' unwrapped "$eddy" why json
+check '--logging-json' says 0 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
 
 # page PATH: prints what `eddy serve` answers.
 page() {
@@ -147,7 +147,7 @@ check 'the same failure is shrunk' says 1 'This is another run.* fails in the sa
 
 needs_tracing
 mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
-check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* while it handled an echo' sim work/store/echo/echo-crash
+check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* <<crash-while-handling>> an echo' sim work/store/echo/echo-crash
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
 "$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
 check "why proposes it for eddy's own run" says 0 'sim real/echo/2[^ ]* .simulates .*echo-wrong' unwrapped "$eddy" why real/latest

@@ -154,7 +154,7 @@ check 'and eddy why repeats it' says 0 '8 hops of 100 ms' unwrapped "$eddy" why
 sed 's/^MISTAKE = ""/MISTAKE = "no-batches"/' "$root/tests/labs/broadcast/node.py" >lab/node.py
 stage=$(awk '/^(build|break|repair|judge) / { n++ } /msgs-per-op/ { print n; exit }' "$root/workloads/broadcast/lab/stages")
 cd lab || exit 1
-check 'a missed budget has the costs' says 1 'messages between nodes for each operation; .* Servers sent [0-9]+ messages .* timers ' \
+check 'a missed budget has the costs' says 1 '<<budget-messages-per-op>>; .* Servers sent [0-9]+ messages .* timers ' \
 	unwrapped "$eddy" lab --stage "$stage"
 check 'with their lines' has_line ' node\.py:[0-9]+'
 finish

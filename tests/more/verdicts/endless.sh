@@ -32,17 +32,17 @@ signalled() {
 check 'a challenge ends at the default limit' says 1 '^Challenge 3a .*: NO VERDICT' \
 	"$eddy" glomers 3a $node --out "$scratch/glomers" --junit "$scratch/junit" -- offers
 check 'it names the exchange' tests/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
-	'finding: too many messages' 'finding: "offer" (as in row' 'finding: The arrival of "offer" caused' \
+	'finding: <<too-many-messages>>' 'finding: <<traffic-sent message="offer">>' 'finding: <<traffic-caused type="offer">>' \
 	'finding: --message-limit'
 check 'and its line' has_line "$(place REPEATS)"
 check 'JUnit has no verdict either' has_line '<error' "$scratch/junit"
-check 'a flag sets the limit' says 1 'The limit was 300 ' \
+check 'a flag sets the limit' says 1 '<<message-limit limit=300>>' \
 	unwrapped "$eddy" glomers 3a $node --out "$scratch/low" --message-limit 300 -- offers
 check 'a sweep shows the line, too' says 2 "$(place REPEATS)" "$eddy" $run --seeds 1..2 --message-limit 300 -- offers
 
 check 'Ctrl-C ends a challenge' expect 130 signalled INT ' [0-9]{4,} messages' \
 	glomers 3a $node --out "$scratch/high" --message-limit 1000000000 -- offers
-check 'and names the exchange' has_line '"offer" \(as in row' "$out"
+check 'and names the exchange' has_line '<<traffic-sent message="offer">>' "$out"
 check 'without a verdict' has_line '^Interrupted: there is no verdict' "$out"
 
 check 'SIGTERM does not wait for a turn' expect 143 signalled TERM polling $run --turn-limit 1000000 -- spins "$err"

@@ -9,6 +9,7 @@ set -u
 cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib.sh
 . tests/labs/lib.sh
+. tests/quotes.sh
 about='explanation: '
 store=$scratch/store terminal=''
 whole='whole run'
@@ -17,13 +18,14 @@ whole='whole run'
 # It must lack any text that begins with "!".
 reports() {
 	cat "$scratch/report"
-	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/line"
-	rest=$(cat "$scratch/line")
-	tr -s ' \n' '  ' <"$scratch/report" >>"$scratch/line" # what it must lack must not be in its source either
+	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" | tr -s ' \n' '  ' >"$scratch/rows"
+	# What it must lack must not be in its source either.
+	tr -s ' \n' '  ' <"$scratch/report" | cat "$scratch/rows" - >"$scratch/line"
+	in_order=''
 	for text; do
 		case $text in
-		!*) ! grep -q -F -e "${text#!}" "$scratch/line" ;;
-		*) before=$rest rest=${rest#*"$text"} && [ "$rest" != "$before" ] ;;
+		!*) expect 1 grep_sentences -F "${text#!}" "$scratch/line" >/dev/null ;;
+		*) in_order=$in_order.*$(tests/sentences/sentences.sh regex -F "$text") && has_line "$in_order" "$scratch/rows" ;;
 		esac || { echo "not as expected: $text" && return 1; }
 	done
 }
@@ -95,103 +97,104 @@ with_screen() {
 	sed -E -f tests/without-state.sed -f tests/without-source.sed "$scratch/report" |
 		sed "s|$scratch/||g; s|$eddy|eddy|g" >"$scratch/screen"
 	[ -z "${REWRITE:-}" ] || cp "$scratch/screen" "$screen"
-	check "$2, $3: the whole screen" diff "$screen" "$scratch/screen"
+	check "$2, $3: the whole screen" as_renewed diff "$screen" "$scratch/screen"
 }
 
 # ---- final reads that fail are not lost data
 
 slow='--rate 100 --time-limit 20 --latency 100'
-explains kafka slow-polls "$slow --minimise-budget 0" 'finding: The final poll failed: a poll at n0 timed out' \
-	'finding: does not show that data was lost' 'finding: The test adds latency (--latency 100)' \
+explains kafka slow-polls "$slow --minimise-budget 0" 'finding: <<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' \
+	'finding: <<kafka-polls-failed>>' 'finding: <<test-adds-latency latency=100>>' \
 	'no reply in 5.0 s' 'n0 -> lin-kv write' 'write_ok (50 times until' '!Message 1 of'
 "$eddy" why "$store/latest" >"$scratch/report"
-check 'the same of the stored run' reports 'The final poll failed: a poll at n0 timed out' 'no reply in 5.0 s' \
+check 'the same of the stored run' reports '<<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' 'no reply in 5.0 s' \
 	'write_ok (50 times until'
-explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'finding: a poll at n0 timed out' \
+explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'finding: <<timed-out operation=a poll node=n0>>' \
 	'no reply in 5.0 s'
 check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
-explains kafka polls-late '' 'finding: polls passed over it' 'msg: 1} send_ok {offset: 0}' \
-	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2]]}}' '!timed out'
-explains broadcast final-read-hangs '--node-count 2' 'finding: n1 never replied to a read' \
-	'n1 read no reply in 5.0 s' '!is missing at'
+explains kafka polls-late '' 'finding: <<kafka-passed-over>>' 'msg: 1} send_ok {offset: 0}' \
+	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2]]}}' '!<<timed-out>>' '!timed out'
+explains broadcast final-read-hangs '--node-count 2' 'finding: <<never-replied node=n1 request=a read>>' \
+	'n1 read no reply in 5.0 s' '!<<missing-value>>' '!<<set-missing-value>>' '!<<survivor-lacks-value>>'
 
 # ---- a reply of the wrong form comes first
 
 for strictness in '' --as-maelstrom; do
 	explains txn-rw-register omits-writes "--consistency-models read-uncommitted $strictness" \
-		'finding: n0 sent a txn_ok with 0 operations, but the request had 3' \
-		'finding: txn_ok must repeat every operation of the request, writes too' \
-		'["w",8,2]]} txn_ok {txn: []}' '!too short' '!This violates'
+		'finding: n0 <<txn-other-length sent=0 operations asked=3>>' \
+		'finding: <<txn-list-append/reply-promise>>' \
+		'["w",8,2]]} txn_ok {txn: []}' '!too short' '!<<txn-violates>>'
 done
-explains txn-rw-register string-keys '' 'finding: n0 was asked for key 9, answered key "9"' 'txn {txn: [["w",9,1],' \
+explains txn-rw-register string-keys '' 'finding: n0 <<txn-other-key asked=9 answered="9">>' 'txn {txn: [["w",9,1],' \
 	'txn_ok {txn: [["w","9",1],'
-explains txn-rw-register unfilled-reads '' 'finding: A transaction contradicts itself' \
+explains txn-rw-register unfilled-reads '' 'finding: <<check/internal>>' \
 	'txn_ok {txn: [["w",9,2],["r",9,null],'
 explains broadcast capital '' 'finding: the key "Messages" is not allowed, and "messages" is missing' \
 	'read read_ok {Messages: []}'
 explains broadcast returns-request '' 'finding: the key "message" is not allowed' \
 	'broadcast {message: 0} broadcast_ok {message: 0}'
-explains broadcast strings '' 'finding: "0" was never written' 'broadcast {message: 0}' 'read_ok {messages: ["0"]}' \
-	'!was acknowledged'
+explains broadcast strings '' 'finding: <<unwritten-value again="0">>' 'broadcast {message: 0}' 'read_ok {messages: ["0"]}' \
+	'!<<missing-value>>' '!was acknowledged'
 
 # ---- only short runs are called short, and only the model of the test is named
 
-explains lin-kv right '--concurrency 2n --rate 5' 'finding: The run was too short: no cas happened to succeed' \
+explains lin-kv right '--concurrency 2n --rate 5' 'finding: <<too-short-for-success kind=cas>>' \
 	'to: 4} error {code: 20' 'output: Invalid: the run was too short' '!promise was broken'
-explains txn-rw-register right '--rate 1 --time-limit 1' 'finding: no transaction depends on another one' 'n0 txn {' \
+explains txn-rw-register right '--rate 1 --time-limit 1' 'finding: <<too-short-for-dependency>>' 'n0 txn {' \
 	'output: Invalid: the run was too short'
-explains kafka no-handler '--time-limit 12' 'finding: n0 never replied to a send' "$whole" \
-	'output: no poll ever succeeded' 'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' '!o transaction depends'
-explains txn-rw-register alone '--node-count 2 --rate 50' 'finding: stale read' \
-	'finding: This violates strict serializable.' "$whole" 'n0 txn {txn: [["w",9,1],' 'n1 txn' \
+explains kafka no-handler '--time-limit 12' 'finding: <<never-replied node=n0 request=a send>>' "$whole" \
+	'output: <<never-succeeded kind=poll>>' 'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' \
+	'!<<too-short-for-dependency>>' '!<<check/empty-transaction-graph>>' '!o transaction depends'
+explains txn-rw-register alone '--node-count 2 --rate 50' 'finding: <<check/G-single-item-realtime>>' \
+	'finding: <<txn-violates model=strict serializable>>.' "$whole" 'n0 txn {txn: [["w",9,1],' 'n1 txn' \
 	'txn_ok {txn: [["w",8,3],["r",9,null]]}' '!n0 -> n1'
 
 # ---- stalls
 
 explains lin-kv never-leads '--node-count 2 --concurrency 4 --latency 5 --liveness 2' \
-	'finding: A node fails the liveness check' \
+	'finding: <<not-live>>' \
 	'n1 -> n0 forward forward_ok {result: {type: "error", code: 11}} (43 times'
 contended='--node-count 2 --rate 100 --time-limit 1 --latency 20 --availability total'
-explains g-counter same-cas-again "$contended" 'finding: Message storm' \
+explains g-counter same-cas-again "$contended" 'finding: <<storm>>' \
 	'n1 -> lin-kv cas {key: "sum", from: 0, to: 4,' 'error {code: 22, text: "current value 1 is not 0"}' \
 	'157 times' '!the same but for'
-explains g-counter drops-error "$contended" 'finding: n1 never replied to an add' 'n1 add {delta: 4} no reply' \
+explains g-counter drops-error "$contended" 'finding: <<never-replied node=n1 request=an add>>' 'n1 add {delta: 4} no reply' \
 	'n1 -> lin-kv cas' 'error {code: 22'
-explains g-counter never-creates '--latency 20' 'finding: Message storm' \
+explains g-counter never-creates '--latency 20' 'finding: <<storm>>' \
 	'create_if_not_exists: false} error {code: 20' '78 times'
 explains broadcast holds-lock \
 	'--node-count 2 --concurrency 2n --rate 100 --latency 20 --liveness 5 --seed 2 --minimise-budget 0' \
-	'finding: a node fails the liveness check' 'finding.unanswered.open.type = "news"' \
+	'finding: <<not-live>>' 'finding.unanswered.open.type = "news"' \
 	'n1 -> n0 news {message: 4} no reply' \
 	'n0 -> n1 news {message: 3} no reply' '!recover'
 partitions='--node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1'
-explains broadcast waits-for-peers "$partitions --availability total" 'finding: a broadcast at n0 timed out' \
+explains broadcast waits-for-peers "$partitions --availability total" 'finding: <<timed-out operation=a broadcast node=n0>>' \
 	'n0 broadcast {message: 0} no reply' 'n0 -> n1 news {message: 0} lost (partition)'
 
 # This register always asks the same two peers, and one of them is mostly cut off.
 simulate -w register --node lab:register --seed 6 --node-count 5 --concurrency 20 --rate 25 --time-limit 12 \
 	--latency 10 --latency-dist uniform --clients recall,chase,crowd --nemesis partition,loss --adversary isolate \
 	--nemesis-interval 1 --key-count 1 --minimise-budget 0 --store "$store" -- --bug 3 --data-dir disk
-check 'messages with different fates have different rows' holds 'finding: No write ever succeeded' \
+check 'messages with different fates have different rows' holds 'finding: <<never-succeeded kind=write>>' \
 	'n0 -> n1,n2 sync {key: 0} lost (partition)' 'times until' 'n4 -> n0,n1 sync {key: 0} sync_ok' \
 	'reply lost (partition)'
 
 # ---- too many messages
 
 wanted=2 flood='--node-count 2 --latency 50 --message-limit 300'
-explains broadcast resends "$flood" 'finding: The run had too many messages' \
-	'finding: 143 times on 2 links, with 13 different contents. Timers sent 143' \
+explains broadcast resends "$flood" 'finding: <<too-many-messages>>' \
+	'finding: <<traffic-sent times=143 links=2 links>><<traffic-contents count=13>>.<<traffic-timers count=143>>' \
 	'0.059 s n0 -> n1 news {message: 0} news_ok (timer; reply after row' 'times until'
-explains broadcast ignores-acks "$flood --latency 1" 'finding: The run had too many messages' \
+explains broadcast ignores-acks "$flood --latency 1" 'finding: <<too-many-messages>>' \
 	'n0 -> n1 news {message: 0} news_ok (timer; 42 times'
-explains broadcast never-acks "$flood" 'finding: The run had too many messages' 'n0 -> n1 news {message: 0} (timer;' \
+explains broadcast never-acks "$flood" 'finding: <<too-many-messages>>' 'n0 -> n1 news {message: 0} (timer;' \
 	'times until' '!news_ok'
-prints broadcast answers-in-kind "$flood" 'The run had too many messages' '267 "news".' 'n1 -> n0 news' \
+prints broadcast answers-in-kind "$flood" '<<too-many-messages>>' '267 "news".' 'n1 -> n0 news' \
 	'n0 -> n1 news' '!(timer;' '!(timer)'
 wanted=0
 prints broadcast resends "$flood --message-limit 100000" 'Valid: ' '!too many'
 wanted=255
-prints broadcast trips-on-reply '--node-count 2' 'n0 exited with status 1 while it handled a news_ok from n1' \
+prints broadcast trips-on-reply '--node-count 2' 'n0 <<crash-exited status=1>> <<crash-while-handling>> a news_ok from n1' \
 	'This is the whole run:' 'n0 -> n1 news {message: 0} news_ok (timer)' 'ValueError: bad request'
 wanted=1
 
@@ -199,64 +202,64 @@ wanted=1
 
 explains kafka reads-again \
 	'--node-count 2 --concurrency 4n --rate 200 --key-count 1 --time-limit 1 --latency 5 --latency-dist exponential' \
-	'finding: was reported at two offsets' 'msg: 3} send_ok {offset: 1}' \
+	'finding: <<kafka-two-offsets>>' 'msg: 3} send_ok {offset: 1}' \
 	'n1 -> lin-kv cas {key: "log 0", from: [], to: [3],' 'n0 -> lin-kv cas {key: "log 0", from: [3], to: [3,4],' \
 	'n1 -> lin-kv read {key: "log 0"} read_ok {value: [3,4]}'
 
-replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'finding: a write of 7 has an unknown outcome' \
+replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'finding: <<register-operation kind=write outcome=of 7 <<register-unknown-outcome>>>>' \
 	'value: 7} no reply' 'n0 read {key: 0} read_ok {value: 7}' 'n1 read {key: 0} read_ok {value: null}' <<EOF
 op 0 0 write [0 7]
 op 0.1 2 read [0 nil]
 op 0.2 3 read [0 nil]
 EOF
-replays lin-kv cas-twice '--node-count 2 --concurrency 4' 'finding: which only a refused cas could have written' \
+replays lin-kv cas-twice '--node-count 2 --concurrency 4' 'finding: <<register-refused-writer kind=cas>>' \
 	'lin-kv cas {key: 0, from: 1, to: 2} cas_ok' 'lin-kv cas {key: 0, from: 1, to: 2} error {code: 22' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
-replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: <<register-only-refused value=4...>>' \
 	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' \
-	'!should have held' <<EOF
+	'!<<register-should-hold>>' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 3]]
 EOF
-replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'finding: A cas of key 0 from 1 succeeded' \
+replays lin-kv compares-early '--node-count 1 --concurrency 2 --latency 5' 'finding: <<register-cas key=0 from=1>>' \
 	'from: 1, to: 2} cas_ok (reply after row' 'from: 1, to: 3} cas_ok' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
 with_screen replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' \
-	'finding: A read of key 0 returned null' "$whole" 'n0 -> n1 copy {key: 0, value: 1} copy_ok' \
+	'finding: <<register-read key=0 value=null>>' "$whole" 'n0 -> n1 copy {key: 0, value: 1} copy_ok' \
 	'reply arrives 2 times' 'n2 read' 'cause.faults.needed = [1]' '!n0 -> n2' <<EOF
 op 0 0 write [0 1]
 op 0.5 2 read [0 nil]
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'finding: which fits no order' "$whole" \
+replays lin-kv own-order '--node-count 2 --concurrency 4 --latency 5' 'finding: <<register-no-order>>' "$whole" \
 	'n0 write {key: 0, value: 1}' 'n1 write {key: 0, value: 2}' 'n1 read {key: 0} read_ok {value: 2}' \
-	'n0 read {key: 0} read_ok {value: 1}' '!but the key' '!n1 -> n0' <<EOF
+	'n0 read {key: 0} read_ok {value: 1}' '!<<register-should-hold>>' '!n1 -> n0' <<EOF
 op 0 0 write [0 1]
 op 0 1 write [0 2]
 op 0.1 3 read [0 nil]
 op 0.2 2 read [0 nil]
 EOF
-replays lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: A read of key 0 returned 1' \
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: <<register-read key=0 value=1>>' \
 	'n0 cas {key: 0, from: 1, to: 2} cas_ok' 'n1 -> n0 read {key: 0} read_ok {value: 1}' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.2 1 read [0 nil]
 EOF
 for worker in 0 1; do
-	replays lin-kv goes-on '--node-count 2 --concurrency 4' 'finding: which only a refused cas could have written' \
+	replays lin-kv goes-on '--node-count 2 --concurrency 4' 'finding: <<register-refused-writer kind=cas>>' \
 		'n0 cas {key: 0, from: 3, to: 4} error {code: 22}' 'read_ok {value: 4}' <<EOF
 op 0 0 write [0 1]
 op 0.1 $worker cas [0 [3 4]]
 op 0.2 0 read [0 nil]
 EOF
-	replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20' 'finding: A read of key 0 returned 7' \
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20' 'finding: <<register-read key=0 value=7>>' \
 		'n1 -> n0 write {key: 0, value: 7}' 'arrives 2 times, last at 0.300 s' 'value: 8} write_ok' \
 		'n0 -> n1 write_ok (caused by row 2)' <<EOF
 op 0.1 1 write [0 7]
@@ -266,7 +269,7 @@ fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
 done
-replays lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: A read of key 0 returned 1' \
+replays lin-kv stores-from '--node-count 3 --concurrency 6' 'finding: <<register-read key=0 value=1>>' \
 	'n0 cas {key: 0, from: 1, to: 2} cas_ok' 'n0 read {key: 0} read_ok {value: 1}' \
 	'cause.without.faults = "same"' <<EOF
 op 0 0 write [0 1]
@@ -275,7 +278,7 @@ op 0.2 0 read [0 nil]
 fault 0 start partition one {"n0" #{"n2"}, "n1" #{}, "n2" #{"n0"}}
 EOF
 for worker in 0 1; do
-	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'finding: A read of key 0 returned null' \
+	replays lin-kv one-copy '--node-count 2 --concurrency 4 --strict' 'finding: <<register-read key=0 value=null>>' \
 		'n1 -> n0 write {key: 0, value: 7} write_ok' 'n0 is killed' 'n0 read {key: 0} read_ok {value: null}' \
 		'advice: has only what it had stored' <<EOF
 op 0.1 1 write [0 7]
@@ -284,7 +287,7 @@ fault 0.3 start kill - {"n0" []}
 fault 0.4 stop kill
 EOF
 done
-replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'finding: A cas of key 0 got error 22' \
+replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'finding: <<register-error kind=cas key=0 code=22>>' \
 	'n1 -> n0 write {key: 0, value: 7}' 'arrives 2 times, last at 0.300 s' 'value: 8} write_ok' \
 	'n0 -> n1 write_ok (caused by row 2)' <<EOF
 op 0.1 1 write [0 7]
@@ -293,21 +296,21 @@ op 0.5 0 cas [0 [8 9]]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
-replays lin-kv denies-later '--node-count 1 --concurrency 2' 'finding: A read of key 0 returned 4' \
+replays lin-kv denies-later '--node-count 1 --concurrency 2' 'finding: <<register-read key=0 value=4>>' \
 	'n0 write {key: 0, value: 4} error {code: 11}' 'lin-kv write {key: 0, value: 4} write_ok' <<EOF
 op 0 0 write [0 4]
 op 0.1 0 write [0 1]
 op 2 0 write [0 4]
 op 2.1 0 read [0 nil]
 EOF
-replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: Only refused operations had tried to write 4' \
-	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!should have held' <<EOF
+replays lin-kv denies-write '--node-count 1 --concurrency 2' 'finding: <<register-only-refused value=4...>>' \
+	'value: 4} error {code: 11}' 'from: 4, to: 4} cas_ok' '!<<register-should-hold>>' <<EOF
 op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
 EOF
-replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'finding: At n0, a write of 1 succeeded' \
-	'finding: No other operation had tried to write 3' 'from: 3, to: 4} cas_ok' \
+replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'finding: <<register-operation node=n0 kind=write outcome=of 1 succeeded>>' \
+	'finding: <<register-no-writer value=3...>>' 'from: 3, to: 4} cas_ok' \
 	'cause.without.faults = "same"' <<EOF
 op 0 0 write [0 1]
 op 0.1 1 write [0 2]
@@ -316,7 +319,7 @@ op 0.5 0 write [0 5]
 fault 0.11 start copy - {"n0" #{"n1"}, "n1" #{}}
 fault 0.3 start release - {"n0" #{"n1"}, "n1" #{}}
 EOF
-with_screen replays lin-kv first-wins '--node-count 2 --concurrency 4' 'finding: A read of key 0 returned 1' \
+with_screen replays lin-kv first-wins '--node-count 2 --concurrency 4' 'finding: <<register-read key=0 value=1>>' \
 	'n1 -> n0 copy {key: 0, value: 2, step: 0} copy_ok' 'n0 read {key: 0} read_ok {value: 1}' \
 	'cause.operations.needed = [1, 7, 13]' <<EOF
 op 0 0 write [0 1]
@@ -324,8 +327,8 @@ op 0.1 1 write [0 2]
 op 0.2 0 read [0 nil]
 op 0.5 0 write [0 9]
 EOF
-replays kafka keeps-last '--node-count 1' 'finding: polls passed over it' \
-	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2],[2,3]]}}' '!No poll ever' <<EOF
+replays kafka keeps-last '--node-count 1' 'finding: <<kafka-passed-over>>' \
+	'poll {offsets: {"9": 0}} poll_ok {msgs: {"9": [[1,2],[2,3]]}}' '!<<never-succeeded kind=poll>>' <<EOF
 end 1
 op 0.1 0 send [[:send "9" 1]]
 op 0.2 0 send [[:send "9" 2]]
@@ -333,7 +336,7 @@ op 0.3 0 send [[:send "9" 3]]
 conclude
 EOF
 for worker in 0 1; do
-	replays kafka counts-from-one '--node-count 2' 'finding: was reported at two offsets' \
+	replays kafka counts-from-one '--node-count 2' 'finding: <<kafka-two-offsets>>' \
 		'n0 send {key: "9", msg: 1} send_ok {offset: 1}' 'poll_ok {msgs: {"9": [[0,1],[1,2]]}}' <<EOF
 end 1
 op 0.1 $worker send [[:send "9" 1]]
@@ -342,7 +345,7 @@ conclude
 EOF
 done
 replays g-set replaces '--node-count 2 --latency 100 --strict' \
-	'finding: Value 8 was acknowledged, but is missing at n1' 'n0 add {element: 8}' 'n1 -> n0 state {values: [7]}' \
+	'finding: <<missing-value value=8 how=acknowledged node=n1>>' 'n0 add {element: 8}' 'n1 -> n0 state {values: [7]}' \
 	'n0 -> n1 state {values: [7]}' 'n0 read read_ok {value: [7]}' <<EOF
 end 1
 op 0.1 0 add 7
@@ -351,14 +354,14 @@ final 11 0 read nil
 final 11.1 1 read nil
 EOF
 replays g-set clears-queue '--node-count 2 --latency 100 --strict' \
-	'finding: Value 8 was acknowledged, but is missing at n1' "$whole" \
+	'finding: <<missing-value value=8 how=acknowledged node=n1>>' "$whole" \
 	'batch {values: [7]} batch_ok (reply after row 3)' '> 3 0.150 s c4 -> n0 add {element: 8}' <<EOF
 end 1
 op 0.1 0 add 7
 op 0.15 0 add 8
 conclude
 EOF
-replays g-set compares-sizes '--node-count 2 --strict' 'finding: Value 8 was acknowledged, but is missing at n0' \
+replays g-set compares-sizes '--node-count 2 --strict' 'finding: <<missing-value value=8 how=acknowledged node=n0>>' \
 	'n0 -> n1 digest {size: 1}' 'n1 -> n0 digest {size: 1}' 'read_ok {value: [8]}' 'read_ok {value: [7]}' <<EOF
 end 1
 op 0.1 0 read nil
@@ -366,26 +369,26 @@ op 0.2 0 add 7
 op 0.3 1 add 8
 conclude
 EOF
-replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'finding: A read of key 0 got error 20' \
+replays lin-kv zero-is-false '--node-count 1 --concurrency 2 --strict' 'finding: <<register-error kind=read key=0 code=20>>' \
 	'n0 read {key: 0} error {code: 20}' 'lin-kv read {key: 0} read_ok {value: 0}' <<EOF
 op 0 0 write [0 0]
 op 0.1 0 read [0 nil]
 EOF
 replays txn-list-append alone '--node-count 2 --concurrency 2 --consistency-models read-committed' \
-	'finding: Two reads of a list contradict each other' 'finding: elements 1 (row 1) and 2 (row 2)' \
+	'finding: <<check/incompatible-order>>' 'finding: <<txn-first-difference one=1 (row 1) other=2 (row 2)>>' \
 	'n0 txn {txn: [["append",0,1]]}' 'n1 txn {txn: [["append",0,2]]}' <<EOF
 op 0 0 txn [[:append 0 1]]
 op 0.1 1 txn [[:append 0 2]]
 op 0.2 0 txn [[:r 0 nil]]
 op 0.3 1 txn [[:r 0 nil]]
 EOF
-replays broadcast pulls-too-late '--node-count 2' 'finding: Value 7 was acknowledged, but is missing at n1' \
+replays broadcast pulls-too-late '--node-count 2' 'finding: <<missing-value value=7 how=acknowledged node=n1>>' \
 	'n0 broadcast {message: 7}' 'n1 -> n0 pull {since: 1} pull_ok {values: []}' <<EOF
 end 1
 op 0.1 0 broadcast 7
 conclude
 EOF
-replays broadcast pulls-once '--node-count 2 --latency 10' 'finding: Value 7 was acknowledged, but is missing at n1' \
+replays broadcast pulls-once '--node-count 2 --latency 10' 'finding: <<missing-value value=7 how=acknowledged node=n1>>' \
 	"$whole" 'n1 -> n0 pull {since: 0} pull_ok {values: [7]} (timer; reply lost (partition))' <<EOF
 end 2
 op 0.1 0 broadcast 7
@@ -393,7 +396,7 @@ conclude
 fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
 fault 1.5 stop partition
 EOF
-with_screen replays g-counter counts-retries '--node-count 2 --latency 10' 'finding: returned 2 instead of 1' \
+with_screen replays g-counter counts-retries '--node-count 2 --latency 10' 'finding: <<counter-wrong actual=<<counter-read-returned value=2>> expected=1>>' \
 	'credit {delta: 1} credit_ok' 'credit {delta: 1} credit_ok' 'cause.without.faults = "same"' <<EOF
 end 1
 op 0.1 0 add 1
@@ -403,14 +406,14 @@ fault 0.415 start drop - {"n0" #{"n1"}, "n1" #{}}
 EOF
 check 'a screen has each retry that arrived, and each loss once' reports 'credit {delta: 1} lost (loss)' \
 	'credit_ok (timer; reply lost (loss))' 'credit_ok (timer)'
-replays cache own-names '--node-count 2' 'finding: A get returned a value that had been replaced' "$whole" \
+replays cache own-names '--node-count 2' 'finding: <<cache/stale-value>>' "$whole" \
 	'n1 -> lin-kv read {key: "k3"}' 'value: {v: 2018}} write_ok' 'get_ok {value: 1009}' <<EOF
 op 0.1 0 put [3 1009]
 op 0.2 1 get [3 nil]
 op 0.3 0 put [3 2018]
 op 3 1 get [3 nil]
 EOF
-with_screen replays cache invalidates-once '--node-count 2' 'finding: A get returned a value that had been replaced' \
+with_screen replays cache invalidates-once '--node-count 2' 'finding: <<cache/stale-value>>' \
 	'n1 -> lin-kv read {key: "k3"}' 'invalidate {key: 3} lost (partition)' 'get_ok {value: 1009}' <<EOF
 op 0.1 0 put [3 1009]
 op 0.2 1 get [3 nil]
@@ -423,20 +426,20 @@ check 'a screen has the later loss of an equal message' reports \
 	'0.300 s n0 -> n1 invalidate {key: 3} lost (partition)'
 # Jepsen sees only the final read that began last.
 for worker in 0 1; do
-	replays g-set alone '--node-count 2 --strict' "finding: the final read at n$((1 - worker)) lacks it" "$whole" \
+	replays g-set alone '--node-count 2 --strict' "finding: <<missing-value-seen read=final node=n$((1 - worker))>>" "$whole" \
 		"n$worker add {element: 7} add_ok" "!n$worker ->" <<EOF
 end 1
 op 0.1 $worker add 7
 conclude
 EOF
 done
-replays g-set slow-ring '--node-count 4 --strict' 'finding: Value 7 was acknowledged, but is missing at n3' \
+replays g-set slow-ring '--node-count 4 --strict' 'finding: <<missing-value value=7 how=acknowledged node=n3>>' \
 	'4.099 s n0 -> n1 news {element: 7}' '8.099 s n1 -> n2 news {element: 7}' <<EOF
 end 1
 op 0.1 0 add 7
 conclude
 EOF
-replays g-set keeps-one '--node-count 1' 'finding: An earlier read at n0 had it' 'read_ok {value: [7]}' \
+replays g-set keeps-one '--node-count 1' 'finding: <<missing-value-earlier node=n0>>' 'read_ok {value: [7]}' \
 	'add {element: 8}' '0.400 s c2 -> n0 read read_ok {value: [8]}' <<EOF
 end 1
 op 0.1 0 add 7
@@ -445,27 +448,27 @@ op 0.3 0 add 8
 op 0.4 0 read nil
 conclude
 EOF
-replays g-set ignores-news '--node-count 2 --strict' 'finding: Value 0 was acknowledged, but is missing at n1' \
+replays g-set ignores-news '--node-count 2 --strict' 'finding: <<missing-value value=0 how=acknowledged node=n1>>' \
 	'n0 -> n1 news {element: 0} (timer; 2 times' 'n1 read read_ok {value: []}' <<EOF
 end 1
 op 0.1 0 add 0
 conclude
 EOF
-replays broadcast retries-first '--node-count 2 --availability total' 'finding: a broadcast at n0 timed out' \
+replays broadcast retries-first '--node-count 2 --availability total' 'finding: <<timed-out operation=a broadcast node=n0>>' \
 	'n0 broadcast {message: 1} no reply' 'news {message: 1} lost (partition) (501 times' <<EOF
 end 1
 op 0.1 0 broadcast 1
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
 replays broadcast one-ack-for-all '--node-count 3 --topology total' \
-	'finding: Value 1 was acknowledged, but is missing at n1' "$whole" \
+	'finding: <<missing-value value=1 how=acknowledged node=n1>>' "$whole" \
 	'n0 -> n1 news {message: 1} lost (partition) (timer)' 'n0 -> n2 news {message: 1} news_ok' <<EOF
 end 1
 op 0.1 0 broadcast 1
 conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}, "n2" #{}}
 EOF
-replays broadcast never-relays '--node-count 2' 'finding: Value 7 was acknowledged, but is missing at n1' \
+replays broadcast never-relays '--node-count 2' 'finding: <<missing-value value=7 how=acknowledged node=n1>>' \
 	'n0 -> n1 news {message: 7} (arrives 2 times' '6 1.000 s n1 is killed' 'cause.faults.needed = [6]' \
 	'!may arrive twice' <<EOF
 end 2
@@ -476,14 +479,14 @@ fault 1 start kill - {"n1" []}
 fault 1.1 stop kill
 EOF
 
-replays unique-ids takes-twice '--node-count 3 --latency 5' 'finding: Id 0 was given out more than once' \
+replays unique-ids takes-twice '--node-count 3 --latency 5' 'finding: <<id-repeated id=0>>' \
 	'n1 -> n0 take (arrives 2 times' 'n0 -> n2 next {id: 1}' 'n0 -> n2 next {id: 0} (caused by row 3)' \
 	'advice: Any message may arrive twice' <<EOF
 op 0.1 1 generate nil
 op 0.5 2 generate nil
 fault 0 start duplicate - {"n1" [1000 10]}
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: Element 7 was removed, but a read returned it' \
+replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: <<or-set-revived element=7>>' \
 	'peer_add {element: 7} (arrives at' ', after row 6' '6 0.120 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 3
 op 0.1 0 add 7
@@ -492,7 +495,7 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: Element 7 was removed, but a read returned it' \
+replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: <<or-set-revived element=7>>' \
 	'peer_add {element: 7} (arrives at' ', after row 8' 'n0 remove {element: 7} remove_ok' \
 	'8 0.130 s n1 -> n0 peer_remove' <<EOF
 end 3
@@ -503,7 +506,7 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set no-tombstones '--node-count 2' 'finding: Element 7 was removed, but a read returned it' \
+replays or-set no-tombstones '--node-count 2' 'finding: <<or-set-revived element=7>>' \
 	'n0 -> n1 peer_remove {element: 7} lost (partition)' <<EOF
 end 1
 op 0 1 remove 9
@@ -512,7 +515,7 @@ op 0.3 0 remove 7
 conclude
 fault 0.2 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 EOF
-replays or-set chatters '--node-count 2 --latency 5' 'finding: Element 7 was removed, but a read returned it' \
+replays or-set chatters '--node-count 2 --latency 5' 'finding: <<or-set-revived element=7>>' \
 	'peer_add {element: 7} (arrives at' ', after row 7' '6 0.120 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 3
 op 0.1 0 add 7
@@ -521,7 +524,7 @@ conclude
 fault 0 start slow - {"n1" [2000]}
 fault 0.11 stop slow
 EOF
-replays or-set forgets '--node-count 2' 'finding: A read of process 0 lacked it' '{tags: [[0,7]]}' 'n0 is killed' \
+replays or-set forgets '--node-count 2' 'finding: <<or-set-unseen reader=0 verb=lacked>>' '{tags: [[0,7]]}' 'n0 is killed' \
 	'{tags: [[0,8]]}' 'advice: has only what it had stored' <<EOF
 end 2
 op 0.1 0 add 7
@@ -530,7 +533,7 @@ op 1.8 0 read nil
 fault 0.6 start kill - {"n0" []}
 fault 0.7 stop kill
 EOF
-replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: Element 7 was removed, but a read returned it' \
+replays or-set no-tombstones '--node-count 2 --latency 5' 'finding: <<or-set-revived element=7>>' \
 	'peer_add {element: 7} (arrives 2 times, last at 0.407 s)' '0.160 s n0 -> n1 peer_remove {element: 7}' <<EOF
 end 1
 op 0.1 0 add 1
@@ -545,32 +548,32 @@ EOF
 appends='op 0.1 0 append {:file "f0", :record "<1aa>"}
 op 0.2 0 append {:file "f0", :record "<2bbb>"}
 op 1 1 read {:file "f0", :chunk 0, :replica 1}'
-replays gfs own-offsets '--node-count 2' 'finding: A replica has other bytes' 'n0 -> n1 write {record: "<2bbb>"}' \
+replays gfs own-offsets '--node-count 2' 'finding: <<gfs/damaged-record>>' 'n0 -> n1 write {record: "<2bbb>"}' \
 	'n0 -> n1 write {record: "<1aa>"}' 'data: "<2bbb><1aa>"' <<EOF
 $appends
 EOF
-with_screen replays gfs own-offsets '--node-count 2' 'finding: A replica lacks an acknowledged record' \
+with_screen replays gfs own-offsets '--node-count 2' 'finding: <<gfs/missing-record>>' \
 	'n0 -> n1 write {record: "<1aa>"}' 'n1 is killed' 'data: ""' 'cause.without.faults = "other"' <<EOF
 $appends
 fault 0.6 start kill - {"n1" []}
 fault 0.7 stop kill
 EOF
-replays limit own-buckets '--node-count 2' 'finding: clients got 40 tokens' "$whole" 'n0 take {key: 0, tokens: 20,' \
+replays limit own-buckets '--node-count 2' 'finding: <<limit-exceeded tokens=40>>' "$whole" 'n0 take {key: 0, tokens: 20,' \
 	'n1 take {key: 0, tokens: 20,' '!n0 -> n1' '!n1 -> n0' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
 EOF
-replays limit own-buckets '--node-count 1' 'finding: A take was refused although demand was low' \
+replays limit own-buckets '--node-count 1' 'finding: <<limit-starved outcome=<<limit-refused>>>>' \
 	'tokens: 20, rate: 10, burst: 20} take_ok' 'tokens: 1, rate: 10, burst: 20} error {code: 11}' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 5 0 take [0 1 10 20]
 EOF
-replays limit no-cap '--node-count 2' 'finding: clients got 40 tokens' \
+replays limit no-cap '--node-count 2' 'finding: <<limit-exceeded tokens=40>>' \
 	'n1 -> n0 take {key: 0, tokens: 20, rate: 10, burst: 20} take_ok {left: 20}' <<EOF
 op 0.1 1 take [0 20 10 20]
 op 0.2 1 take [0 20 10 20]
 EOF
-replays members counts-anew '--node-count 3' 'finding: That leaves out n1, which was alive' '(last: {n1: 4,' \
+replays members counts-anew '--node-count 3' 'finding: <<members-left-out node=n1>>' '(last: {n1: 4,' \
 	'n1 restarts' 'n1 -> n0,n2 beats {counts: {n1: 1}}' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
@@ -579,7 +582,7 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 2.1 stop kill
 EOF
-replays members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
+replays members believes-old-news '--node-count 3' 'finding: <<members/dead-member>>' 'n1 is killed' \
 	'n2 -> n0 beats {counts: {n2: 5, n0: 4, n1: 4}}' '(last: {n2: 28, n0: 27, n1: 4})' \
 	'!has only what it had stored' <<EOF
 op 0.1 0 members nil
@@ -587,7 +590,7 @@ op 14 0 members nil
 fault 2 start kill - {"n1" []}
 fault 15 stop kill
 EOF
-replays members believes-old-news '--node-count 3' 'finding: A node was reported alive' 'n1 is killed' \
+replays members believes-old-news '--node-count 3' 'finding: <<members/dead-member>>' 'n1 is killed' \
 	'n2 -> n0 beats' 'n1: 4}} (timer; 26 times until 15.599 s' <<EOF
 op 0.1 0 members nil
 op 16 0 members nil
@@ -600,11 +603,11 @@ EOF
 check 'the whole transcript has the last duplicate of the dead node' reports 'arrives 2 times, last at 12.257 s' 'n1 is killed'
 printf '%s\n' 'format 2' 'run -w members --node members-heartbeat --node-count 3' 'op 11 0 members nil' >"$scratch/scenario"
 check 'a node that no client has asked is a member, too' "$eddy" sim --replay "$scratch/scenario"
-replays members sees-ghosts '--node-count 3' 'finding: The cluster has no node ghost' \
+replays members sees-ghosts '--node-count 3' 'finding: <<members-unknown node=ghost>>' \
 	'members_ok {members: ["n0","ghost"]}' <<EOF
 op 11 0 members nil
 EOF
-replays members stops-beating '--node-count 3' 'finding: That leaves out n1, which was alive' "$whole" \
+replays members stops-beating '--node-count 3' 'finding: <<members-left-out node=n1>>' "$whole" \
 	'n1 -> n0,n2 beats {counts: {n1: 3}} lost (partition) (timer)' 'the partition heals > 20 14.000 s' <<EOF
 op 0.1 0 members nil
 op 0.1 1 members nil
@@ -612,25 +615,25 @@ op 14 0 members nil
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0" "n2"}, "n2" #{"n1"}}
 fault 2 stop partition
 EOF
-replays limit own-buckets '--node-count 1' 'finding: clients got 35 tokens' 'tokens: 20, rate: 10, burst: 20} take_ok' \
+replays limit own-buckets '--node-count 1' 'finding: <<limit-exceeded tokens=35>>' 'tokens: 20, rate: 10, burst: 20} take_ok' \
 	'0.200 s n0 is killed' 'tokens: 15, rate: 10, burst: 20} take_ok' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.3 0 take [0 15 10 20]
 fault 0.2 start kill - {"n0" []}
 fault 0.21 stop kill
 EOF
-replays txn-list-append reads-late '--node-count 1' 'finding: It appended 2 only afterwards' \
+replays txn-list-append reads-late '--node-count 1' 'finding: <<txn-future-read value=2>>' \
 	'["r",0,[1,2]],["append",0,2]]}' <<EOF
 op 0 0 txn [[:append 0 1] [:r 0 nil] [:append 0 2]]
 EOF
-replays broadcast skips-a-page '--node-count 2' 'finding: Value 8 was acknowledged, but is missing at n1' \
+replays broadcast skips-a-page '--node-count 2' 'finding: <<missing-value value=8 how=acknowledged node=n1>>' \
 	'pull {since: 0} pull_ok {values: [7]}' 'broadcast {message: 8}' 'n1 -> n0 pull {since: 2} no reply' <<EOF
 end 2
 op 0.1 0 broadcast 7
 op 1.1 0 broadcast 8
 conclude
 EOF
-replays zookeeper goes-back '--node-count 1 --transit 200' 'finding: A session went back in time' \
+replays zookeeper goes-back '--node-count 1 --transit 200' 'finding: <<zookeeper/went-back>>' \
 	'children_ok {zxid: 9' 'sync {session: 1} sync_ok {zxid: 2' <<EOF
 op 0 0 children {:path "/"}
 op 0.1 0 children {:path "/", :sync true}
@@ -640,7 +643,7 @@ explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total --m
 wanted=0
 prints kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
 wanted=1
-replays broadcast trusts-digests '--node-count 2' 'finding: Value 7 was acknowledged, but is missing at n1' "$whole" \
+replays broadcast trusts-digests '--node-count 2' 'finding: <<missing-value value=7 how=acknowledged node=n1>>' "$whole" \
 	'n0 -> n1 news {message: 7} lost (partition)' 'n1 -> n0 empty {size: 1}' <<EOF
 end 3
 op 0.1 0 broadcast 7
@@ -648,7 +651,7 @@ conclude
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0"}}
 fault 1 stop partition
 EOF
-replays lin-kv forgets '--node-count 2 --concurrency 4' 'finding: A read of key 0 returned 1' \
+replays lin-kv forgets '--node-count 2 --concurrency 4' 'finding: <<register-read key=0 value=1>>' \
 	'n1 -> n0 write {key: 0, value: 2} write_ok' 'n0 restarts' 'n1 -> n0 read {key: 0} read_ok {value: 1}' <<EOF
 op 0 1 write [0 1]
 op 0.1 1 write [0 2]
@@ -657,18 +660,18 @@ fault 0.5 start kill - {"n0" []}
 fault 0.6 stop kill
 EOF
 replays txn-rw-register alone '--node-count 2' 'finding: (lost-update)' 'txn_ok {txn: [["r",0,null],["w",0,1]]}' \
-	'txn_ok {txn: [["r",0,null],["w",0,2]]}' '!transactions form a cycle' <<EOF
+	'txn_ok {txn: [["r",0,null],["w",0,2]]}' '!<<txn-cycle>>' <<EOF
 op 0 0 txn [[:r 0 nil] [:w 0 1]]
 op 0 1 txn [[:r 0 nil] [:w 0 2]]
 EOF
-explains unique-ids counts-requests '--nemesis kill --nemesis-interval 1 --seed 2' 'finding: The run was too short' \
-	'finding: 1 went to a node that was killed' 'generate lost (killed)'
+explains unique-ids counts-requests '--nemesis kill --nemesis-interval 1 --seed 2' 'finding: <<too-short-for-success>>' \
+	'finding: <<too-short-killed count=1>>' 'generate lost (killed)'
 wanted=0
 prints unique-ids counts-requests '--nemesis kill --nemesis-interval 0.2 --time-limit 20 --concurrency 4' \
 	'For more: --concurrency 20'
 wanted=1
 explains zookeeper bare-errors '' 'finding: n0 answered children with a malformed reply: it needs a zxid' \
-	'finding: and so do the errors 20 to 22' 'watch: false} error {code: 20}'
+	'finding: <<zookeeper-reply-fields>>' 'watch: false} error {code: 20}'
 
 # ---- retries that get nowhere, beside far more heartbeats
 
@@ -687,13 +690,13 @@ restarts() {
 }
 
 restarts ids-ignore-old-numbers
-check 'a retry that is ignored' holds 'finding: A node fails the liveness check' 'n1 -> n0 note {number: 2} noted {number: 2, ok: true}' \
+check 'a retry that is ignored' holds 'finding: <<not-live>>' 'n1 -> n0 note {number: 2} noted {number: 2, ok: true}' \
 	'n1 restarts' 'n1 -> n0 note {number: 1} no direct reply' '12 times until 6.527 s' '!ok: false' '!of the run'
-check 'what its receiver has logged' holds 'finding: A node fails the liveness check' 'number 1 is outdated'
+check 'what its receiver has logged' holds 'finding: <<not-live>>' 'number 1 is outdated'
 check 'the few operations before the stall' holds 'n1 generate generate_ok {id: "c6-1"}'
 check 'the time of a restart that follows the main phase' holds '1.000 s n1 restarts'
 restarts ids-refuse-old-numbers
-check 'a retry that is refused' holds 'finding: A node fails the liveness check' 'n1 -> n0 note {number: 1} noted {number: 1, ok: false}' \
+check 'a retry that is refused' holds 'finding: <<not-live>>' 'n1 -> n0 note {number: 1} noted {number: 1, ok: false}' \
 	'12 times until 6.527 s'
 
 # ---- a node that is killed while its init is under way
@@ -730,7 +733,7 @@ counts_under_kills() {
 	"$eddy" "$1" -w unique-ids --node-count 1 --concurrency 10 --rate 20 --time-limit 4 --nemesis kill --seed 1 \
 		--nemesis-interval 0.5 --store "$store" --bin tests/causes/usual.py -- counts-requests unique-ids \
 		>"$scratch/report" 2>&1
-	reports 'messages per operation' '!has decreased' && shift && reports "$@"
+	reports 'messages per operation' '!<<claim-decreased>>' '!has decreased' && shift && reports "$@"
 }
 
 check 'a monotonic value under kills, simulated' counts_under_kills sim 'Valid: '
@@ -738,59 +741,59 @@ check 'and in real time' counts_under_kills test
 
 # ---- first solutions
 
-with_screen explains broadcast sends-once "$partitions" 'finding: Value 0 was acknowledged, but is missing at n1' \
+with_screen explains broadcast sends-once "$partitions" 'finding: <<missing-value value=0 how=acknowledged node=n1>>' \
 	"$whole" 'n0 -> n1 news {message: 0} lost (partition)' 'cause.parting.there = "the message arrives"'
 explains broadcast never-relays '--node-count 5 --topology line --rate 10' \
-	'finding: Value 0 was acknowledged, but is missing at n0' "$whole" 'n2 -> n1 news {message: 0}' '!n1 -> n0'
-explains broadcast alone '--node-count 2' 'finding: Value 5 was acknowledged, but is missing at n0' "$whole" \
+	'finding: <<missing-value value=0 how=acknowledged node=n0>>' "$whole" 'n2 -> n1 news {message: 0}' '!n1 -> n0'
+explains broadcast alone '--node-count 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' "$whole" \
 	'n1 broadcast {message: 5}' '!n1 -> n0'
 explains broadcast skips-one '--node-count 3 --topology total' \
-	'finding: Value 1 was acknowledged, but is missing at n1' "$whole" '{topology: {n0: ["n1"],' \
+	'finding: <<missing-value value=1 how=acknowledged node=n1>>' "$whole" '{topology: {n0: ["n1"],' \
 	'n0 broadcast {message: 1}' '!n0 -> n1'
 explains broadcast shares-receiver '--node-count 3 --topology total --strict' \
-	'finding: Value 0 was acknowledged, but is missing at n0' "$whole" 'n2 -> n1 news {message: 0} (2 times' \
+	'finding: <<missing-value value=0 how=acknowledged node=n0>>' "$whole" 'n2 -> n1 news {message: 0} (2 times' \
 	'!n2 -> n0'
 wanted=0
-prints broadcast shares-receiver '--node-count 3 --topology total' 'the final read at n0 lacks 0'
+prints broadcast shares-receiver '--node-count 3 --topology total' '<<set-left-behind place= at n0 value=0>>'
 wanted=1
-explains broadcast own-star '--node-count 5 --topology line' 'finding: Value 0 was acknowledged, but is missing at n4' \
+explains broadcast own-star '--node-count 5 --topology line' 'finding: <<missing-value value=0 how=acknowledged node=n4>>' \
 	"$whole" 'n2 -> n0,n1,n3 news {message: 0}' '!n4 news'
 explains g-counter no-sum '' 'finding: "value" is not an integer' 'n0 read read_ok {value: null}'
-explains g-counter misses-reply '' 'finding: No add ever succeeded' "$whole" 'n0 add {delta: 1} error {code: 0}' \
+explains g-counter misses-reply '' 'finding: <<never-succeeded kind=add>>' "$whole" 'n0 add {delta: 1} error {code: 0}' \
 	'n0 -> lin-kv read {key: "sum"} error {code: 20' '!lin-kv cas'
-explains g-counter loses-sum '' 'finding: returned 0 instead of 1' 'n0 read read_ok {value: 0}' \
+explains g-counter loses-sum '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' 'n0 read read_ok {value: 0}' \
 	'lin-kv read {key: "sum"} read_ok {value: 1}'
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
-	'finding: returned 1 instead of 5' 'n0 add {delta: 4} add_ok' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=1>> expected=5>>' 'n0 add {delta: 4} add_ok' \
 	'n0 -> lin-kv cas {key: "sum", from: 0, to: 4, create_if_not_exists: true} error {code: 22'
 with_screen explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' \
-	'finding: returned 0 instead of 2' 'n0 -> seq-kv read' 'from an old state' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=2>>' 'n0 -> seq-kv read' 'from an old state' \
 	'cause.without.stale-reads = "valid"' 'advice: Only lin-kv' '!code: 22'
 explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' \
-	'finding: returned 9 instead of 11' 'n1 -> n0 merge {total: 9}' 'n0 -> n1 merge {total: 8}' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=9>> expected=11>>' 'n1 -> n0 merge {total: 9}' 'n0 -> n1 merge {total: 8}' \
 	'n1 read read_ok {value: 8}'
-explains g-counter gossips-once '--node-count 2' 'finding: returned 0 instead of 3' "$whole" \
+explains g-counter gossips-once '--node-count 2' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=3>>' "$whole" \
 	'n0 add {delta: 3} add_ok' '!n0 -> n1'
-explains g-counter never-hears "$partitions --time-limit 1" 'finding: n0 never replied to a read' \
+explains g-counter never-hears "$partitions --time-limit 1" 'finding: <<never-replied node=n0 request=a read>>' \
 	'n0 read no reply' 'n0 -> lin-kv read {key: "sum"} error {code: 20'
-explains broadcast sends-to-itself '--node-count 2' 'finding: Value 5 was acknowledged, but is missing at n0' \
+explains broadcast sends-to-itself '--node-count 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' \
 	'n1 -> n1 news {message: 5}'
-explains kafka renumbers '--rate 100 --key-count 1' 'finding: was reported at two offsets' \
+explains kafka renumbers '--rate 100 --key-count 1' 'finding: <<kafka-two-offsets>>' \
 	'msg: 5} send_ok {offset: 1}' '"1": 1}} poll_ok {msgs: {"0": [], "1": [[0,5]]}}'
-explains g-counter does-not-wait '' 'finding: returned 0 instead of 1' "$whole" 'cas_ok' 'n0 read read_ok {value: 0}' \
+explains g-counter does-not-wait '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' "$whole" 'cas_ok' 'n0 read read_ok {value: 0}' \
 	'!read_ok {value: 1}'
 # Rows have no ids, so they show only that the second client is ignored.
-explains broadcast knows-by-msg-id '--concurrency 2' 'finding: Value 5 was acknowledged, but is missing at n0' \
+explains broadcast knows-by-msg-id '--concurrency 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' \
 	'c2 -> n0 broadcast {message: 4}' 'c3 -> n0 broadcast {message: 5}' 'cause.operations.needed = [2, 3]'
 explains unique-ids overflows '--node-count 1 --minimise-budget 0' \
-	'finding: was given out more than once' 'generate_ok {id: 3}' 'generate_ok {id: 0}' 'generate_ok {id: 1}'
-explains broadcast sends-nothing '--node-count 2' 'finding: Value 5 was acknowledged, but is missing at n0' \
+	'finding: <<id-repeated>>' 'generate_ok {id: 3}' 'generate_ok {id: 0}' 'generate_ok {id: 1}'
+explains broadcast sends-nothing '--node-count 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' \
 	'n1 -> n0 empty' '!empty {'
-explains txn-rw-register swallows '--availability total' 'finding: n0 never replied to a txn' \
+explains txn-rw-register swallows '--availability total' 'finding: <<never-replied node=n0 request=a txn>>' \
 	'no reply in 5.0 s' 'failed to handle message: 7'
-explains kafka alone '--node-count 2 --rate 50' 'finding: both have offset 0' "$whole" \
+explains kafka alone '--node-count 2 --rate 50' 'finding: <<kafka-same-offset offset=0...>>' "$whole" \
 	'n1 send {key: "8", msg: 1} send_ok {offset: 0}' 'n0 send {key: "8", msg: 2} send_ok {offset: 0}' '!n0 ->' \
 	'!n1 ->'
-explains unique-ids counter '--node-count 2' 'finding: Id 1 was given out more than once' \
+explains unique-ids counter '--node-count 2' 'finding: <<id-repeated id=1>>' \
 	'n0 generate generate_ok {id: 1}' 'n1 generate generate_ok {id: 1}'
 finish

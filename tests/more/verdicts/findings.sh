@@ -40,20 +40,20 @@ stays_alone='s/if \(peer->waiting \|\|/if (true ||/'
 # ---- the gravest one first ------------------------------------------------------
 
 copy txn-rw-register "$reads_zero" "$stays_alone"
-check 'a slight finding turns no rule off' says 0 '^Valid for Maelstrom, but a write .* is not visible' weak --as-maelstrom
+check 'a slight finding turns no rule off' says 0 '^Valid for Maelstrom, but <<txn-invisible-write>>' weak --as-maelstrom
 check 'the graver one is shrunk' says 1 'still workload:unreplicated-write' weak --strict
-check 'and explained' has_line '^A write to key .* is not visible at'
+check 'and explained' has_line '^<<txn-invisible-write>>'
 check 'the requests of the inspection are marked' has_line '\(inspection'
-check '--fail-on explains the lesser one' says 1 'An empty key reads as null' unwrapped weak --fail-on unwritten-read
+check '--fail-on explains the lesser one' says 1 '<<txn-unwritten-promise>>' unwrapped weak --fail-on unwritten-read
 check '--graver-than keeps the graver one' says 1 'still workload:unreplicated-write$' weak --graver-than unwritten-read
 check 'and passes over the others' weak --strict --graver-than unreplicated-write
 check 'an unknown kind is refused' says 254 'expected one of .*unreplicated-write' weak --fail-on zero
 
 copy txn-rw-register "$reads_zero" 's/s->clock\+\+;/if (s->clock++ > 5) return;/'
-check 'a wrong read is not the reason for a hang' says 1 '^n. never replied to a txn' weak --as-maelstrom --availability total
-check 'so it is not explained' lacks '^n. answered a read'
+check 'a wrong read is not the reason for a hang' says 1 '^<<never-replied node=n. request=a txn>>' weak --as-maelstrom --availability total
+check 'so it is not explained' lacks '^n. (<<unwritten-value>>|<<unwritten-value-of-key>>)'
 check 'nor is it if both fail the run' says 1 'still workload:no-reply-from-handler:txn' weak --strict --availability total
-check 'then the hang is explained' has_line '^n. never replied to a txn'
+check 'then the hang is explained' has_line '^<<never-replied node=n. request=a txn>>'
 
 copy g-counter 's/^\tnode_reply_type\(n, m, "add_ok"\);/& node_send(n, "nobody", json_pack("{s:s}", "type", "x"));/'
 for flag in --fail-on --graver-than; do
@@ -68,10 +68,10 @@ mistaken() {
 	shift 2
 	unwrapped eddy sim "$workload" "$root/tests/more/verdicts/misleading.py" --rate 20 --time-limit 2 "$@" -- "$mistake"
 }
-check 'a read that is too low for a while is late' says 1 'late, not lost' mistaken g-counter low --node-count 1 --minimise=false
-check 'one that is too high' says 1 'final read' mistaken g-counter high --node-count 1 --minimise=false
+check 'a read that is too low for a while is late' says 1 '<<late-not-lost>>' mistaken g-counter low --node-count 1 --minimise=false
+check 'one that is too high' says 1 '<<counter-final-read>>' mistaken g-counter high --node-count 1 --minimise=false
 check 'is not' lacks 'late, not'
-check 'the first duplicate is explained, not the most frequent' says 1 'Id 9 was' \
+check 'the first duplicate is explained, not the most frequent' says 1 '<<id-repeated id=9>>' \
 	mistaken unique-ids repeats --node-count 1 --minimise=false
 check 'a lost update' says 1 'original run also fails with --fresh-reads' mistaken g-counter overwrites --node-count 3 --rate 500
 check 'gets no hint at stale reads' lacks 'Only lin-kv'
@@ -83,7 +83,7 @@ check 'leaves the links at its first failure' has_line ' --seed 1 ' swept/latest
 # ---- notes ------------------------------------------------------------------------
 
 copy kafka 's/if \(offset != NULL\)/json_object_set_new(offsets, json_string_value(key), json_integer(0)); &/'
-check 'a 0 without a commit is a note' says 0 'offset 0 was listed .* allowed' short --strict
+check 'a 0 without a commit is a note' says 0 '<<kafka-listed-zero>>' short --strict
 check 'which can be explained' says 1 'still workload:uncommitted-zero' short --fail-on uncommitted-zero
 copy kafka 's/if \(offset != NULL\)/json_object_update(offsets, k->committed); &/'
 check 'a list with further keys is no finding' says 0 '^Valid: ' short --strict --max-writes-per-key 5 --rate 500
@@ -107,20 +107,21 @@ check 'by its time-out' has_line '^> .* echo .* no reply' screen
 long_log() { short --key-count 1 --max-writes-per-key 1000 --rate 200 --time-limit 2 "$@"; }
 single='s/offset < next_offset\(k, key\);/offset < next_offset(k, key) \&\& json_array_size(pairs) == 0;/'
 copy kafka "$single"
-check 'final polls go on while they advance' says 0 'late, not lost: the final reads' long_log --strict --record polls
+check 'final polls go on while they advance' says 0 '<<late-final-reads>>' long_log --strict --record polls
 check 'also in a replay' eddy sim --replay polls
 check 'that note can be explained' says 1 '^> .* poll ' long_log --fail-on late --minimise=false
-check 'Maelstrom ends them, but nothing is lost' says 1 'came too late for the final polls' \
+check 'Maelstrom ends them, but nothing is lost' says 1 '<<kafka-late>>' \
 	unwrapped long_log --as-maelstrom --minimise=false
 copy kafka "$single" 's/json_array_size\(pairs\) == 0/& \&\& offset < 150/'
-check 'a loss behind many polls is still one' says 1 'no poll returned it' unwrapped long_log --minimise=false
+check 'a loss behind many polls is still one' says 1 '<<kafka-lost>>' unwrapped long_log --minimise=false
 
 # The test ends at 3 s, and the key k stays hidden until 10 k s.
 hides='s/value = read_register/value = json_integer_value(key) * 10000 > node_now_ms(n) \&\& node_now_ms(n) > 9000 ? json_null() : read_register/'
 copy txn-rw-register "$hides"
-check 'nodes that still catch up are late' says 0 'late, not lost: .* catch up by [0-9]{3}\.' weak --strict
+check 'nodes that still catch up are late' says 0 '<<late-after-recovery time=[0-9]{3}\..*>>' weak --strict
 check 'and a printed command explains that' explains late -c read-uncommitted
-check 'with the write and the read' says 0 'Late, not lost: .* was acknowledged .row .* returned null .row' unwrapped cat screen
+check 'with the write and the read' says 0 '<<late-after-recovery>> .* <<txn-write-acknowledged>> .row .* <<txn-read-returned value=null>> .row' \
+	unwrapped cat screen
 copy txn-rw-register "$hides" 's/10000 > node_now_ms\(n\)/10000 > (node_now_ms(n) < 120000 ? node_now_ms(n) : 120000)/'
 check 'until they get no further' says 1 'forgotten-write' weak --strict --minimise=false
 
@@ -131,13 +132,14 @@ needs_tracing
 challenge() { eddy glomers "$1" "$node" --jobs 1 --stage-limit 1200 --search "$2" >screen && cat screen; }
 
 copy txn-rw-register "$reads_zero" "$stays_alone"
-check 'a challenge begins with the gravest' says 0 'PASSED, but a write to key .* is not visible' challenge 6b 1200
+check 'a challenge begins with the gravest' says 0 'PASSED, but <<txn-invisible-write>>' challenge 6b 1200
 check 'its further tests go on' has_line 'a swarm with partitions: nothing more severe found'
-check 'each kind is listed once' test "$(grep -c '^Warning: .*\(nobody wrote\|never written\)' screen)" -eq 1
-check 'with a command that explains it' says 1 'was never written' \
+unwritten=$("$project_root/tests/sentences/sentences.sh" regex -E '<<elle-unwritten>>|nobody wrote|<<unwritten-value>>|<<unwritten-value-of-key>>')
+check 'each kind is listed once' test "$(grep -c -E "^Warning: .*($unwritten)" screen)" -eq 1
+check 'with a command that explains it' says 1 '<<unwritten-value-of-key>>' \
 	sh -c "$(sed -n 's/^  Explain it: \(.*unwritten-read.*\)/\1 --time-limit 1/p' screen)"
 
 copy g-counter 's/"value", value\(n\)/"value", (node_index(n) == 1 \&\& node_now_ms(n) > 25000 ? node_send(n, "nobody", json_pack("{s:s}", "type", "hello")) : (void)0, value(n))/'
 check 'a message after which a node is ignored comes first' says 0 'PASSED, but n1 sent a message whose dest' challenge 4 0
-check 'and is explained' has_line '^> .* breaks the rule'
+check 'and is explained' has_line '^> .* <<breaks-the-rule>>'
 finish

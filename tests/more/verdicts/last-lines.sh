@@ -43,7 +43,7 @@ code_lines() { grep -c -E '^ +[0-9]+ . \|' "$1"; }
 # ---- every command -------------------------------------------------------------------
 
 once='broadcast broken:broadcast-once --node-count 3 --time-limit 5 --rate 20 --nemesis partition --nemesis-interval 2'
-missing='Value [0-9]+ was acknowledged, but is missing at n[0-9]\.'
+missing='<<missing-value value=[0-9]+ how=acknowledged node=n[0-9]>>\.'
 
 # shellcheck disable=SC2086 # words
 for window in 120x50 pipe; do
@@ -57,10 +57,10 @@ for window in 120x50 pipe; do
 	check 'a challenge' closes "Challenge 3c \(.*\): FAILED\. $missing" 1 $window glomers 3c once.c
 	check 'a further test' closes "Challenge 3b \(.*\): PASSED, but a further test has failed\. $missing" \
 		0 $window glomers 3b "$nodes/../broken/broadcast-once" --search 600 --jobs 1
-	check 'a missed bound' closes 'Challenge 3e \(.*\): FAILED\. The run misses a bound: messages between servers' \
+	check 'a missed bound' closes 'Challenge 3e \(.*\): FAILED\. <<misses-bound bound=messages between servers...>>' \
 		1 $window glomers 3e "$nodes/broadcast-flood"
 	rm -rf lab && eddy lab start echo --out lab >/dev/null
-	check 'a lab' closes 'Stage 1 \(.*\): FAILED\. An echo was refused\.' 1 $window lab --in lab --stage 1
+	check 'a lab' closes 'Stage 1 \(.*\): FAILED\. <<echo-refused>>\.' 1 $window lab --in lab --stage 1
 	check 'keeps its points last' ends_with '^0 of 20 points\.'
 done
 about='last lines: '
@@ -129,7 +129,7 @@ write_node() {
 }
 
 write_node crash.c '*(volatile int *)(intptr_t)m->msg_id = 0;'
-check 'a crash in a low window' closes 'CRASHED\. n0 misused memory or the runtime.* a NULL pointer was used\.' \
+check 'a crash in a low window' closes 'CRASHED\. n0 <<crash-misuse>>.* a NULL pointer was used\.' \
 	255 120x10 sim echo crash.c --node-count 1
 check 'has its line' has_line '^ +43 \* \| .*<- crashes here' shown
 check 'and its stack' says 0 'work \(crash\.c:43\) handle \(crash\.c:76\)' unwrapped cat shown
@@ -137,7 +137,7 @@ check 'but little else' test "$(code_lines shown)" -eq 5
 check 'a higher one' shows 255 120x50 sim echo crash.c --node-count 1
 check 'gets more of that function' test "$(code_lines shown)" -gt 15
 check 'and is not exceeded' fits 50
-check 'a challenge with that error' closes 'FAILED\. n0 misused memory or the runtime' 1 120x50 glomers 1 crash.c
+check 'a challenge with that error' closes 'FAILED\. n0 <<crash-misuse>>' 1 120x50 glomers 1 crash.c
 
 write_node warned.c 'int unset; if (unset == 7 || m->msg_id > 0) node_error(n, m, ERROR_CRASH, "no");'
 sed -i.old 's/work(n, m);/& return;/' warned.c
@@ -146,13 +146,13 @@ check 'come before the last lines' has_line '^eddy: warning: warned\.c:43: the c
 check 'and take their room from the code' fits 50
 
 write_node survived.c 'json_decref(json_pack("i", m->msg_id));'
-check 'a pass with an error in C' closes 'PASSED, but the checked build failed\. n0 misused memory or the runtime' \
+check 'a pass with an error in C' closes 'PASSED, but the checked build failed\. n0 <<crash-misuse>>' \
 	0 120x50 glomers 1 survived.c
 
 # ---- what a node has printed -------------------------------------------------------------
 
 sed 's/"pass", handle_pass/"other", handle_pass/' once.c >unrouted.c
-check 'a message without a route' closes 'is missing at n[0-9], and n[0-9] printed "dropped pass from n[0-9]: unknown type"' \
+check 'a message without a route' closes '<<missing-value node=n[0-9]>>, and n[0-9] printed "dropped pass from n[0-9]: unknown type"' \
 	1 pipe sim broadcast unrouted.c --node-count 3 --time-limit 2
 
 cat >unawaited.py <<'END'
@@ -213,11 +213,11 @@ write_forgetful() {
 
 export EDDY_CHECKED=off
 write_forgetful forgets.c 0
-check 'a lost write is explained before a race' closes 'a further test has failed\. A write to key [0-9]+ at n0 is not visible' \
+check 'a lost write is explained before a race' closes 'a further test has failed\. <<txn-invisible-write key=[0-9]+ writer=n0>>' \
 	0 pipe glomers 6a forgets.c --search 600 --jobs 1
 check 'which is named' has_line '^    Found: a data race\.$' shown
 check 'but not shown' lacks 'ThreadSanitizer' shown
 write_forgetful keeps.c 1000000
-check 'a race alone is explained' closes 'a further test has failed\. n0 reported a data race\.' \
+check 'a race alone is explained' closes 'a further test has failed\. n0 <<crash-race>>\.' \
 	0 pipe glomers 6a keeps.c --search 600 --jobs 1
 finish

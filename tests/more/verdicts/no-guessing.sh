@@ -21,7 +21,7 @@ check 'a summary promises nothing' summary_is_ignored
 once() { "$eddy" sim broadcast broken:broadcast-once --node-count 3 --rate 20 --time-limit 5 --nemesis partition "$@"; }
 check 'a stored failure' expect 1 "$eddy" sim echo broken:echo-wrong --store store
 check 'and then another one in a pipe' expect 1 once --seeds 20
-check 'is the one that eddy why explains' says 0 'was acknowledged, but is missing' "$eddy" why
+check 'is the one that eddy why explains' says 0 '<<missing-value how=acknowledged>>' "$eddy" why
 check 'without a warning' lacks 'earlier run'
 check 'a failure that is not stored' expect 1 "$eddy" sim echo broken:echo-wrong --minimise=false
 check 'is not passed over in silence' says 0 'this is an earlier run' "$eddy" why

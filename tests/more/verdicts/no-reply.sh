@@ -41,7 +41,7 @@ END
 check 'the scenario has a signature of its own' has_signature workload:no-reply-from-handler:broadcast
 check 'and one operation' [ "$(grep -c '^op ' store/scenario-broadcast-1)" -eq 1 ]
 cp store/scenario-broadcast-1 scenario
-check 'it replays' says 1 'never replied to a broadcast' eddy sim scenario
+check 'it replays' says 1 '<<never-replied request=a broadcast>>' eddy sim scenario
 check 'as it was recorded' lacks 'was recorded as'
 check 'the correct node passes it' expect 0 eddy sim scenario --node broadcast-plain
 
@@ -51,12 +51,12 @@ check 'and are gone from the shrunk run' is_forgotten '!partition'
 check 'a swarm' shows 1 sim broadcast mute.c --swarm --seeds 20
 check 'has the same finding' is_forgotten 'whole run'
 check 'so has a challenge' shows 1 glomers 3b mute.c
-check 'with the handler' has_line '^handle_broadcast returned without replying' shown
-check 'and a sweep whose single runs pass' says 1 '^handle_broadcast returned without' eddy sim broadcast mute.c --seeds 2
+check 'with the handler' has_line '^<<handler-forgot handler=handle_broadcast>>' shown
+check 'and a sweep whose single runs pass' says 1 '^<<handler-forgot handler=handle_broadcast>>' eddy sim broadcast mute.c --seeds 2
 without echo echo
-check 'a run in real time' says 1 '^n0 never replied to an echo' \
+check 'a run in real time' says 1 '^<<never-replied node=n0 request=an echo>>' \
 	env EDDY_CHECKED=off eddy test echo mute.c --node-count 1 --time-limit 1 --store real
-check 'knows that the handler returned' has_line 'handler returned without replying'
+check 'knows that the handler returned' has_line '<<handler-forgot handler=<<unknown-handler>>>>'
 
 # defers MARK ARGUMENT...: the screen must also have the line with this mark.
 defers() {

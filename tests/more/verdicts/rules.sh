@@ -34,12 +34,12 @@ finds() {
 
 copy kafka 's/offset == next_offset\(k, key\)/false/'
 check 'a log that is never copied' finds missing-message
-check 'is a warning with both verdicts' says 0 '^Valid for Maelstrom, but message .* is missing at n' short --store aside
+check 'is a warning with both verdicts' says 0 '^Valid for Maelstrom, but <<kafka-missing-message node=n...>>' short --store aside
 check 'whose questions are off the record' lacks inspection aside/latest/history.edn
-check 'the list of runs has both' has_line 'valid for Maelstrom, but message' aside/index.html
+check 'the list of runs has both' has_line 'valid for Maelstrom, but <<kafka-missing-message>>' aside/index.html
 check '--as-maelstrom passes it' short --as-maelstrom
 sed -E 's/, :node "n.", :client "c[0-9]+"//' aside/latest/history.edn >without-nodes.edn
-check 'eddy check finds it in the final polls' says 1 'missing at the node of process' \
+check 'eddy check finds it in the final polls' says 1 '<<kafka-missing-message node=the node of process...>>' \
 	"$eddy" check -w kafka --strict without-nodes.edn
 grep -v '^inspect' found >earlier
 check 'a scenario without the line inspect keeps its result' "$eddy" sim --replay earlier
@@ -50,9 +50,9 @@ copy kafka 's/json_copy\(peer->offsets\)/json_object()/'
 check 'commits that stay at their node' finds missing-commit
 check 'even though the final polls commit everywhere' says 1 'missing-commit' short --strict --store kept --minimise=false
 check 'eddy check agrees with that run' says 1 missing-commit "$eddy" check kept/latest
-check 'a challenge passes, and its further tests fail' says 0 'PASSED, but a commit for key' \
+check 'a challenge passes, and its further tests fail' says 0 'PASSED, but <<kafka-missing-commit>>' \
 	"$eddy" glomers 5b "$node" --search 1200 --stage-limit 1200 --out challenge
-check 'with the same finding' has_line 'A commit for key .* is missing'
+check 'with the same finding' has_line '<<kafka-missing-commit>>'
 
 copy kafka 's/^\tappend\(k, key, msg\);/& json_object_set_new(k->committed, key, json_integer(offset));/'
 check 'the end of the log in place of a commit' finds invented-commit --node-count 1
@@ -76,10 +76,10 @@ check 'a commit of a final poll is not late at once' says 0 'all valid' \
 check 'so it gets no warning' lacks warning
 
 copy kafka 's/node_rpc\(n, node_peer\(n, owner\)/if (node_random(n, 4) > 0) &/'
-check 'requests that a node gives up get a warning' says 0 'nodes gave up [0-9]+ of' short --time-limit 30
+check 'requests that a node gives up get a warning' says 0 '<<evasion-gave-up count=[0-9]+>>' short --time-limit 30
 
 copy kafka 's/(define BATCH_MS +)100/\140000/'
-check 'slow copies are late' says 0 '^warning: late, not lost: .* catch up by ' short --strict
+check 'slow copies are late' says 0 '^warning: <<late-after-recovery>>' short --strict
 
 # ---- counters and sets ----------------------------------------------------------
 
@@ -88,24 +88,24 @@ check 'a counter that reads too much for a while' finds impossible-read
 
 copy g-counter 's/"value", value\(n\)/& * (node_now_ms(n) \/ 1000 != 1)/'
 check 'a counter may go back' short --strict
-check 'unless that is asked for' says 1 'The counter went back' short --strict -c monotonic-reads
+check 'unless that is asked for' says 1 '<<counter-went-back>>' short --strict -c monotonic-reads
 copy g-counter 's/theirs > counter->counts\[i\]/strcmp(node_peer(n, i), m->src) == 0/; s/<assert.h>/&\n#include <string.h>/'
 check 'a swarm asks a copy of ours for it' finds nonmonotonic-read
 sed -i '/\.about = /d' "$node"
 check 'a copy without a record needs the flags' finds nonmonotonic-read -c monotonic-reads --nemesis partition,slow
 
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
-check 'a slow counter is late' says 1 'The counter is late.* caught up by 2[4-7]\.' unwrapped short
+check 'a slow counter is late' says 1 '<<counter-late>>.* <<late-not-lost time=2[4-7]\..*>>' unwrapped short
 copy g-counter 's/"value", value\(n\)/& * (json_int_t)node_random(n, 2)/'
-check 'one that is right now and then is not' says 1 'The counter is wrong' short --concurrency 10 --minimise=false
+check 'one that is right now and then is not' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short --concurrency 10 --minimise=false
 copy g-counter 's/"value", value\(n\)/"value", (assert(node_now_ms(n) < 20000), value(n) + 1)/'
 check 'a crash after the test leaves the verdict alone' says 1 'a node crashed or hung while eddy asked' short
 copy g-counter 's/node_count\(n\) > 1/false/'
-check 'one without gossip is not late' says 1 'The counter is wrong' short
-check 'a node without a client is asked, too' says 1 'counter at n1 is not the sum' short --strict --concurrency 1
+check 'one without gossip is not late' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short
+check 'a node without a client is asked, too' says 1 '<<counter-not-the-sum node=n1>>' short --strict --concurrency 1
 
 copy broadcast 's/(define BATCH_MS +)[0-9]+/\125000/'
-check 'a slow broadcast is late' says 1 'but is late at n.* caught up by 2[4-7]\.' unwrapped short
+check 'a slow broadcast is late' says 1 '<<late-value node=n...>>.* <<late-not-lost time=2[4-7]\..*>>' unwrapped short
 
 # ---- transactions ---------------------------------------------------------------
 
@@ -120,7 +120,7 @@ check 'reads that are right now and then' finds forgotten-write -c read-uncommit
 
 copy txn-rw-register 's/(define BATCH_MS +)100/\130000/'
 check 'slow registers are late' passes -c read-atomic
-check 'and called so' has_line 'late, not lost'
+check 'and called so' has_line '<<late-after-recovery>>'
 
 # ---- the bank -------------------------------------------------------------------
 

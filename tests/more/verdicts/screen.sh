@@ -231,7 +231,7 @@ about='screen: '
 
 check 'a node beyond its claims' shows 1 sim -w lin-kv --node lin-kv --seed 94 --node-count 4 --concurrency 2n --rate 20 \
 	--time-limit 3 --nemesis lie
-check 'is told so first' says 0 'INVALID This run has faults that lin-kv does not claim to tolerate: lie\.' unwrapped cat shown
+check 'is told so first' says 0 'INVALID <<unclaimed-faults node=lin-kv faults=lie>>\.' unwrapped cat shown
 check 'and sees a lie' has_line 'forged' shown
 
 check 'a sweep in which no cas succeeds' pipes 1 sim -w lin-kv --bin "$root/tests/vtime/shirker.py" --cooperative \

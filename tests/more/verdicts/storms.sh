@@ -14,7 +14,7 @@ check 'with fresh msg_ids and latency' storms rpc "pass .message: 0. pass_ok $of
 check 'with a count of hops' storms hops "pass .message: 0, hops: 2. $often [0-9.]* s, the same but for hops" \
 	--node-count 3 --topology total
 check 'by a thread, a moment later' storms thread "pass .message: [0-9]+. $often" --node-count 4
-check 'in batches' storms batch 'they multiplied' --node-count 4 --topology total --latency 100
+check 'in batches' storms batch '<<storm-multiplied>>' --node-count 4 --topology total --latency 100
 check 'acknowledged acknowledgements' storms ack-ack 'n0 -> n1 pass_ok_ok.* n1 -> n0 pass_ok_ok' --node-count 2
 check 'acknowledged heartbeats' storms beat-ack 'n0 -> n1 beat_ok_ok.* n1 -> n0 beat_ok_ok' --node-count 2
 check 'retries at a service' storms retry-service "no reply in 5.0 s.* lin-kv read [^}]*. error [^}]*. $often" \
@@ -24,7 +24,7 @@ check 'retries at a peer' storms retry-peer "n0 -> n1 unknown .message: 0. error
 check 'a storm is minimised' storms error-error 'shrunk to 2 nodes and 1 operation' --node-count 2 --latency 50 \
 	--time-limit 2 --rate 3 --minimise --minimise-budget 600 --scenario "$scratch/scenario"
 check 'and is still one' has_line ' 1 of [0-9]* operations.*still storm'
-check 'and replayed' says 1 '^Message storm' "$eddy" sim --replay "$scratch/scenario" --minimise-budget 0
+check 'and replayed' says 1 '^<<storm>>' "$eddy" sim --replay "$scratch/scenario" --minimise-budget 0
 for way in gossip token ping-pong; do
 	check "$way is none" is_chatty $way --node-count 2 --transit 600
 done

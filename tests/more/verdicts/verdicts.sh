@@ -36,7 +36,7 @@ shirks 0 '^Valid' g-set stumbles
 shirks 2 '^Unknown: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
 shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1 \
 	--as-maelstrom
-shirks 1 'n0 refused \{"type":"add","element":[0-9]*\} with the error abort' g-set picky
+shirks 1 '<<evasion-refused node=n0 request=\{"type":"add","element":[0-9]*\} error=abort...>>' g-set picky
 shirks 1 ':refused-request' g-set picky --swarm --seeds 1..20
 shirks 0 '^warning: n0 refused \{"type":"add"' g-set picky --as-maelstrom
 shirks 1 'n0 refused \{"type":"transfer"' bank picky --as-maelstrom
@@ -51,19 +51,19 @@ stored() {
 }
 check 'eddy check finds the refusals of a run' stored 1
 check 'eddy check passes them with --as-maelstrom' stored 0 --as-maelstrom
-shirks 1 'A write of key [0-9]* got error 20, but' lin-kv false-20 --strict
+shirks 1 '<<register-should-hold before=<<register-error kind=write key=[0-9]* code=20>>>>' lin-kv false-20 --strict
 shirks 0 '^warning: key .*--strict' lin-kv null
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --summary "$scratch/summary"
 check 'the summary counts them' grep -q '"warnings": 2' "$scratch/summary"
-shirks 1 'A read of key [0-9]* returned n.*, but the key should have held' lin-kv null --strict
-shirks 1 'A cas of key [0-9]* got error 22, but' lin-kv false-22 --swarm --seeds 1..3
-shirks 1 'The read at .* leave at' bank cached
-shirks 1 'The snapshot at .*, with its money' bank frozen
+shirks 1 '<<register-should-hold before=<<register-read key=[0-9]* value=n...>>>>' lin-kv null --strict
+shirks 1 '<<register-should-hold before=<<register-error kind=cas key=[0-9]* code=22>>>>' lin-kv false-22 --swarm --seeds 1..3
+shirks 1 '<<bank-out-of-bounds kind=read>>' bank cached
+shirks 1 '<<bank-out-of-bounds kind=snapshot account=...<<bank-money-in-flight>>>>' bank frozen
 shirks 1 'The snapshot at .* account .\. ' bank never-arrives --rate 1 --time-limit 200
 shirks 1 ':false-refusal' bank keeps-one
-shirks 1 'No transfer succeeded from' bank tires
-shirks 1 'It asked for a release' lock clings
-shirks 1 'which is not in node_ids' election ghost
+shirks 1 '<<kind-always-refused kind=transfer>>' bank tires
+shirks 1 '<<lock-holder-refused kind=release...>>' lock clings
+shirks 1 '<<election-unknown-node>>' election ghost
 shirks 1 ':release-ignored' lock deaf
 shirks 1 ':lock-stuck' lock tires --latency 100
 shirks 1 ':unstored-value' cache alone
