@@ -1,0 +1,56 @@
+#!/bin/sh
+#
+# Pins the words of each finding, and sees to it that no other test quotes them. It also tests the references that those
+# tests use instead, and how a rewording reaches the pages. `make renew` rewrites tests/sentences/pinned.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/lib.sh
+about='sentences: '
+
+tests/sentences/sentences.sh list >"$scratch/current"
+# shellcheck disable=SC2016 # no command
+check 'they are as pinned; after a rewording: `make renew`' diff tests/sentences/pinned "$scratch/current"
+check 'no test quotes one' tests/sentences/quoting.py
+
+# The rest has a project of its own, with two sentences.
+mkdir -p "$scratch/project/harness" "$scratch/project/workloads" "$scratch/project/tests"
+cp -R tests/sentences "$scratch/project/tests"
+project_root=$scratch/project
+cd "$project_root" || exit 1
+cat >harness/finding.c <<'END'
+/* "A comment" */
+title = SENTENCE("lost value node", "Item %" PRId64 " (%s%s) is lost"
+    " at %s.");
+END
+check 'a sentence must name all its facts, or none' says 1 'does not name each fact' sh -c ': >tests/sentences/not-quoted; tests/sentences/quoting.py'
+cat >harness/finding.c <<'END'
+title = SENTENCE("lost value node", "Item %" PRId64 " is utterly and completely lost"
+    " at %s%s.");
+seen = "Nobody has %s.";
+END
+echo 'Item 8 is utterly and completely lost at n1.' >title
+printf '%90s Item 8 is utterly\n  and completely lost at n1.\n' '' >wrapped
+check 'a reference matches its sentence' has_line '^<<lost>>\.$' title
+check 'with its facts' says_text 0 '<<lost node=n1 value=8>>.' cat title
+check 'and with no others' lacks '<<lost value=7>>|<<lost node=n2>>' title
+check 'a fact may be a pattern' has_line '<<lost value=[0-9] node=n...>>' title
+check 'eddy may have wrapped the sentence' has_line '<<lost value=8 node=n1>>' wrapped
+check 'an unknown name is an error' expect 2 grep_sentences -E '<<found>>' title
+check 'so is an unknown fact' expect 2 grep_sentences -E '<<lost key=8>>' title
+
+echo "says 1 'utterly and completely lost' eddy" >tests/quotes.sh
+check 'a quotation is reported' says 1 '^tests/quotes.sh:1: .* quotes <.lost>' tests/sentences/quoting.py
+
+page() { printf '%s\n' 'Nobody has time.' '```' "$@" '```'; }
+tests/sentences/sentences.sh list >tests/sentences/pinned
+page 'Item 8 is utterly and completely lost at n1. Nobody has 8.' 'Nobody has 9. Item 9 is utterly ...' >README.md
+cat >harness/finding.c <<'END'
+title = SENTENCE("lost node value", "Node %s%s lacks item %" PRId64 ".");
+seen = "No node has %s.";
+END
+page 'Node n1 lacks item 8. No node has 8.' 'No node has 9. Node ...' >expected
+check 'a rewording is carried to the pages' tests/sentences/reword.py
+check 'and changes only quoted output' diff expected README.md
+check 'references follow it' has_line '<<lost value=8 node=n1>>' README.md
+finish
