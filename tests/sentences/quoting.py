@@ -22,6 +22,7 @@ EXPECTATIONS = {
     "tests/unit/*.[ch]": C_STRING,
     "tests/**/*.patch": r"^(?:Cause|Found|Hidden):([^\n]*)",
     "tests/explore/*": r"^# Cause:([^\n]*)",
+    "tests/search/*/*.scenario": r"^# [-+] ([^\n]*)",
     "tests/causes/mistakes": r"^\t[-+] ([^\n]*)",
     "tests/histories/cases": r"^[^#\n]*\|([^\n]*)",
     "nodes/**/*.c": r'\.says = "([^"]*)"',

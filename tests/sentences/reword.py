@@ -108,7 +108,8 @@ def reworded_paragraph(text):
     for old, new in sorted(changes()[0], key=lambda pair: -pair[0].size()):
         whole = re.sub(old.pattern(), replace, text)
         if whole == text and text.endswith(" ..."):
-            whole = re.sub(old.pattern(is_cut=True), replace, text.removesuffix(" ...")).rstrip() + " ..."
+            cut, count = re.subn(old.pattern(is_cut=True), replace, text.removesuffix(" ..."))
+            whole = cut.rstrip() + " ..." if count else text
         text = whole
     return text
 
@@ -147,10 +148,9 @@ def reworded(output):
 
 
 def reworded_page(path, text):
-    """Output stands in a fenced block without a language, in a display of a manual page, or behind a comment's tab."""
+    """Output stands in a block without a language, in a display of a manual page, or behind a comment's tab."""
     if path.suffix == ".md":
-        blocks = r"(?ms)^(```(\w*)\n)(.*?)(?=^```\n)(```\n)"
-        return re.sub(blocks, lambda m: m[0] if m[2] not in ("", "text", "console") else m[1] + reworded(m[3]) + m[4], text)
+        return re.sub(r"(?ms)^```(\w*)\n.*?^```$|^    [^\n]*", lambda block: block[0] if block[1] else reworded(block[0]), text)
     if path.suffix == ".c":
         return re.sub(r"(?m)^( \*\t)(.*)", lambda m: m[1] + reworded_paragraph(m[2]), text)
     return re.sub(r"(?ms)^\.Bd .*?^\.Ed$", lambda m: "\n".join(map(reworded_paragraph, m[0].split("\n"))), text)

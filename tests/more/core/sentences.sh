@@ -27,7 +27,7 @@ check 'a sentence must name all its facts, or none' says 1 'does not name each f
 cat >harness/finding.c <<'END'
 title = SENTENCE("lost value node", "Item %" PRId64 " is utterly and completely lost"
     " at %s%s.");
-seen = "Nobody has %s.";
+seen = "Nobody ever has %s.";
 END
 echo 'Item 8 is utterly and completely lost at n1.' >title
 printf '%90s Item 8 is utterly\n  and completely lost at n1.\n' '' >wrapped
@@ -42,9 +42,9 @@ check 'so is an unknown fact' expect 2 grep_sentences -E '<<lost key=8>>' title
 echo "says 1 'utterly and completely lost' eddy" >tests/quotes.sh
 check 'a quotation is reported' says 1 '^tests/quotes.sh:1: .* quotes <.lost>' tests/sentences/quoting.py
 
-page() { printf '%s\n' 'Nobody has time.' '```' "$@" '```'; }
+page() { printf '%s\n' 'Nobody ever has time.' '```' "$@" '```'; }
 tests/sentences/sentences.sh list >tests/sentences/pinned
-page 'Item 8 is utterly and completely lost at n1. Nobody has 8.' 'Nobody has 9. Item 9 is utterly ...' >README.md
+page 'Item 8 is utterly and completely lost at n1. Nobody ever has 8.' 'Nobody ever has 9. Item 9 is utterly ...' >README.md
 cat >harness/finding.c <<'END'
 title = SENTENCE("lost node value", "Node %s%s lacks item %" PRId64 ".");
 seen = "No node has %s.";
