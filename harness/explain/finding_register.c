@@ -133,7 +133,7 @@ outcome(struct arena *arena, const struct op *op)
 	else if (op_error_is(op, "precondition-failed"))
 		end = "got error 22";
 	else if (op->type == OP_FAIL)
-		end = SENTENCE("register-refused", "got a definite error");
+		end = "got a definite error";
 	if (is_read(op))
 		return op->type == OP_OK
 			   ? arena_printf(arena, SENTENCE("register-returned value", "returned %s"), after)

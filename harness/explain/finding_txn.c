@@ -168,7 +168,7 @@ tell_unwritten(
 			if (value_table_find(written, value_pair(finding->arena, evidence_item(mop, 1), element)) !=
 			    VALUE_TABLE_NONE)
 				continue;
-			finding->title = SENTENCE("txn-unwritten", "A transaction read a value that nobody wrote");
+			finding->title = "A transaction read a value that nobody wrote";
 			finding->promised = "A read returns only what transactions have written to its key.";
 			tell_read(finding, op, mop, element);
 			finding_printf(finding, seen, "%s No transaction wrote %s to that key.", finding->seen,

@@ -28,7 +28,8 @@ edit() { LC_ALL=C sed "$2" "run/$1" >edited && mv edited "run/$1"; }
 check 'a lost value' tells 0 '<<missing-value node=n1>> .* n4 -> n1,n2 gossip .values: .1.. lost .partition.* is row 21' \
 	why "$runs/broadcast-lost"
 check 'the next step names the program' has_line 'eddy sim .* .simulates ./broadcast-plain '
-check 'an offset twice' tells 0 '<<kafka-operation kind=send node=n0 outcome=<<kafka-got-offset offset=0>>>> .* <<kafka-operation kind=send node=n1 outcome=<<kafka-got-offset offset=0>>>>' why "$runs/kafka-offsets"
+check 'an offset twice' tells 0 \
+	'<<kafka-operation kind=send node=n0 outcome=<<kafka-got-offset offset=0>>>> .* <<kafka-operation kind=send node=n1 outcome=<<kafka-got-offset offset=0>>>>' why "$runs/kafka-offsets"
 check 'a crash is not valid' tells 2 'did not finish: n0 crashed with exit status 1' check "$runs/echo-crash"
 check 'its request and traceback' tells 0 "> 6 .* c4 -> n0 echo .*KeyError: 'missing'" why "$runs/echo-crash"
 check 'a printed line' tells 0 'FINDS MORE .valid for Maelstrom, but n0 printed .*third request' compare "$runs/echo-print"
@@ -140,7 +141,8 @@ check 'during the teardown that is harmless' tells 0 'AGREE .valid for both' com
 
 copy echo-crash
 edit jepsen.log 's/exit status 1\./exit status 139./; s/^lein run .*/lein run test --nodes-file gone -w echo --bin "my node"/'
-check 'a signal, a file of nodes, and quotes' tells 0 "n0 <<crash-signal number=11>> .* no reply in 5.0 s .* 'my node'" why run
+check 'a signal, a file of nodes, and quotes' tells 0 \
+	"n0 <<crash-signal number=11>> .* no reply in 5.0 s .* 'my node'" why run
 edit jepsen.log 's/^lein run .*/lein run demo --node-count 2/'
 check 'a test of maelstrom demo' tells 0 'no reply in 5.0 s .*simulates ./odd.py' why run
 edit jepsen.log 's,^lein run .*,lein run test -w ./folder --bin x,'

@@ -173,7 +173,8 @@ try_seeds() {
 relay_works() {
 	set -- sim -w g-counter --time-limit 1 --cooperative --turn-limit $hang_s --minimise=false --bin "$scratch/relay" --
 	says 0 '^Valid' "$eddy" "$@" exit-3 n1 5000 3 n2 "$build_path/bin/g-counter-plain" &&
-		says 255 '<<crash-exited status=3>> <<crash-while-handling>> a read' "$eddy" "$@" exit-3 n1 5000 1 n2 "$build_path/bin/g-counter-plain"
+		says 255 '<<crash-exited status=3>> <<crash-while-handling>> a read' "$eddy" "$@" exit-3 n1 5000 1 n2 \
+			"$build_path/bin/g-counter-plain"
 }
 
 linked=$PWD/tests/survival/linked.c

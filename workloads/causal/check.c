@@ -173,10 +173,9 @@ judge_missing(struct forum *forum, const struct op *read)
 			complain(forum, LOST, forum->table.values[i], read);
 		else if (is_own || calm_has_spread(&forum->calm, posted, asked))
 			named_error_tell(forum->arena, &forum->errors[is_own ? OWN_UNSEEN : UNSEEN], posted, read,
-			    SENTENCE("causal-unseen post poster time reader read-time",
-				"Post %s of process %lld was acknowledged at %.3f s. A read of process %lld lacked it "
-				"at "
-				"%.3f s."),
+			    "Post %s of process %lld was acknowledged at %.3f s. A read of process %lld lacked it "
+			    "at "
+			    "%.3f s.",
 			    check_text(forum->arena, forum->table.values[i]), (long long)posted->process,
 			    named_error_seconds(posted), (long long)read->process, named_error_seconds(read));
 	}

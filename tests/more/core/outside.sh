@@ -126,5 +126,6 @@ check 'a right node passes it' says 0 '^Valid' "$eddy" sim --replay small -- -S 
 rm -r queue
 check 'eddy why needs no program' says 0 'came out twice' "$eddy" why -w ./queue
 element=$(sed -n 's/^[^0-9]*\([0-9]*\) came out twice.*/\1/p' "$said")
-check 'and follows an element' says 0 "<<subject-found subject=$element place=<<subject-in-value>> operations=3 operations>>" "$eddy" why "$element"
+check 'and follows an element' says 0 \
+	"<<subject-found subject=$element place=<<subject-in-value>> operations=3 operations>>" "$eddy" why "$element"
 finish

@@ -46,7 +46,8 @@ check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scra
 	'<failure<skipped<skipped<failure'
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
-answer 1 node.py '<<crash-exited status=1>> <<crash-while-handling>> an echo' 'import helper' 'helper.run({"echo": lambda src, body: 1 / 0})'
+answer 1 node.py '<<crash-exited status=1>> <<crash-while-handling>> an echo' 'import helper' \
+	'helper.run({"echo": lambda src, body: 1 / 0})'
 answer 1 node.py '<<never-replied node=n0 request=an echo>>' 'import helper' 'helper.run({"echo": print})'
 answer 1 node.py 'malformed reply: its type is not echo_ok' 'import helper' 'helper.run({"echo": lambda s, b: helper.reply(s, b, {"type": "ok"})})'
 answer 1 node.py '<<budget-no-service>>' 'import helper as h' \
@@ -222,7 +223,8 @@ check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds
 
 stages 'flags -w lin-kv --node-count 3 --concurrency 2n --rate 20 --time-limit 120 --latency 10' 'build 10 x' \
 	'run --nemesis partition --partitions one --nemesis-interval 6 stall-ms<=5000' 'seeds 3'
-check 'a single server stalls' says 1 '<<budget-stall-times from=[0-9.]+ s>>' "$eddy" lab --in "$me" --node broken:lin-kv-forgets
+check 'a single server stalls' says 1 '<<budget-stall-times from=[0-9.]+ s>>' "$eddy" lab --in "$me" --node \
+	broken:lin-kv-forgets
 check 'which is the verdict of its page' has_line 'Failed: [0-9]* <<budget-stall>>' \
 	"$me/eddy-results/runs/latest/report.html"
 # Clients of a new key hear "no such key" until one of them writes it.

@@ -32,9 +32,11 @@ once='-w broadcast --node broken:broadcast-once --strict --topology total --late
 two_values() { scenario "$once --node-count 3" 'end 5' conclude 'op 1 0 broadcast 7' 'op 1.01 0 broadcast 8' "$@"; }
 
 two_values 'fault 0 cut n1 n2' 'fault 1.05 drop n0 n1 1'
-check 'the second message is dropped' tells 1 '<<missing-value value=8 node=n1>>' 'drops message 1 of those in flight from n0 to n1'
+check 'the second message is dropped' tells 1 '<<missing-value value=8 node=n1>>' \
+	'drops message 1 of those in flight from n0 to n1'
 two_values 'fault 0 cut n1 n2' 'fault 0 pause n1' 'fault 2 hold n0 n1 0' 'fault 2 drop n0 n1 0' 'fault 3 resume n1'
-check 'messages to a paused node count, held ones do not' tells 1 '<<missing-value value=8 node=n1>>' 'n1 resumes' 'releases all it holds'
+check 'messages to a paused node count, held ones do not' tells 1 '<<missing-value value=8 node=n1>>' 'n1 resumes' \
+	'releases all it holds'
 two_values 'fault 0 cut n1 n2' 'fault 1.05 copy n0 n1 0' 'fault 1.05 drop n0 n1 0' 'fault 3 release n0 n1 0'
 check 'a copy replaces its original' tells 0 'releases message 0 of those held'
 two_values 'fault 1.05 drop n0 n1 2' 'fault 2 kill n2' 'fault 2 timer n2'

@@ -83,7 +83,8 @@ done
 # ---- terminals, logs in JSON, and pages -------------------------------------------------
 
 on_terminal() { unwrapped python3 "$root/tests/terminal.py" 100 "$eddy" "$@"; }
-check 'check explains as why does' says 1 'INVALID <<missing-value value=1 node=n1>> .* lost .partition.* for Maelstrom, too' \
+check 'check explains as why does' says 1 \
+	'INVALID <<missing-value value=1 node=n1>> .* lost .partition.* for Maelstrom, too' \
 	on_terminal check "$runs/broadcast-lost"
 check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
 for command in check compare; do
@@ -147,7 +148,8 @@ check 'the same failure is shrunk' says 1 'This is another run.* fails in the sa
 
 needs_tracing
 mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
-check 'a crash, with the program beside the store' says 255 'same way .crash:exited.* <<crash-while-handling>> an echo' sim work/store/echo/echo-crash
+check 'a crash, with the program beside the store' says 255 \
+	'same way .crash:exited.* <<crash-while-handling>> an echo' sim work/store/echo/echo-crash
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
 "$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
 check "why proposes it for eddy's own run" says 0 'sim real/echo/2[^ ]* .simulates .*echo-wrong' unwrapped "$eddy" why real/latest

@@ -32,7 +32,8 @@ signalled() {
 check 'a challenge ends at the default limit' says 1 '^Challenge 3a .*: NO VERDICT' \
 	"$eddy" glomers 3a $node --out "$scratch/glomers" --junit "$scratch/junit" -- offers
 check 'it names the exchange' tests/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
-	'finding: <<too-many-messages>>' 'finding: <<traffic-sent message="offer">>' 'finding: <<traffic-caused type="offer">>' \
+	'finding: <<too-many-messages>>' 'finding: <<traffic-sent message="offer">>' \
+	'finding: <<traffic-caused type="offer">>' \
 	'finding: --message-limit'
 check 'and its line' has_line "$(place REPEATS)"
 check 'JUnit has no verdict either' has_line '<error' "$scratch/junit"

@@ -25,7 +25,10 @@ reports() {
 	for text; do
 		case $text in
 		!*) expect 1 grep_sentences -F "${text#!}" "$scratch/line" >/dev/null ;;
-		*) in_order=$in_order.*$(tests/sentences/sentences.sh regex -F "$text") && has_line "$in_order" "$scratch/rows" ;;
+		*)
+			regex=$(tests/sentences/sentences.sh regex -F "$text") && in_order="$in_order.*$regex" &&
+				has_line "$in_order" "$scratch/rows"
+			;;
 		esac || { echo "not as expected: $text" && return 1; }
 	done
 }
@@ -103,11 +106,13 @@ with_screen() {
 # ---- final reads that fail are not lost data
 
 slow='--rate 100 --time-limit 20 --latency 100'
-explains kafka slow-polls "$slow --minimise-budget 0" 'finding: <<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' \
+explains kafka slow-polls "$slow --minimise-budget 0" \
+	'finding: <<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' \
 	'finding: <<kafka-polls-failed>>' 'finding: <<test-adds-latency latency=100>>' \
 	'no reply in 5.0 s' 'n0 -> lin-kv write' 'write_ok (50 times until' '!Message 1 of'
 "$eddy" why "$store/latest" >"$scratch/report"
-check 'the same of the stored run' reports '<<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' 'no reply in 5.0 s' \
+check 'the same of the stored run' reports '<<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' \
+	'no reply in 5.0 s' \
 	'write_ok (50 times until'
 explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'finding: <<timed-out operation=a poll node=n0>>' \
 	'no reply in 5.0 s'
@@ -206,7 +211,8 @@ explains kafka reads-again \
 	'n1 -> lin-kv cas {key: "log 0", from: [], to: [3],' 'n0 -> lin-kv cas {key: "log 0", from: [3], to: [3,4],' \
 	'n1 -> lin-kv read {key: "log 0"} read_ok {value: [3,4]}'
 
-replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' 'finding: <<register-operation kind=write outcome=of 7 <<register-unknown-outcome>>>>' \
+replays lin-kv shows-pending '--node-count 2 --concurrency 4 --strict' \
+	'finding: <<register-operation kind=write outcome=of 7 <<register-unknown-outcome>>>>' \
 	'value: 7} no reply' 'n0 read {key: 0} read_ok {value: 7}' 'n1 read {key: 0} read_ok {value: null}' <<EOF
 op 0 0 write [0 7]
 op 0.1 2 read [0 nil]
@@ -287,7 +293,8 @@ fault 0.3 start kill - {"n0" []}
 fault 0.4 stop kill
 EOF
 done
-replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' 'finding: <<register-error kind=cas key=0 code=22>>' \
+replays lin-kv one-copy '--node-count 2 --concurrency 4 --latency 20 --strict' \
+	'finding: <<register-error kind=cas key=0 code=22>>' \
 	'n1 -> n0 write {key: 0, value: 7}' 'arrives 2 times, last at 0.300 s' 'value: 8} write_ok' \
 	'n0 -> n1 write_ok (caused by row 2)' <<EOF
 op 0.1 1 write [0 7]
@@ -309,7 +316,8 @@ op 0 0 write [0 1]
 op 0.1 0 write [0 4]
 op 0.2 0 cas [0 [4 4]]
 EOF
-replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' 'finding: <<register-operation node=n0 kind=write outcome=of 1 succeeded>>' \
+replays lin-kv never-compares '--node-count 2 --concurrency 4 --latency 20' \
+	'finding: <<register-operation node=n0 kind=write outcome=of 1 succeeded>>' \
 	'finding: <<register-no-writer value=3...>>' 'from: 3, to: 4} cas_ok' \
 	'cause.without.faults = "same"' <<EOF
 op 0 0 write [0 1]
@@ -396,7 +404,8 @@ conclude
 fault 0.5 start partition one {"n0" #{}, "n1" #{"n0"}}
 fault 1.5 stop partition
 EOF
-with_screen replays g-counter counts-retries '--node-count 2 --latency 10' 'finding: <<counter-wrong actual=<<counter-read-returned value=2>> expected=1>>' \
+with_screen replays g-counter counts-retries '--node-count 2 --latency 10' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=2>> expected=1>>' \
 	'credit {delta: 1} credit_ok' 'credit {delta: 1} credit_ok' 'cause.without.faults = "same"' <<EOF
 end 1
 op 0.1 0 add 1
@@ -615,7 +624,8 @@ op 14 0 members nil
 fault 0 start partition one {"n0" #{"n1"}, "n1" #{"n0" "n2"}, "n2" #{"n1"}}
 fault 2 stop partition
 EOF
-replays limit own-buckets '--node-count 1' 'finding: <<limit-exceeded tokens=35>>' 'tokens: 20, rate: 10, burst: 20} take_ok' \
+replays limit own-buckets '--node-count 1' 'finding: <<limit-exceeded tokens=35>>' \
+	'tokens: 20, rate: 10, burst: 20} take_ok' \
 	'0.200 s n0 is killed' 'tokens: 15, rate: 10, burst: 20} take_ok' <<EOF
 op 0.1 0 take [0 20 10 20]
 op 0.3 0 take [0 15 10 20]
@@ -761,18 +771,22 @@ explains broadcast own-star '--node-count 5 --topology line' 'finding: <<missing
 explains g-counter no-sum '' 'finding: "value" is not an integer' 'n0 read read_ok {value: null}'
 explains g-counter misses-reply '' 'finding: <<never-succeeded kind=add>>' "$whole" 'n0 add {delta: 1} error {code: 0}' \
 	'n0 -> lin-kv read {key: "sum"} error {code: 20' '!lin-kv cas'
-explains g-counter loses-sum '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' 'n0 read read_ok {value: 0}' \
+explains g-counter loses-sum '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' \
+	'n0 read read_ok {value: 0}' \
 	'lin-kv read {key: "sum"} read_ok {value: 1}'
 explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 --latency 10' \
 	'finding: <<counter-wrong actual=<<counter-read-returned value=1>> expected=5>>' 'n0 add {delta: 4} add_ok' \
 	'n0 -> lin-kv cas {key: "sum", from: 0, to: 4, create_if_not_exists: true} error {code: 22'
 with_screen explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' \
-	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=2>>' 'n0 -> seq-kv read' 'from an old state' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=2>>' 'n0 -> seq-kv read' \
+	'from an old state' \
 	'cause.without.stale-reads = "valid"' 'advice: Only lin-kv' '!code: 22'
 explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' \
-	'finding: <<counter-wrong actual=<<counter-read-returned value=9>> expected=11>>' 'n1 -> n0 merge {total: 9}' 'n0 -> n1 merge {total: 8}' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=9>> expected=11>>' 'n1 -> n0 merge {total: 9}' \
+	'n0 -> n1 merge {total: 8}' \
 	'n1 read read_ok {value: 8}'
-explains g-counter gossips-once '--node-count 2' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=3>>' "$whole" \
+explains g-counter gossips-once '--node-count 2' \
+	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=3>>' "$whole" \
 	'n0 add {delta: 3} add_ok' '!n0 -> n1'
 explains g-counter never-hears "$partitions --time-limit 1" 'finding: <<never-replied node=n0 request=a read>>' \
 	'n0 read no reply' 'n0 -> lin-kv read {key: "sum"} error {code: 20'
@@ -780,7 +794,8 @@ explains broadcast sends-to-itself '--node-count 2' 'finding: <<missing-value va
 	'n1 -> n1 news {message: 5}'
 explains kafka renumbers '--rate 100 --key-count 1' 'finding: <<kafka-two-offsets>>' \
 	'msg: 5} send_ok {offset: 1}' '"1": 1}} poll_ok {msgs: {"0": [], "1": [[0,5]]}}'
-explains g-counter does-not-wait '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' "$whole" 'cas_ok' 'n0 read read_ok {value: 0}' \
+explains g-counter does-not-wait '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' \
+	"$whole" 'cas_ok' 'n0 read read_ok {value: 0}' \
 	'!read_ok {value: 1}'
 # Rows have no ids, so they show only that the second client is ignored.
 explains broadcast knows-by-msg-id '--concurrency 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' \

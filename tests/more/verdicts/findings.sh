@@ -50,7 +50,8 @@ check 'and passes over the others' weak --strict --graver-than unreplicated-writ
 check 'an unknown kind is refused' says 254 'expected one of .*unreplicated-write' weak --fail-on zero
 
 copy txn-rw-register "$reads_zero" 's/s->clock\+\+;/if (s->clock++ > 5) return;/'
-check 'a wrong read is not the reason for a hang' says 1 '^<<never-replied node=n. request=a txn>>' weak --as-maelstrom --availability total
+check 'a wrong read is not the reason for a hang' says 1 '^<<never-replied node=n. request=a txn>>' weak \
+	--as-maelstrom --availability total
 check 'so it is not explained' lacks '^n. (<<unwritten-value>>|<<unwritten-value-of-key>>)'
 check 'nor is it if both fail the run' says 1 'still workload:no-reply-from-handler:txn' weak --strict --availability total
 check 'then the hang is explained' has_line '^<<never-replied node=n. request=a txn>>'
@@ -68,7 +69,8 @@ mistaken() {
 	shift 2
 	unwrapped eddy sim "$workload" "$root/tests/more/verdicts/misleading.py" --rate 20 --time-limit 2 "$@" -- "$mistake"
 }
-check 'a read that is too low for a while is late' says 1 '<<late-not-lost>>' mistaken g-counter low --node-count 1 --minimise=false
+check 'a read that is too low for a while is late' says 1 '<<late-not-lost>>' mistaken g-counter low --node-count 1 \
+	--minimise=false
 check 'one that is too high' says 1 '<<counter-final-read>>' mistaken g-counter high --node-count 1 --minimise=false
 check 'is not' lacks 'late, not'
 check 'the first duplicate is explained, not the most frequent' says 1 '<<id-repeated id=9>>' \
@@ -120,7 +122,8 @@ hides='s/value = read_register/value = json_integer_value(key) * 10000 > node_no
 copy txn-rw-register "$hides"
 check 'nodes that still catch up are late' says 0 '<<late-after-recovery time=[0-9]{3}\..*>>' weak --strict
 check 'and a printed command explains that' explains late -c read-uncommitted
-check 'with the write and the read' says 0 '<<late-after-recovery>> .* <<txn-write-acknowledged>> .row .* <<txn-read-returned value=null>> .row' \
+check 'with the write and the read' says 0 \
+	'<<late-after-recovery>> .* <<txn-write-acknowledged>> .row .* <<txn-read-returned value=null>> .row' \
 	unwrapped cat screen
 copy txn-rw-register "$hides" 's/10000 > node_now_ms\(n\)/10000 > (node_now_ms(n) < 120000 ? node_now_ms(n) : 120000)/'
 check 'until they get no further' says 1 'forgotten-write' weak --strict --minimise=false

@@ -152,7 +152,8 @@ check 'a pass with an error in C' closes 'PASSED, but the checked build failed\.
 # ---- what a node has printed -------------------------------------------------------------
 
 sed 's/"pass", handle_pass/"other", handle_pass/' once.c >unrouted.c
-check 'a message without a route' closes '<<missing-value node=n[0-9]>>, and n[0-9] printed "dropped pass from n[0-9]: unknown type"' \
+check 'a message without a route' closes \
+	'<<missing-value node=n[0-9]>>, and n[0-9] printed "dropped pass from n[0-9]: unknown type"' \
 	1 pipe sim broadcast unrouted.c --node-count 3 --time-limit 2
 
 cat >unawaited.py <<'END'
@@ -213,7 +214,8 @@ write_forgetful() {
 
 export EDDY_CHECKED=off
 write_forgetful forgets.c 0
-check 'a lost write is explained before a race' closes 'a further test has failed\. <<txn-invisible-write key=[0-9]+ writer=n0>>' \
+check 'a lost write is explained before a race' closes \
+	'a further test has failed\. <<txn-invisible-write key=[0-9]+ writer=n0>>' \
 	0 pipe glomers 6a forgets.c --search 600 --jobs 1
 check 'which is named' has_line '^    Found: a data race\.$' shown
 check 'but not shown' lacks 'ThreadSanitizer' shown

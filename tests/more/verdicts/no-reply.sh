@@ -52,7 +52,8 @@ check 'a swarm' shows 1 sim broadcast mute.c --swarm --seeds 20
 check 'has the same finding' is_forgotten 'whole run'
 check 'so has a challenge' shows 1 glomers 3b mute.c
 check 'with the handler' has_line '^<<handler-forgot handler=handle_broadcast>>' shown
-check 'and a sweep whose single runs pass' says 1 '^<<handler-forgot handler=handle_broadcast>>' eddy sim broadcast mute.c --seeds 2
+check 'and a sweep whose single runs pass' says 1 '^<<handler-forgot handler=handle_broadcast>>' eddy sim broadcast \
+	mute.c --seeds 2
 without echo echo
 check 'a run in real time' says 1 '^<<never-replied node=n0 request=an echo>>' \
 	env EDDY_CHECKED=off eddy test echo mute.c --node-count 1 --time-limit 1 --store real

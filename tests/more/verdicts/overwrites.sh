@@ -37,6 +37,7 @@ conclude
 END
 
 survives() { "$eddy" sim scenario --bin ./node.py --minimise=false -- "$1" 2>&1 | tee "$said" | grep_sentences -E "$2" -; }
-check 'one that drops them fails' survives drops 'missing-at-survivor: (<<survivor-lacks-write key=key 1>>|<<survivor-lacks-overwrite key=key 1>>)'
+check 'one that drops them fails' survives drops \
+	'missing-at-survivor: (<<survivor-lacks-write key=key 1>>|<<survivor-lacks-overwrite key=key 1>>)'
 check 'one that applies them passes that check' survives overwrites 'liveness +valid'
 finish

@@ -34,7 +34,8 @@ finds() {
 
 copy kafka 's/offset == next_offset\(k, key\)/false/'
 check 'a log that is never copied' finds missing-message
-check 'is a warning with both verdicts' says 0 '^Valid for Maelstrom, but <<kafka-missing-message node=n...>>' short --store aside
+check 'is a warning with both verdicts' says 0 '^Valid for Maelstrom, but <<kafka-missing-message node=n...>>' short \
+	--store aside
 check 'whose questions are off the record' lacks inspection aside/latest/history.edn
 check 'the list of runs has both' has_line 'valid for Maelstrom, but <<kafka-missing-message>>' aside/index.html
 check '--as-maelstrom passes it' short --as-maelstrom
@@ -97,7 +98,8 @@ check 'a copy without a record needs the flags' finds nonmonotonic-read -c monot
 copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
 check 'a slow counter is late' says 1 '<<counter-late>>.* <<late-not-lost time=2[4-7]\..*>>' unwrapped short
 copy g-counter 's/"value", value\(n\)/& * (json_int_t)node_random(n, 2)/'
-check 'one that is right now and then is not' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short --concurrency 10 --minimise=false
+check 'one that is right now and then is not' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short --concurrency \
+	10 --minimise=false
 copy g-counter 's/"value", value\(n\)/"value", (assert(node_now_ms(n) < 20000), value(n) + 1)/'
 check 'a crash after the test leaves the verdict alone' says 1 'a node crashed or hung while eddy asked' short
 copy g-counter 's/node_count\(n\) > 1/false/'
