@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "finding_words.h"
 #include "harness/explain/words.h"
 #include "harness/run/faults/lasting.h"
 #include "harness/run/workload/promise.h"
@@ -87,6 +88,16 @@ reach(struct arena *arena, const struct node_about *about)
 	return words_take(arena, &text);
 }
 
+/* Returns a part of the finding that ends the run, or NULL. Scripts look for it in the run's output. */
+static const char *
+words_of(const struct node_break *b)
+{
+	for (size_t i = 0; b->says == NULL && i < sizeof(finding_words) / sizeof(finding_words[0]); i++)
+		if (strcmp(finding_words[i].finding, b->finding) == 0)
+			return finding_words[i].words;
+	return b->says;
+}
+
 /* The long form of the command gives the node neither its own model nor a disk. */
 static json_t *
 breaks(struct arena *arena, const char *node, const struct node_about *about)
@@ -94,9 +105,10 @@ breaks(struct arena *arena, const char *node, const struct node_about *about)
 	json_t *all = json_array();
 
 	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++)
-		if (b->assumes != NULL && b->flags != NULL && b->says != NULL)
+		if (b->assumes != NULL && b->flags != NULL && (b->says != NULL || b->finding != NULL))
 			json_array_append_new(all,
-			    json_pack("{s:s, s:s, s:s}", "assumes", b->assumes, "says", b->says, "command",
+			    json_pack("{s:s, s:s*, s:s*, s:s}", "assumes", b->assumes, "says", words_of(b), "finding",
+				b->finding, "command",
 				arena_printf(arena, "eddy sim -w %s --node %s %s", about->workload, node, b->flags)));
 	return all;
 }

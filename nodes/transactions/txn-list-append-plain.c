@@ -418,7 +418,7 @@ static const struct node_about about = {
     .play = "--node-count 2 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that few transactions compete for the root",
 	.flags = "--concurrency 4n --rate 100 --time-limit 10 --latency 50 --availability total",
-	.says = "Too few operations succeeded"}},
+	.finding = "too-few-succeeded"}},
 };
 
 const struct program txn_list_append_plain_program = {

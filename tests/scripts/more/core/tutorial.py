@@ -46,6 +46,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "tools/sentences"))
+from reword import reworded
 from tutorial_code import as_typed, difference, new_definitions, patched
 from tutorial_states import draw_states
 
@@ -271,6 +273,8 @@ def compare(file: Path, true: str, rewrites: bool, test: str) -> None:
     written = file.read_text() if file.exists() else ""
     if true == written:
         return
+    if not rewrites and file.suffix == ".svg" and true == reworded(written):
+        return  # tests/scripts/more/core/sentences.sh reports a rewording, once for all pages
     if not rewrites:
         sys.stdout.writelines(difflib.unified_diff(written.splitlines(True), true.splitlines(True), "file", "true"))
         sys.exit(f"{file} is outdated: make renew ONLY=more/{test}")
