@@ -66,7 +66,8 @@ finding_cycle(struct finding *finding, const struct evidence *evidence, const st
 	const size_t count = evidence_length(edges);
 
 	finding_printf(finding, seen,
-	    SENTENCE("txn-cycle", "%zu transactions form a cycle: each must come before the next, and T%zu before T1."),
+	    SENTENCE("txn-cycle count last",
+		"%zu transactions form a cycle: each must come before the next, and T%zu before T1."),
 	    count, count);
 	for (size_t i = 0; i < count && i < FINDING_OPS; i++) {
 		const struct value *edge = evidence_item(edges, i), *written = value_get(edge, "value'");

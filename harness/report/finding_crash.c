@@ -140,7 +140,7 @@ tell_silence(struct finding *finding, const struct run *run)
 		finding_printf(
 		    finding, seen, "Its stdout ends with %zu bytes without a newline.", mishap->remains.unfinished);
 	else if (mishap->remains.lines == 0)
-		finding->seen = "It wrote nothing to stdout.";
+		finding->seen = SENTENCE("wrote-nothing", "It wrote nothing to stdout.");
 	if (mishap->remains.unfinished > 0)
 		finding->fact = "no-newline";
 	else if (mishap->remains.lines == 0 && mishap->remains.unread == 0 &&
@@ -283,7 +283,8 @@ finding_of_claim(struct finding *finding, const struct claims *claims)
 		finding_moment(
 		    finding, side->by.time, side->by.node, arena_printf(finding->arena, "claims %s", side->value));
 	if (claims->kind == CLAIM_EQUAL) {
-		finding_printf(finding, title, "Two values were claimed for %s", claims->broken);
+		finding_printf(
+		    finding, title, SENTENCE("two-claims key", "Two values were claimed for %s"), claims->broken);
 		finding->promised = "All claims for one key have the same value.";
 		return;
 	}

@@ -169,8 +169,9 @@ tell_missing(struct review *r, const struct listing *l, const struct known_commi
 		return;
 	review_title(r, SENTENCE("kafka-missing-commit", "a commit for key %s is missing at %s"),
 	    review_text(r, l->log->key), l->op->node);
-	review_witness(r, missed->poll, "A commit of offset %" PRId64 " was acknowledged at %s", missed->offset,
-	    missed->poll->node);
+	review_witness(r, missed->poll,
+	    SENTENCE("kafka-commit-acknowledged offset node", "A commit of offset %" PRId64 " was acknowledged at %s"),
+	    missed->offset, missed->poll->node);
 	witness_listing(r, l);
 	review_accepted_in(r, "commit_offsets");
 }

@@ -25,6 +25,7 @@ EXPECTATIONS = {
     "tests/broken/*/*.scenario": r"^# [-+] ([^\n]*)",
     "tests/programs/causes/mistakes": r"^\t[-+] ([^\n]*)",
     "tests/recorded/histories/cases": r"^[^#\n]*\|([^\n]*)",
+    "docs/tutorial/*.md": r"^<!-- ([^\n]*) -->",
     "nodes/**/*.c": r'\.says = "([^"]*)"',
     "workloads/*/workload.c": r'\.says = "([^"]*)"',
 }

@@ -71,9 +71,16 @@ def parse(line):
     return [Sentence(file, name, facts or list(range(len(parts) - 1)), parts) for parts in forms]
 
 
+def with_names_of(old, new):
+    """Facts that were only renamed have kept their places."""
+    is_renamed = len(old.facts) == len(new.facts) and set(old.facts) != set(new.facts)
+    return new._replace(facts=old.facts) if is_renamed else new
+
+
 @lru_cache(maxsize=None)
 def changes():
-    """Returns the pairs of an old and a new sentence, and all old sentences."""
+    """Returns the pairs of an old and a new sentence, and all old sentences. No page can tell the value of a new fact,
+    so a sentence that gains one has no pair."""
     old, new = (FOLDER / "pinned").read_text().splitlines(), ask("list").splitlines()
     pairs = []
     for kind, a, b, c, d in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
@@ -81,7 +88,8 @@ def changes():
             alike = [other for other in new[c:d] if parse(other)[0][:2] == parse(line)[0][:2]]
             successors = [new[c + i]] if b - a == d - c else difflib.get_close_matches(line, alike, 1, 0)
             pairs += [pair for other in successors if other in alike for pair in zip(parse(line), parse(other))]
-    pairs = [(a, b) for a, b in pairs if a[2:] != b[2:] and a.size() >= LETTERS_MIN]
+    pairs = [(a, with_names_of(a, b)) for a, b in pairs]
+    pairs = [(a, b) for a, b in pairs if a[2:] != b[2:] and a.size() >= LETTERS_MIN and set(b.facts) <= set(a.facts)]
     return pairs, [form for line in old for form in parse(line)]
 
 

@@ -35,7 +35,7 @@ struct node_about {
 	bool always;
 	int order;
 	struct {
-		const char *assumes, *flags, *says;
+		const char *assumes, *flags, *says, *finding;
 	} breaks[2];
 };
 #define NODE_ALL_FAULTS    ""

@@ -60,4 +60,11 @@ page 'Node n1 lacks item 8. No node has 8.' 'No node has 9. Node ...' >expected
 check 'a rewording is carried to the pages' tests/tools/sentences/reword.py
 check 'and changes only quoted output' diff expected README.md
 check 'references follow it' has_line '<<lost value=8 node=n1>>' README.md
+
+# is_left_alone EDIT: after this edit of the source, the page must stay as it is.
+is_left_alone() {
+	sed "$1" harness/finding.c >edited && mv edited harness/finding.c && tests/tools/sentences/reword.py && diff expected README.md
+}
+check 'new names of facts change no page' is_left_alone 's/lost node value/lost place item/'
+check 'nor does a new fact' is_left_alone 's/lost place item", "Node/lost time place item", "At %s, node/'
 finish

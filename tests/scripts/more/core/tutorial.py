@@ -17,8 +17,9 @@ quoted looks like this:
     ```
 
 It runs on a terminal. The patterns are regular expressions for the facts that the prose relies on, so they must also
-match when the page is rewritten. OUTPUT has what they match. With "status 1, rows:" it is a failure's screen up to its
-last row, with the changes of the state, but without the places in the source.
+match when the page is rewritten. They name a finding as <<NAME FACT=VALUE ...>> (tests/README.md). OUTPUT has what they
+match. With "status 1, rows:" it is a failure's screen up to its last row, with the changes of the state, but without
+the places in the source.
 
 A paragraph that begins with "The same command passes now" repeats the last quoted command, which must succeed.
 
@@ -47,7 +48,8 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "tools/sentences"))
-from reword import reworded
+from reword import reworded, reworded_page
+from sentences import regex
 from tutorial_code import as_typed, difference, new_definitions, patched
 from tutorial_states import draw_states
 
@@ -83,7 +85,7 @@ def with_group(part: re.Match[str], group: str, text: str) -> str:
 
 def matched_lines(pattern: str, output: str) -> str:
     """Returns what the pattern matches, with dots for the rest of its lines. A space also matches a line break."""
-    wrapped = pattern.replace(" ", r"\s")
+    wrapped = regex(pattern).replace(" ", r"\s")
     found = re.search(rf"^(.*?)({wrapped})(.*)", output, re.MULTILINE)
     if not found:
         sys.exit(f"{output}\nThe page relies on this, but the command does not print it: {pattern}")
@@ -273,7 +275,7 @@ def compare(file: Path, true: str, rewrites: bool, test: str) -> None:
     written = file.read_text() if file.exists() else ""
     if true == written:
         return
-    if not rewrites and file.suffix == ".svg" and true == reworded(written):
+    if not rewrites and true == (reworded_page(file, written) if file.suffix == ".md" else reworded(written)):
         return  # tests/scripts/more/core/sentences.sh reports a rewording, once for all pages
     if not rewrites:
         sys.stdout.writelines(difflib.unified_diff(written.splitlines(True), true.splitlines(True), "file", "true"))
