@@ -1,6 +1,8 @@
 /* Follows the faults of a history by their rows in the table of faults. */
 #include "calm.h"
 
+#include "harness/network/fault_kinds.h"
+
 #include <string.h>
 
 #define SETTLE_S     10
@@ -15,7 +17,7 @@ calm_begin(const struct check_options *options)
 	seconds += ROUNDS * (double)options->node_count * (double)options->latency_ms / 1000;
 	seconds = seconds < SETTLE_S_MAX ? seconds : SETTLE_S_MAX;
 	return (struct calm){
-	    .ignored = CALM_DUPLICATE,
+	    .ignored = FAULT_BIT(FAULT_DUPLICATE),
 	    .lasting = options->is_never_calm ? CALM_FOREIGN : 0,
 	    .disturbed = options->is_never_calm,
 	    .settle_ns = (int64_t)(seconds * (double)S_NS),
@@ -47,7 +49,7 @@ bit_of(const char *f, bool *ends)
 		return CALM_FOREIGN;
 	if (fault == &faults[FAULT_COPY]) { /* a duplication that is over at once */
 		*ends = true;
-		return CALM_DUPLICATE;
+		return FAULT_BIT(FAULT_DUPLICATE);
 	}
 	if (fault->stop_f == NULL)
 		return 0;

@@ -6,16 +6,9 @@
 #define CALM_H
 
 #include "check.h"
-#include "harness/network/fault_kinds.h"
 
-/* Kinds of faults, as bits of a set. Those that no checker asks about have no name. */
-enum {
-	CALM_PARTITION = FAULT_BIT(FAULT_PARTITION),
-	CALM_KILL = FAULT_BIT(FAULT_KILL),
-	CALM_PAUSE = FAULT_BIT(FAULT_PAUSE),
-	CALM_DUPLICATE = FAULT_BIT(FAULT_DUPLICATE),
-	CALM_FOREIGN = FAULT_BIT(FAULT_ROWS),
-};
+/* The sets below have a FAULT_BIT() for each kind of fault (fault_kinds.h), and this bit for any other. */
+#define CALM_FOREIGN (1u << 31)
 
 struct calm {
 	unsigned ignored;  /* the faults that excuse nothing */

@@ -1,6 +1,8 @@
 /* The nemesis writes each event twice: first what it means to do, then what it has done to which nodes. */
 #include "majority.h"
 
+#include "harness/network/fault_kinds.h"
+
 #include <string.h>
 
 /* Returns the map by node in an operation of the nemesis, or NULL. */
@@ -97,17 +99,18 @@ majority_note(struct majority *m, const struct op *op)
 		size_t node = value_table_find(&m->nodes, map->items[i]);
 
 		if (node != VALUE_TABLE_NONE && value_is_keyword(map->items[i + 1], "killed"))
-			m->stopped[node] = CALM_KILL; /* a pause ends with the process */
+			m->stopped[node] = FAULT_BIT(FAULT_KILL); /* a pause ends with the process */
 		else if (node != VALUE_TABLE_NONE && value_is_keyword(map->items[i + 1], "paused") &&
 			 m->stopped[node] == 0)
-			m->stopped[node] = CALM_PAUSE;
+			m->stopped[node] = FAULT_BIT(FAULT_PAUSE);
 		else if (node != VALUE_TABLE_NONE &&
 			 (strcmp(op->f, "restart-one") == 0 || strcmp(op->f, "resume-one") == 0))
 			m->stopped[node] = 0;
 	}
 	for (size_t i = 0; i < m->nodes.count; i++)
 		m->stopped[i] &= m->calm.lasting;
-	m->exists = find(m) && (m->calm.lasting & ~(CALM_KILL | CALM_PAUSE | CALM_PARTITION)) == 0;
+	m->exists = find(m) && (m->calm.lasting &
+				   ~(FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE) | FAULT_BIT(FAULT_PARTITION))) == 0;
 }
 
 bool
@@ -123,5 +126,7 @@ majority_absence(const struct majority *m, const struct value *node)
 
 	if (number == VALUE_TABLE_NONE || m->inside[number])
 		return NULL;
-	return m->stopped[number] == CALM_KILL ? "dead" : m->stopped[number] == CALM_PAUSE ? "paused" : "cut off";
+	return m->stopped[number] == FAULT_BIT(FAULT_KILL)    ? "dead"
+	       : m->stopped[number] == FAULT_BIT(FAULT_PAUSE) ? "paused"
+							      : "cut off";
 }

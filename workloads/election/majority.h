@@ -8,7 +8,7 @@
 struct majority {
 	struct calm calm;
 	struct value_table nodes; /* all that clients have asked or faults have named */
-	unsigned *stopped;        /* by number of the node: CALM_KILL and CALM_PAUSE */
+	unsigned *stopped;        /* by number of the node: the FAULT_BIT() of its kill or its pause */
 	const struct value *deaf; /* the partition, {node #{those that it does not hear}}; NULL: there is none */
 	bool is_clean;            /* the partition is of a kind that drops all these messages */
 	bool *inside;             /* by number of the node: it belongs to the majority */

@@ -21,6 +21,7 @@
 #include "common/toolkit/array.h"
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
+#include "harness/network/fault_kinds.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 #include "members.h"
@@ -156,7 +157,7 @@ is_dead(const struct members *members, const char *node)
 static bool
 is_quiet(const struct members *members, const struct op *request)
 {
-	return (members->calm.lasting & ~(CALM_KILL | CALM_FOREIGN)) == 0 &&
+	return (members->calm.lasting & ~(FAULT_BIT(FAULT_KILL) | CALM_FOREIGN)) == 0 &&
 	       request->time - QUIET_NS >= members->calm.changed;
 }
 
