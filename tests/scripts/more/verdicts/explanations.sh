@@ -779,8 +779,7 @@ explains g-counter ignores-failed-cas '--node-count 3 --rate 100 --time-limit 1 
 	'finding: <<counter-wrong actual=<<counter-read-returned value=1>> expected=5>>' 'n0 add {delta: 4} add_ok' \
 	'n0 -> lin-kv cas {key: "sum", from: 0, to: 4, create_if_not_exists: true} error {code: 22'
 with_screen explains g-counter trusts-seq-kv '--node-count 5 --rate 50 --time-limit 1 --seed 2' \
-	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=2>>' 'n0 -> seq-kv read' \
-	'from an old state' \
+	'finding: <<counter-late>>' 'finding.actual = 0' 'finding.expected = 2' 'n0 -> seq-kv read' 'from an old state' \
 	'cause.without.stale-reads = "valid"' 'advice: Only lin-kv' '!code: 22'
 explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latency 20' \
 	'finding: <<counter-wrong actual=<<counter-read-returned value=9>> expected=11>>' 'n1 -> n0 merge {total: 9}' \
