@@ -99,7 +99,7 @@ list_parts() {
 		sed 's,^tests/,,; s,^scripts/,,; s,/.*/,/,; s,\.[a-z]*$,,'
 	echo bench/simulated
 	printf '%s\n' tests/broken/raft/*.patch tests/broken/*.patch tests/broken/mutants/*.patch |
-		sed 's,\.patch$,,; s,^tests/broken/raft,scenario,; s,^tests/.*/,seed/,'
+		sed 's,\.patch$,,; s,^tests/broken/raft/,scenario/,; s,^tests/.*/,seed/,'
 }
 
 write_table() {
