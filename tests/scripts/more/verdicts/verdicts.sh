@@ -104,7 +104,8 @@ old=tests/recorded/data/1/scenarios
 check 'a replay that ends otherwise' says 0 "recorded as 'workload:lost', but now ends as 'valid'" \
 	sim --replay $old/g-set-faults --node g-set -- --data-dir disk
 for scenario in "$old"/*-*; do
-	check "${scenario##*/} ends as recorded" test -z "$("$build/bin/eddy" sim --replay "$scenario" 2>&1 | grep recorded)"
+	check "${scenario##*/} ends as recorded" \
+		test -z "$("$build/bin/eddy" sim --replay "$scenario" 2>&1 | sed "s,$scenario,,g" | grep recorded)"
 done
 check 'an old scenario keeps its timing' says 1 '^hash db69eaf4b6ae83a2 ' sim --replay $old/broadcast-lost
 
