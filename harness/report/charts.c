@@ -44,9 +44,11 @@ ink_of(enum op_type type)
 static double
 latency_ms(const struct history *history, const struct op *op)
 {
-	return op->type != OP_INVOKE && op_is_client(op) && op->pair >= 0 && op->time >= 0
-		   ? (double)(op->time - history->ops[op->pair].time) / MS_NS
-		   : -1;
+	if (op->type == OP_INVOKE || !op_is_client(op) || op->pair < 0)
+		return -1;
+	if (op->time < 0 || history->ops[op->pair].time < 0)
+		return -1;
+	return (double)(op->time - history->ops[op->pair].time) / MS_NS;
 }
 
 /* Returns the number of the operation's panel, or `count` if its kind needs a new one. */
@@ -163,9 +165,9 @@ by_number(const void *a, const void *b)
 static int
 window_of(const struct chart *chart, int64_t time)
 {
-	int window = (int)((double)time / (double)chart->end * WINDOWS);
+	const double window = (double)time / (double)chart->end * WINDOWS;
 
-	return window < 0 ? 0 : window < WINDOWS ? window : WINDOWS - 1;
+	return window < 0 ? 0 : window < WINDOWS ? (int)window : WINDOWS - 1;
 }
 
 static void

@@ -20,6 +20,48 @@ struct finder {
 	size_t first_open;   /* all spells before it have ended */
 };
 
+/* ---- shapes: a history may come from anywhere ---------------------------- */
+
+static bool
+is_name(const struct value *value)
+{
+	return value->type == VALUE_STRING || value->type == VALUE_KEYWORD || value->type == VALUE_SYMBOL;
+}
+
+static bool
+is_group(const struct value *value)
+{
+	if (value->type != VALUE_SET && !value_is_sequence(value))
+		return false;
+	for (size_t i = 0; i < value->count; i++)
+		if (!is_name(value->items[i]))
+			return false;
+	return true;
+}
+
+static bool
+is_map_by_name(const struct value *value)
+{
+	if (value->type != VALUE_MAP)
+		return false;
+	for (size_t i = 0; i < value->count; i += 2)
+		if (!is_name(value->items[i]))
+			return false;
+	return true;
+}
+
+/* Returns whether a value maps nodes to those that they do not hear. */
+static bool
+is_partition(const struct value *value)
+{
+	if (!is_map_by_name(value))
+		return false;
+	for (size_t i = 1; i < value->count; i += 2)
+		if (!is_group(value->items[i]))
+			return false;
+	return true;
+}
+
 /* ---- words --------------------------------------------------------------- */
 
 static bool
@@ -86,6 +128,15 @@ name_links(struct buffer *text, const struct value *deaf)
 		buffer_printf(text, " and %zu more", links - LINKS_NAMED);
 }
 
+static void
+name_parameters(struct buffer *text, const struct value *parameters)
+{
+	for (size_t i = 0; i < parameters->count; i += 2) {
+		buffer_printf(text, "%s %s ", i > 0 ? "," : ":", parameters->items[i]->text);
+		json_write(text, parameters->items[i + 1]);
+	}
+}
+
 static const char *
 name_fault(struct arena *arena, enum fault_kind kind, const struct value *outcome)
 {
@@ -99,10 +150,8 @@ name_fault(struct arena *arena, enum fault_kind kind, const struct value *outcom
 		name_groups(&text, outcome);
 	else if (kind == FAULT_PARTITION)
 		name_links(&text, outcome);
-	for (size_t i = 0; kind != FAULT_PARTITION && outcome->type == VALUE_MAP && i < outcome->count; i += 2) {
-		buffer_printf(&text, "%s %s ", i > 0 ? "," : ":", outcome->items[i]->text);
-		json_write(&text, outcome->items[i + 1]);
-	}
+	else if (is_map_by_name(outcome))
+		name_parameters(&text, outcome);
 	name = arena_copy(arena, text.bytes, text.length);
 	buffer_free(&text);
 	return name;
@@ -279,9 +328,9 @@ take_single(struct finder *f, const struct op *op)
 	const enum single_form form = single_form_of(op);
 	const enum fault_kind ended = form == FORM_RESTART ? FAULT_KILL : FAULT_PAUSE;
 
-	if (form == FORM_CUT)
+	if (form == FORM_CUT && is_partition(op->value->items[1]))
 		cut_link(f, op->time, op->value->items[1]);
-	else if (form == FORM_HEAL)
+	else if (form == FORM_HEAL && is_partition(op->value->items[1]))
 		heal_link(f, op->time, op->value->items[1]);
 	else if (form == FORM_RESTART || form == FORM_RESUME)
 		end_spells(f, ended, op->value->items[0]->text, op->time, name_end(f->arena, ended));
@@ -294,11 +343,11 @@ take_beginning(struct finder *f, enum fault_kind kind, const struct op *op)
 {
 	const struct value *value = op->value;
 
-	if (kind == FAULT_PARTITION && value_is_sequence(value) && value->count == 2 &&
-	    value->items[1]->type == VALUE_MAP)
+	if (kind == FAULT_PARTITION && value_is_pair(value) && is_partition(value->items[1]))
 		begin_partition(f, op->time, value->items[1]);
-	for (size_t i = 0; kind != FAULT_PARTITION && value->type == VALUE_MAP && i < value->count; i += 2)
-		begin_spell(f, kind, value->items[i]->text, op->time, value->items[i + 1]);
+	else if (kind != FAULT_PARTITION && is_map_by_name(value))
+		for (size_t i = 0; i < value->count; i += 2)
+			begin_spell(f, kind, value->items[i]->text, op->time, value->items[i + 1]);
 }
 
 struct spell *
