@@ -72,8 +72,8 @@ $(nodes_o): $(BUILD)/obj/%.o: %.c $(BUILD)/config.mk $(precompiled)
 $(nodes:%=$(BUILD)/bin/%): $(BUILD)/bin/%: $(BUILD)/main/nodes/%.o
 	$(link_node)
 
-# The nodes with a planted bug.
-$(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o $(BUILD)/libcommon.a
+# The same for the nodes with a planted bug.
+$(broken:%=$(BUILD)/broken/%): $(BUILD)/broken/%: $(BUILD)/main/broken/%.o $(BUILD)/obj/tests/broken/%.o
 	$(link_node)
 
 # ---- eddy ----------------------------------------------------------------------

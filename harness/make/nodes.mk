@@ -30,8 +30,9 @@ $(foreach folder,$(algorithms),$(eval $(BUILD)/obj/$(folder).a: $(call object,$(
 $(patsubst %,$(BUILD)/obj/%.a,common/core common/extras $(algorithms)):
 	$(mkdir)
 	$(quiet)rm -f $@ && $(AR) qcs $@ $^
-uses	:= $(shell harness/make/uses.sh '$(algorithms)' $(nodes_c))
-$(foreach use,$(uses),$(eval $(BUILD)/bin/$(subst :,: $(BUILD)/,$(use))))
+uses	:= $(shell harness/make/uses.sh '$(algorithms)' $(nodes_c) $(wildcard tests/broken/*.[ch]))
+folder_for = $(if $(filter $(firstword $(subst :, ,$(1))),$(broken)),broken,bin)
+$(foreach use,$(uses),$(eval $(BUILD)/$(call folder_for,$(use))/$(subst :,: $(BUILD)/,$(use))))
 
 # ---- nodes with errors ---------------------------------------------------------
 

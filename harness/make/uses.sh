@@ -8,6 +8,8 @@
 #	obj/common/extras.a	the rest of common/, unless node.h is the only header of ours that the program includes
 #	obj/common/core.a	the runtime and JSON
 #	libcommon.a		all of these, if the program includes a file that this script does not read
+#
+# A program in tests/broken/ may include a header beside it, or a correct node. Give those files, too.
 
 algorithms=$1
 shift
@@ -29,7 +31,9 @@ function algorithms_of(user, program,    headers, count, i, folder, found) {
 	count = split(includes[user], headers, " ")
 	for (i = 1; i <= count; i++) {
 		folder = folder_of[headers[i]]
-		if (folder == "")
+		if (headers[i] in is_given)
+			found = (taken[program, headers[i]]++ ? "" : algorithms_of(user_of(headers[i]), program)) found
+		else if (folder == "")
 			needs_all[program] = 1
 		else if (folder != "common" && !taken[program, folder]++)
 			found = "obj/" folder ".a " algorithms_of(folder, program) found
@@ -55,14 +59,21 @@ function user_of(path,    folder) {
 BEGIN {
 	for (i = split(common, paths, " "); i > 0; i--)
 		folder_of[base_name(paths[i])] = "common"
-	for (i = 1; i < ARGC; i++)
-		if (ARGV[i] ~ /\.h$/)
+	for (i = 1; i < ARGC; i++) {
+		if (user_of(ARGV[i]) !~ /\//)
+			is_given[ARGV[i]] = 1
+		else if (ARGV[i] ~ /\.h$/)
 			folder_of[base_name(ARGV[i])] = user_of(ARGV[i])
+	}
 }
 
 /^[ \t]*#[ \t]*include/ {
 	split($0, words, /["<>]/)
 	header = base_name(words[2])
+	path = "tests/broken/" words[2]
+	sub(/^tests\/broken\/\.\.\/\.\.\//, "", path)
+	if (FILENAME ~ /^tests\/broken\// && path in is_given)
+		header = path
 	if (header != "node.h" && ($0 ~ /"/ || header in folder_of))
 		includes[user_of(FILENAME)] = includes[user_of(FILENAME)] " " header
 }
@@ -70,7 +81,7 @@ BEGIN {
 END {
 	for (i = 1; i < ARGC; i++) {
 		user = user_of(ARGV[i])
-		count = user ~ /\// ? 0 : split(libraries_of(user), libraries, " ")
+		count = user ~ /\/|\.h$/ ? 0 : split(libraries_of(user), libraries, " ")
 		for (j = 1; j <= count; j++)
 			print user ":" libraries[j]
 	}

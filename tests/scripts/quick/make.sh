@@ -131,6 +131,8 @@ check 'a plain node compiles only the runtime' \
 check 'another one compiles its algorithm, and what that uses' \
 	test "$(algorithms_for zookeeper)" = 'nodes/systems/zab nodes/systems/zookeeper'
 check 'a node with a header of its own may use any algorithm' unknown_include_gets_all
+check 'a planted bug compiles only what its node uses' \
+	test "$(compiled_for new/broken/txn-stale | grep '^nodes/' | xargs)" = nodes/consensus/raft
 check 'six compiles only the nodes of the README' six_are_those_of_readme
 check 'help has a line for each target' help_has_every_target
 check 'a node can be debugged' test "$(flags_for nodes/echo.c)" = '-O2 -g -O1'
