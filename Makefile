@@ -15,7 +15,7 @@ endif
 .DEFAULT_GOAL := all
 
 building := output system savings sources nodes eddy generated
-further	 := tests fuzz bench upkeep cross package
+further	 := first tests fuzz bench upkeep cross package
 # A change of the first ones rebuilds everything.
 building_makefiles := Makefile $(building:%=harness/make/%.mk)
 makefiles := $(building_makefiles) $(further:%=harness/make/%.mk)

@@ -10,6 +10,7 @@ here=$(pwd)
 cd "$(dirname "$(readlink -f "$0")")" || exit 1
 
 build=${BUILD:-build}
+eddy=$build/bin/eddy
 
 usage() {
 	cat <<'END'
@@ -45,16 +46,27 @@ have() { command -v "$1" >/dev/null 2>&1; }
 . harness/make/deps.sh      # deps, and $make
 . harness/make/maelstrom.sh # find_maelstrom
 
-run_make() { MAKEFLAGS='' $make -j "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)" BUILD="$build" V= "$@"; }
+processors=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
+run_make() { MAKEFLAGS='' $make -j "$processors" BUILD="$build" V= "$@"; }
 
 # A node that does not build is no reason not to run the others.
-build_all() { run_make || run_make "$build/bin/eddy" 2>/dev/null; }
+make_eddy() { run_make "$@" || run_make "$eddy" 2>/dev/null; }
 
+# compile [TARGET]
 compile() {
 	deps build
 	[ -x "$build/bin/eddy" ] || say "building"
-	files=$(run_make -n 2>/dev/null | grep -c "echo 'CC ")
-	{ build_all && echo 'done'; } | harness/make/progress.sh "$files" || fail "the build failed"
+	files=$(run_make -n "$@" 2>/dev/null | grep -c "echo 'CC ")
+	{ make_eddy "$@" && echo 'done'; } | harness/make/progress.sh "$files" || fail "the build failed"
+}
+
+# The first run tests the six workloads while the other nodes still compile: see harness/make/first.mk.
+run_while_building() {
+	eddy=$build/first/eddy
+	compile "$eddy"
+	export BUILD="$build" MAKEFLAGS=''
+	# After a signal eddy waits only for this one process. That must be make, which removes its half-written files.
+	run_cases --bin-dir "$build/bin" --build "exec nice -n 5 $make -k -s -j $processors V="
 }
 
 node_binary() {
@@ -65,7 +77,7 @@ node_binary() {
 }
 
 # Returns whether Maelstrom has the workload. If not, eddy says that it is skipped.
-maelstrom_has() { [ -n "$("$build/bin/eddy" cases --harness maelstrom --list --workload "$workload")" ]; }
+maelstrom_has() { [ -n "$("$eddy" cases --harness maelstrom --list --workload "$workload")" ]; }
 
 # One run of one node with the flags given.
 run_one() {
@@ -78,9 +90,9 @@ run_one() {
 		bad "no such node: $node"
 	fi
 	case $harness in
-	test) exec "$build/bin/eddy" test -w "$workload" --bin "$bin" "$@" ;;
+	test) exec "$eddy" test -w "$workload" --bin "$bin" "$@" ;;
 	maelstrom) maelstrom_has || exit 0; exec "$maelstrom" test -w "$workload" --bin "$bin" "$@" ;;
-	compare) exec "$build/bin/eddy" cases --compare --maelstrom "$maelstrom" --workload "$workload" \
+	compare) exec "$eddy" cases --compare --maelstrom "$maelstrom" --workload "$workload" \
 		--node "$node" -- "$@" ;;
 	esac
 }
@@ -89,12 +101,12 @@ run_cases() {
 	[ -z "$workload" ] || set -- "$@" --workload "$workload"
 	[ -z "$node" ] || set -- "$@" --node "$node"
 	[ -z "$jobs" ] || set -- "$@" --jobs "$jobs"
-	[ -z "$list" ] || exec "$build/bin/eddy" cases --list "$@"
+	[ -z "$list" ] || exec "$eddy" cases --list "$@"
 	[ -n "$all$workload$node" ] || [ "$harness" != test ] || set -- "$@" --brief
 	case $harness in
-	test) exec "$build/bin/eddy" cases --store store --prune --recovery 5 "$@" ;;
-	maelstrom) exec "$build/bin/eddy" cases --store store --prune --harness maelstrom --maelstrom "$maelstrom" "$@" ;;
-	compare) exec "$build/bin/eddy" cases --store store --prune --compare --maelstrom "$maelstrom" "$@" ;;
+	test) exec "$eddy" cases --store store --prune --recovery 5 "$@" ;;
+	maelstrom) exec "$eddy" cases --store store --prune --harness maelstrom --maelstrom "$maelstrom" "$@" ;;
+	compare) exec "$eddy" cases --store store --prune --compare --maelstrom "$maelstrom" "$@" ;;
 	esac
 }
 
@@ -157,5 +169,6 @@ done
 # ---- the job ----------------------------------------------------------------
 
 [ $harness = test ] || [ -n "$list" ] || find_maelstrom
+[ -x "$eddy" ] || [ -n "$all$list$workload$node" ] || [ $harness != test ] || run_while_building
 compile
 if [ $# -gt 0 ]; then run_one "$@"; else run_cases; fi

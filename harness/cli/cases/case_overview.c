@@ -94,14 +94,26 @@ print_workload(const struct row *first, const struct row *end)
 }
 
 void
-case_overview_print(const struct case_table *view)
+case_overview_print_header(void)
 {
-	const struct row *end = view->rows + view->first_group;
-	const struct tally others = count_rows(end, view->rows + view->count);
-
 	printf(COLUMNS "result    faults in these tests, or the bug\n", "workload", "tested");
-	for (const struct row *row = view->rows; row < end; row = next_workload(row, end))
-		print_workload(row, next_workload(row, end));
+}
+
+void
+case_overview_add(const struct case_table *view, size_t row)
+{
+	const struct row *end = view->rows + view->first_group, *next = view->rows + row + 1;
+
+	for (const struct row *first = view->rows; first < end; first = next_workload(first, end))
+		if (next_workload(first, end) == next)
+			print_workload(first, next);
+}
+
+void
+case_overview_print_others(const struct case_table *view)
+{
+	const struct tally others = count_rows(view->rows + view->first_group, view->rows + view->count);
+
 	if (others.workloads > 0)
 		printf("%d other workload%s: %d of %d programs passed, %d of %d planted bugs caught\n",
 		    others.workloads, others.workloads == 1 ? "" : "s", others.nodes_passed, others.nodes,

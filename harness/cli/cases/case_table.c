@@ -229,8 +229,8 @@ print_header(const struct case_table *view)
 
 /* ---- the lines that are redrawn ------------------------------------------------ */
 
-static void
-wipe(struct case_table *view)
+void
+case_table_wipe(struct case_table *view)
 {
 	char sequence[32];
 
@@ -288,20 +288,23 @@ case_table_tick(struct case_table *view)
 	struct winsize size = {0};
 	int64_t now = pool_now_ms();
 	size_t ended = 0, running = 0;
+	bool is_building = false;
 
 	if (!view->terminal || now - view->shown_ms < LIVE_MS)
 		return;
 	view->shown_ms = now;
 	ioctl(1, TIOCGWINSZ, &size);
-	wipe(view);
+	case_table_wipe(view);
 	live_rows(view, size.ws_row > 4 ? size.ws_row - 3 : 20, size.ws_col > 1 ? size.ws_col - 1 : 79);
 	for (size_t i = 0; i < view->count; i++) {
 		ended += row_ended(&view->rows[i]);
 		running += find_running(&view->rows[i]) != NULL;
+		is_building |= job_is_held(&view->rows[i].runs[0]->job);
 	}
 	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started_ms) / 1000);
 	if (ended + running < view->count)
-		printf("; %zu waiting until the machine has time", view->count - ended - running);
+		printf("; %zu waiting %s", view->count - ended - running,
+		    is_building ? "for the rest of the build" : "until the machine has time");
 	putchar('\n');
 	view->live++;
 	fflush(stdout);
@@ -318,7 +321,9 @@ case_table_begin(struct case_table *view)
 	view->started_ms = pool_now_ms();
 	view->overview = view->terminal && view->prefers_overview && view->first_group > 0 && !view->compare;
 	measure_columns(view);
-	if (!view->overview)
+	if (view->overview)
+		case_overview_print_header();
+	else
 		print_header(view);
 	fflush(stdout);
 }
@@ -328,10 +333,12 @@ case_table_update(struct case_table *view)
 {
 	struct buffer line = {0};
 
-	wipe(view);
+	case_table_wipe(view);
 	for (; view->printed < view->count && row_ended(&view->rows[view->printed]); view->printed++) {
-		if (view->overview)
+		if (view->overview) {
+			case_overview_add(view, view->printed);
 			continue;
+		}
 		if (view->printed > 0 && view->printed == view->first_group)
 			putchar('\n');
 		line.length = 0;
@@ -371,9 +378,9 @@ case_table_end(struct case_table *view)
 {
 	bool passed = true;
 
-	wipe(view);
+	case_table_wipe(view);
 	if (view->overview)
-		case_overview_print(view);
+		case_overview_print_others(view);
 	for (size_t i = 0; i < view->count; i++) {
 		struct row *row = &view->rows[i];
 
@@ -390,7 +397,7 @@ case_table_end(struct case_table *view)
 void
 case_table_interrupted(struct case_table *view)
 {
-	wipe(view);
+	case_table_wipe(view);
 	puts("interrupted");
 	fflush(stdout);
 }

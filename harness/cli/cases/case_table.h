@@ -38,9 +38,10 @@ struct case_table {
 void case_table_begin(struct case_table *);  /* prints the header */
 void case_table_update(struct case_table *); /* prints new rows; call it when a run has ended */
 void case_table_tick(struct case_table *);   /* redraws the runs under way; call it a few times per second */
+void case_table_wipe(struct case_table *);   /* erases the runs under way; call it before you print something else */
 /* Returns whether a run that has ended counts as passed. */
 bool case_table_passed(const struct case_table *, const struct row *, const struct case_run *);
-/* Prints the overview, if any, and each failure with its command and last lines. Returns whether none has failed. */
+/* Ends the overview, if any. Prints each failure with its command and last lines. Returns whether none has failed. */
 bool case_table_end(struct case_table *);
 void case_table_interrupted(struct case_table *);
 /* Prints "N passed, N failed". That is the last line, unless an overview adds what to type next. */

@@ -204,21 +204,56 @@ has_marked_rows() {
 		has_line '^echo +echo +2  loss,partition .* valid; 2 seeds$' &&
 		[ "$(awk 'match($0, /  (verdict|valid|invalid)/) { print RSTART }' "$said" | uniq | wc -l)" -eq 1 ]
 }
+# Runs that table on a terminal. A line that replaces the redrawn ones begins after the sequence that erases them.
+two_on_terminal() {
+	two python3 tests/tools/terminal.py 80 >"$scratch/terminal"
+	status=$?
+	sed 's/.*\[[0-9]*A.\[J//' "$scratch/terminal"
+	return $status
+}
 has_overview() {
-	says 0 '^echo +1 program +passed +partition, loss' two python3 tests/tools/terminal.py 80 &&
+	says 0 '^echo +1 program +passed +partition, loss' two_on_terminal &&
 		has_line '^ +planted bug +caught +broken:echo-wrong' && has_line '^1 other workload: 1 of 1 programs passed' &&
 		has_line '^To see a bug caught: .*eddy sim echo broken:echo-wrong' && lacks 'msgs/op'
 }
+# The case of g-set waits for a build, which in turn waits until the terminal has shown the line of echo.
+has_first_group_first() {
+	mkdir -p "$scratch/early/echo" "$scratch/early/g-set"
+	echo "echo valid $short" >"$scratch/early/echo/cases"
+	echo "unbuilt crash $short" >"$scratch/early/g-set/cases"
+	TMPDIR=$scratch TERM=xterm timeout 300 python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)' \
+		"$build/bin/eddy" cases --workloads-dir "$scratch/early" --brief </dev/null >"$scratch/early/screen" \
+		--build "until grep -q 'echo  *1 program  *passed' '$scratch/early/screen'; do sleep 0.1; done" &&
+		has_line '1 waiting for the rest of the build' "$scratch/early/screen"
+}
 has_failures_in_overview() {
 	printf '%s\n' "echo valid $short ok-fraction<1" "broken:echo-wrong invalid $short lost" >"$scratch/two/echo/cases"
-	says 1 '^echo +1 program +1 FAILED' two python3 tests/tools/terminal.py 80 &&
+	says 1 '^echo +1 program +1 FAILED' two_on_terminal &&
 		has_line '^ +planted bug +MISSED' && has_line '^echo echo: ok-fraction is 1'
 }
 check 'a pipe gets aligned rows, with faults by name and bugs marked as caught' has_marked_rows
 if has python3; then
 	check 'a terminal gets an overview' has_overview
+	check 'it shows the first workloads before the others have ended' has_first_group_first
 	check 'the overview hides no failure' has_failures_in_overview
 fi
+
+# The build makes a node that eddy lacks, and an eddy that leaves a mark. It ends only after the case of echo has begun.
+later=$scratch/later
+mkdir "$later" && cp "$build/bin/echo" "$later"
+printf '#!/bin/sh\necho "$*" >>"%s/used"\nexec "%s/eddy" "$@"\n' "$later" "$(cd "$build/bin" && pwd)" >"$later/new"
+with_build() {
+	cases "$(printf '%s valid --node-count 1 --time-limit 1\n' unbuilt echo)" --harness test --bin-dir "$later" \
+		--store "$later/store" --build "$1"
+}
+waits_for_build() {
+	is 0 '^a warning$' with_build "cd '$later'; until [ -e store/cases/*/02-echo-echo/output ]; do sleep 0.1; done
+		echo a warning; cp echo unbuilt; cp new eddy; chmod +x eddy" &&
+		has_line '--bin .*/unbuilt ' "$later/used" && lacks '--bin .*/echo ' "$later/used"
+}
+check 'only the nodes that eddy lacks wait for the build' waits_for_build
+rm -f "$later/unbuilt"
+check 'a build that fails takes only their cases with it' is 1 '^1 passed, 1 failed' with_build 'exit 2'
 
 check 'a bad flag' is 1 'FAILED: exit status 254' cases 'echo valid --bogus 1'
 check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
