@@ -93,6 +93,14 @@ print_workload(const struct row *first, const struct row *end)
 			    row->test->node);
 }
 
+int
+case_overview_height(const struct case_table *view)
+{
+	const struct tally first = count_rows(view->rows, view->rows + view->first_group);
+
+	return 1 + first.workloads + first.bugs;
+}
+
 void
 case_overview_print_header(void)
 {

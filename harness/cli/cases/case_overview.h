@@ -4,6 +4,8 @@
 
 #include "case_table.h"
 
+/* Returns the number of lines that the header and the first group will take. */
+int case_overview_height(const struct case_table *);
 /* Prints the names of the columns. */
 void case_overview_print_header(void);
 /*

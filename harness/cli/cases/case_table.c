@@ -289,13 +289,17 @@ case_table_tick(struct case_table *view)
 	int64_t now = pool_now_ms();
 	size_t ended = 0, running = 0;
 	bool is_building = false;
+	int height;
 
 	if (!view->terminal || now - view->shown_ms < LIVE_MS)
 		return;
 	view->shown_ms = now;
 	ioctl(1, TIOCGWINSZ, &size);
 	case_table_wipe(view);
-	live_rows(view, size.ws_row > 4 ? size.ws_row - 3 : 20, size.ws_col > 1 ? size.ws_col - 1 : 79);
+	height = size.ws_row > 4 ? size.ws_row - 3 : 20;
+	if (view->overview) /* it must not scroll out of the window */
+		height -= case_overview_height(view);
+	live_rows(view, height, size.ws_col > 1 ? size.ws_col - 1 : 79);
 	for (size_t i = 0; i < view->count; i++) {
 		ended += row_ended(&view->rows[i]);
 		running += find_running(&view->rows[i]) != NULL;

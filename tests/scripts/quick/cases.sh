@@ -226,6 +226,10 @@ has_first_group_first() {
 		--build "until grep -q 'echo  *1 program  *passed' '$scratch/early/screen'; do sleep 0.1; done" &&
 		has_line '1 waiting for the rest of the build' "$scratch/early/screen"
 }
+# A window of six rows has room for the overview's first three lines, and for no run under way.
+keeps_overview_in_window() {
+	says 0 '\[1A' two python3 tests/tools/terminal.py 80x6 && lacks '\[[2-9]A'
+}
 has_failures_in_overview() {
 	printf '%s\n' "echo valid $short ok-fraction<1" "broken:echo-wrong invalid $short lost" >"$scratch/two/echo/cases"
 	says 1 '^echo +1 program +1 FAILED' two_on_terminal &&
@@ -235,6 +239,7 @@ check 'a pipe gets aligned rows, with faults by name and bugs marked as caught' 
 if has python3; then
 	check 'a terminal gets an overview' has_overview
 	check 'it shows the first workloads before the others have ended' has_first_group_first
+	check 'the runs under way do not push it out of the window' keeps_overview_in_window
 	check 'the overview hides no failure' has_failures_in_overview
 fi
 
