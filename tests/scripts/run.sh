@@ -58,7 +58,7 @@ part_corpus() {
 	finish
 }
 
-# Runs a fuzz target on its stored inputs, and then on new ones, the same each time.
+# Runs a fuzz target on its stored inputs, and then on new ones. Those can differ between runs, in spite of the seed.
 part_fuzz() {
 	if [ ! -e "$build/fuzz/$1" ]; then
 		echo "skipped $1: no clang with libFuzzer"
