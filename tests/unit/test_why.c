@@ -61,7 +61,7 @@ static const struct {
 	"0, value: 3} write_ok (|replaces 1, which n0 "
 	"wrote"},
     {"-w lin-kv --node broken:lin-kv-denies --node-count 2 --concurrency 4n --rate 150 --time-limit 6",
-	"<<register-refused-writer before=<<register-returned value=1>> kind=cas>>|cas {key: 0, from: 2, to: 1} "
+	"<<register-refused-writer before=<<register-read value=1>> kind=cas>>|cas {key: 0, from: 2, to: 1} "
 	"error {code: 22"},
     {"-w lin-kv --node broken:lin-kv-caspaxos-half --node-count 3 --concurrency 4n --rate 300 --time-limit 1 --latency "
      "10",

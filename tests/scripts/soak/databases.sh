@@ -119,7 +119,7 @@ prove_zookeeper() {
 	shows 'a read is stale' '^<<register-read>>' $run --minimise-work 120
 	passes 'a write before each read' $run -- --before-read write
 	deposed='--replay examples/servers/deposed-leader --minimise-budget 0'
-	check 'a sync is no cure' says 1 '<<register-should-hold before=<<register-returned value=1>> value=2...>>' \
+	check 'a sync is no cure' says 1 '<<register-should-hold before=<<register-read value=1>> value=2...>>' \
 		serve $deposed
 	check 'a write is one there, too' serve $deposed -- --before-read write
 }

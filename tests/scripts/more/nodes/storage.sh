@@ -16,11 +16,11 @@ explains() {
 	says_text "$explains_status" "$words" unwrapped "$eddy" "$@"
 }
 
-check 'sloppy quorums are not linearizable' explains 1 '<<register-should-hold before=<<register-returned value=null...>>>>' \
+check 'sloppy quorums are not linearizable' explains 1 '<<register-should-hold before=<<register-read value=null...>>>>' \
 	sim -w register --node register-dynamo --nemesis partition --store "$scratch/dynamo"
 check 'nor is their recorded history' explains 1 'does not fit' check -w register "$scratch/dynamo/register/latest"
 check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
-check 'majorities need disks' explains 1 '<<register-should-hold before=<<register-returned value=null...>>>>' \
+check 'majorities need disks' explains 1 '<<register-should-hold before=<<register-read value=null...>>>>' \
 	sim -w register --node register-abd --nemesis kill --nemesis-interval 2
 check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs the fault' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
