@@ -29,9 +29,10 @@ compiles_no_other_algorithm() {
 }
 
 # From here on there are two short cases. Only the first belongs to one of the six workloads.
+# Their seeds are random, so neither has an operation that succeeds only by chance, as a cas does.
 two_cases() {
 	rm workloads/*/cases
-	for workload in echo lin-kv; do
+	for workload in echo g-set; do
 		echo "$workload valid --node-count 1 --concurrency 2 --time-limit 2 --rate 20" >"workloads/$workload/cases"
 	done
 }
