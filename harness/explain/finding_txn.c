@@ -1,6 +1,7 @@
 /* The finding for transactions that are not isolated: the shortest of Elle's anomalies. A step is [f key value]. */
 #include "finding.h"
 #include "harness/check/elle/consistency.h"
+#include "harness/check/elle/elle_shorten.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
@@ -62,14 +63,15 @@ edge_text(struct arena *arena, size_t from, size_t to, const struct value *edge)
 void
 finding_cycle(struct finding *finding, const struct evidence *evidence, const struct value *anomaly)
 {
-	const struct value *cycle = value_get(anomaly, "cycle"), *edges = value_get(anomaly, "steps");
+	const struct value *brief = elle_shorten(finding->arena, evidence->history, anomaly);
+	const struct value *cycle = value_get(brief, "cycle"), *edges = value_get(brief, "steps");
 	const size_t count = evidence_length(edges);
 
 	finding_printf(finding, seen,
 	    SENTENCE("txn-cycle count last",
 		"%zu transactions form a cycle: each must come before the next, and T%zu before T1."),
 	    count, count);
-	for (size_t i = 0; i < count && i < FINDING_OPS; i++) {
+	for (size_t i = 0; i < count; i++) {
 		const struct value *edge = evidence_item(edges, i), *written = value_get(edge, "value'");
 		const size_t from = i + 1, to = from % count + 1;
 
@@ -78,8 +80,6 @@ finding_cycle(struct finding *finding, const struct evidence *evidence, const st
 		    edge_text(finding->arena, from, to, edge));
 		finding_subject(finding, written != NULL ? written : value_get(edge, "value"));
 	}
-	if (count > FINDING_OPS)
-		finding_printf(finding, seen, "%s\nresults.edn has the rest.", finding->seen);
 	for (size_t i = 0; i < count && i < FINDING_OPS; i++) {
 		const struct value *edge = evidence_item(edges, i), *key = value_get(edge, "key");
 
@@ -285,8 +285,9 @@ length_of(const char *name, const struct value *found)
 
 /* Of all anomalies, or of those with the wanted name, the one that is told the quickest. */
 static const struct value *
-shortest(const struct value *anomalies, const char *wanted, const char **name)
+shortest(struct arena *arena, const struct evidence *evidence, const struct value *anomalies, const char **name)
 {
+	const char *wanted = evidence->anomaly;
 	const struct value *best = NULL;
 	size_t least = SIZE_MAX;
 
@@ -297,7 +298,8 @@ shortest(const struct value *anomalies, const char *wanted, const char **name)
 			continue;
 		for (size_t k = 0; k < (value_is_sequence(found) ? found->count : 1); k++) {
 			const struct value *one = value_is_sequence(found) ? found->items[k] : found;
-			size_t length = length_of(evidence_name(anomalies->items[i]), one);
+			size_t length =
+			    length_of(evidence_name(anomalies->items[i]), elle_shorten(arena, evidence->history, one));
 
 			if (length >= least)
 				continue;
@@ -363,7 +365,7 @@ finding_of_txn(struct finding *finding, const struct evidence *evidence)
 	const struct value *anomalies = evidence_field(value_get(evidence->results, "workload"), "anomalies");
 	const char *name = NULL;
 	const struct value *anomaly =
-	    anomalies->type == VALUE_MAP ? shortest(anomalies, evidence->anomaly, &name) : NULL;
+	    anomalies->type == VALUE_MAP ? shortest(finding->arena, evidence, anomalies, &name) : NULL;
 
 	if (anomaly == NULL)
 		return find_unwritten(finding, evidence);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "elle_internal.h"
+#include "elle_shorten.h"
 #include "harness/check/meanings.h"
 #include "harness/value/excerpt.h"
 
@@ -84,13 +85,16 @@ elle_write_words(const struct elle *elle, struct buffer *text, const struct valu
 /* ---- in short, for results ---------------------------------------------------------------------- */
 
 static const struct value *
-shortest(const struct value *cycles)
+shortest(const struct elle *elle, const struct value *cycles)
 {
-	const struct value *best = cycles->items[0];
+	const struct value *best = NULL;
 
-	for (size_t i = 1; i < cycles->count; i++)
-		if (value_get(cycles->items[i], "steps")->count < value_get(best, "steps")->count)
-			best = cycles->items[i];
+	for (size_t i = 0; i < cycles->count; i++) {
+		const struct value *one = elle_shorten(elle->arena, elle->history, cycles->items[i]);
+
+		if (best == NULL || value_get(one, "steps")->count < value_get(best, "steps")->count)
+			best = one;
+	}
 	return best;
 }
 
@@ -136,7 +140,7 @@ elle_explanation(const struct elle *elle, const struct value *anomalies)
 		meanings_add_example(elle->arena, lines, anomalies->items[i + 1]);
 		if (!elle_are_cycles(anomalies->items[i + 1]))
 			continue;
-		found = shortest(anomalies->items[i + 1]);
+		found = shortest(elle, anomalies->items[i + 1]);
 		if (value_get(found, "steps")->count <= TXNS_SHOWN)
 			explain_cycle(elle, lines, found);
 	}
