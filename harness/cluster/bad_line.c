@@ -67,6 +67,7 @@ bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, si
 		" does not exist: src must be the node's own id"},
 	    [BAD_DEST] = {"dest", "sent-a-message-whose-dest-is-not-there", "sent a message whose dest ",
 		" does not exist: no node, service or client has that name"},
+	    [BAD_SELF] = {"src", "speaks-as", "sent a message to itself with src ", ": a reply must swap src and dest"},
 	    [BAD_LATE] = {"late-reply", "answered-too-late",
 		"answered too late: ", " has timed out and is gone: answer within 4 s, or not at all"},
 	    [BAD_EARLY] = {"early", NULL, "wrote to ",
@@ -76,11 +77,14 @@ bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, si
 
 	cause->length = 0;
 	buffer_append_string(cause, kinds[kind].before_id);
-	encode_string(cause, id, length);
+	if (kind == BAD_SELF)
+		buffer_append(cause, id, length);
+	else
+		encode_string(cause, id, length);
 	buffer_append_string(cause, kinds[kind].after_id);
 	return (struct breach){.rule = kinds[kind].rule,
 	    .signature = kinds[kind].signature,
 	    .cause = buffer_string(cause),
 	    .warning = kind == BAD_EARLY,
-	    .cuts_off = kind != BAD_EARLY};
+	    .cuts_off = kind != BAD_EARLY && kind != BAD_SELF};
 }

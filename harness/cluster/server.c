@@ -162,6 +162,12 @@ server_may_buffer(const struct server *server)
 	struct buffer errors = {0};
 	bool may = server->out.lines <= 1 && server->out.lines < server->delivered;
 
+	if (may && server->out.lines == 1) { /* any other message shows that it flushes while init is open */
+		size_t length;
+		const char *line = tail_line(&server->out, 0, &length);
+
+		may = line == NULL || memmem(line, length, "init_ok", strlen("init_ok")) != NULL;
+	}
 	errors_write(server, &errors);
 	may = may && !traceback_find(&arena, buffer_string(&errors)).recognised;
 	buffer_free(&errors);
@@ -294,21 +300,11 @@ server_exited(struct server *server, int status, int signal)
 	server_died(server, ending, how);
 }
 
-static void
-breach(
-    struct server *server, const char *line, size_t length, const char *rule, const char *signature, const char *cause)
-{
-	const struct breach breach = {
-	    .rule = rule, .signature = signature, .cause = cause, .line = line, .length = length};
-
-	server->events.breach(server->events.arg, server, &breach);
-}
-
-/* The same for a message that the network has refused, or has delayed, because of one of its addresses. */
+/* Reports a message that is refused, or delayed, because of one of its addresses. */
 static void
 refuse_address(struct server *server, const char *line, size_t length, enum bad_address kind)
 {
-	const struct buffer *id = kind == BAD_SRC ? &server->parsed.src : &server->parsed.dest;
+	const struct buffer *id = kind == BAD_SRC || kind == BAD_SELF ? &server->parsed.src : &server->parsed.dest;
 	struct breach bad = bad_line_address(&server->cause, kind, id->bytes, id->length);
 
 	bad.line = line;
@@ -356,10 +352,7 @@ check_source(struct server *server, const char *line, size_t length)
 
 	if (strcmp(parsed->dest.bytes, server->id) != 0 || !is_client(parsed->src.bytes))
 		return true;
-	server->cause.length = 0;
-	buffer_printf(
-	    &server->cause, "sent a message to itself with src %s: a reply must swap src and dest", parsed->src.bytes);
-	breach(server, line, length, "src", "speaks-as", buffer_string(&server->cause));
+	refuse_address(server, line, length, BAD_SELF);
 	return false;
 }
 
@@ -415,7 +408,11 @@ server_output_oversized(struct server *server, size_t length)
 	server->cause.length = 0;
 	buffer_printf(
 	    &server->cause, "printed a line of %zu bytes, which is over the limit of %zu", length, NODE_LINE_MAX);
-	breach(server, "", 0, "line-length", "printed-a-line-of-bytes", buffer_string(&server->cause));
+	server->events.breach(server->events.arg, server,
+	    &(struct breach){.rule = "line-length",
+		.signature = "printed-a-line-of-bytes",
+		.cause = buffer_string(&server->cause),
+		.line = ""});
 }
 
 /* ---- beginning and end --------------------------------------------------- */

@@ -367,27 +367,40 @@ wait_words(struct execution *x, const struct strand *strand)
 	return words;
 }
 
+static void
+count_wait(struct execution *x, const struct strand *strand, struct value_table *places, struct number_map *counts)
+{
+	++*number_map_add(counts, value_table_add(places, value_string(&x->arena, wait_words(x, strand))), 0);
+}
+
+/* All that wait for a lock come first, in the order in which they began to wait. Then come the oldest of the others. */
 void
 code_listing_write_waits(struct buffer *to, struct execution *x)
 {
-	struct value_table places = {0};
+	struct value_table places = {0}; /* in the reverse order */
 	struct number_map counts = {0};
+	size_t others, shown;
 	int node = -1;
 
 	for (const struct strand *s = x->strands; s != NULL; s = s->next) {
-		if (execution_wait(s) != NULL) {
-			++*number_map_add(
-			    &counts, value_table_add(&places, value_string(&x->arena, wait_words(x, s))), 0);
-			node = s->node;
-		}
+		if (execution_wait(s) == NULL)
+			continue;
+		node = s->node;
+		if (!execution_waits_for_lock(s))
+			count_wait(x, s, &places, &counts);
 	}
-	for (size_t i = 0; i < MIN(places.count, WAITS_MAX); i++) { /* the oldest first */
+	others = places.count;
+	for (size_t i = x->step_count; i > 0; i--)
+		if (x->steps[i].strand->last_step == i && execution_waits_for_lock(x->steps[i].strand))
+			count_wait(x, x->steps[i].strand, &places, &counts);
+	shown = MAX(WAITS_MAX, places.count - others);
+	for (size_t i = 0; i < MIN(places.count, shown); i++) {
 		const size_t place = places.count - 1 - i, count = (size_t)*number_map_add(&counts, place, 0);
 
 		buffer_printf(to, "At %s, %s of %s wait%s at %s.", words_time(&x->arena, x->waits_ns),
 		    words_count(&x->arena, count, x->strand_word), trace_name(x->trace, node), count == 1 ? "s" : "",
 		    places.values[place]->text);
-		if (i + 1 == WAITS_MAX && place > 0)
+		if (i + 1 == shown && place > 0)
 			buffer_printf(to, " Others wait at %s.", words_count(&x->arena, place, "more place"));
 		buffer_append_char(to, '\n');
 	}

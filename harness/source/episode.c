@@ -186,6 +186,26 @@ anchor_at_any_wait(struct episode *e, struct execution *x)
 		anchor_at_wait(e, x, oldest, oldest->wait.frames[0]);
 }
 
+/* A strand that has been there from the start may just be idle. The first one to wait for a lock matters more. */
+static void
+anchor_at_lock(struct episode *e, struct execution *x)
+{
+	const struct strand *anchored = e->step != 0 ? x->steps[e->step].strand : NULL, *first = NULL;
+
+	if (anchored == NULL || !anchored->is_lasting || execution_waits_for_lock(anchored))
+		return;
+	for (const struct strand *s = x->strands; s != NULL; s = s->next)
+		if (s->node == e->node && execution_waits_for_lock(s) &&
+		    (first == NULL || s->last_step < first->last_step))
+			first = s;
+	if (first == NULL)
+		return;
+	if (e->count == 0 || e->visits[e->count - 1] < x->steps[first->last_step].first)
+		add_step(e, x, first->last_step);
+	anchor_at_wait(e, x, first, execution_wait(first));
+	e->step = first->last_step;
+}
+
 /* A strand that begins after the arrival is the message's own, unless it answers another one. */
 static struct episode
 gather_arrival(const struct episodes *all, const struct trace_message *m, bool is_open)
@@ -226,6 +246,8 @@ gather_arrival(const struct episodes *all, const struct trace_message *m, bool i
 		   (e.anchor == NULL || e.anchor->is_routine || answers_another(all, &e))) {
 		anchor_at_any_wait(&e, x);
 	}
+	if (m == x->awaited && !has_reply)
+		anchor_at_lock(&e, x);
 	return e;
 }
 

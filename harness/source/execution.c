@@ -287,6 +287,20 @@ execution_wait(const struct strand *strand)
 	return strand->wait.count > 0 && !strand->is_lasting ? strand->wait.frames[0] : NULL;
 }
 
+bool
+execution_waits_for_lock(const struct strand *strand)
+{
+	static const char *const calls[] = {"lock(", "lock_guard", "_lock<", "acquire(", "with ", NULL};
+	const struct code_line *line =
+	    strand->last_step != 0 && execution_wait(strand) != NULL ? strand->wait.frames[0] : NULL;
+
+	for (const char *const *call = calls; line != NULL && *call != NULL; call++)
+		if (line->number <= line->function->file->count &&
+		    strcasestr(line->function->file->lines[line->number], *call) != NULL)
+			return true;
+	return false;
+}
+
 const char *
 execution_place(struct execution *x, const struct code_line *line)
 {
@@ -339,6 +353,7 @@ current_step(struct execution *x, struct strand *strand)
 		    (struct code_step){.strand = strand, .turn = *turn, .first = x->visit_count, .end = x->visit_count};
 		if (strand->first_step == 0)
 			strand->first_step = x->step_count;
+		strand->last_step = x->step_count;
 	}
 	return &x->steps[x->step_count];
 }

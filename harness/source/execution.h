@@ -53,7 +53,7 @@ struct code_stack {
 /* A thread, a goroutine or a coroutine. */
 struct strand {
 	int node;                          /* an endpoint of the trace */
-	size_t first_step;                 /* 0: it has taken none */
+	size_t first_step, last_step;      /* 0: it has taken none */
 	size_t replies;                    /* that it has sent */
 	const struct trace_message *reply; /* the last of them */
 	bool is_lasting;                   /* it has begun before its node answered init */
@@ -209,6 +209,8 @@ bool execution_is_bare(const struct code_line *);
  * where it has since init, as the one that reads stdin does.
  */
 const struct code_line *execution_wait(const struct strand *);
+/* Returns whether a strand waits at a line that seems to take a lock. That decides only what is shown first. */
+bool execution_waits_for_lock(const struct strand *);
 /* Returns "node.py:31". */
 const char *execution_place(struct execution *, const struct code_line *);
 

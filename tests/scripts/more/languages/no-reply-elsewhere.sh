@@ -47,6 +47,30 @@ short='--rate 10 --time-limit 3 --seed 1'
 	check 'at the line that raises' points_at forgets.py RAISES 'is the line of the error above'
 }
 
+cat >stuck.py <<'END'
+#!/usr/bin/env python3
+import json, sys, threading, time
+lock, never = threading.Lock(), threading.Event()
+def idle_1(): never.wait()
+def idle_2(): never.wait()
+def idle_3(): never.wait()
+def count():
+    time.sleep(1)
+    with lock:
+        with lock:  # TWICE
+            pass
+node = json.loads(sys.stdin.readline())["dest"]
+for work in idle_1, idle_2, idle_3, count:
+    threading.Thread(target=work).start()
+print(json.dumps({"src": node, "dest": node, "body": {"type": "hello"}}), flush=True)
+never.wait()
+END
+chmod +x stuck.py
+check 'a deadlock behind idle threads' shows 255 sim echo ./stuck.py --node-count 1
+grep -m 1 ' of n0 wait' shown >first
+check 'comes first' has_line "stuck.py:$(line_of stuck.py TWICE) in count" first
+check 'and a node that has sent a message needs no hint to flush' lacks flush shown
+
 # The further tests and the figures come first.
 check 'a challenge that passes with a warning' says 0 'PASSED, with a warning' in_window glomers 3a ./forgets.py --search 2 -- raises
 tail -n 49 "$said" >window
