@@ -100,8 +100,8 @@ announce(struct request *r, struct buffer *error)
 static bool
 read_request(struct request *r, struct buffer *error)
 {
-	if (has_flag(r, "swarm") || has_flag(r, "explore") || has_flag(r, "replay")) {
-		buffer_append_string(error, "a stored run gives the test: leave out --swarm, --explore and --replay");
+	if (has_flag(r, "explore") || has_flag(r, "replay")) {
+		buffer_append_string(error, "a stored run gives the test: leave out --explore and --replay");
 		return false;
 	}
 	if (find_bare_word(r->words) != NULL) {
@@ -122,7 +122,23 @@ read_request(struct request *r, struct buffer *error)
 	return r->bin != NULL && announce(r, error);
 }
 
-/* A seed replaces the user's --seeds. */
+/* A swarm draws its own flags, but what the checkers demand of the program must stay, and so must a single node. */
+static void
+add_stored_flags(const struct request *r, struct shell_words *line)
+{
+	for (char *const *word = r->real.flags.items; *word != NULL; word += words_of_flag(word)) {
+		const struct flag *flag = flag_of_word(*word, IN_SIM);
+		const bool stays = !has_flag(r, "swarm") || flag == NULL || flag->group == GROUP_SUBJECT ||
+				   (flag->group == GROUP_CHECKS && strcmp(flag->name, "availability") != 0) ||
+				   (strcmp(flag->name, "node-count") == 0 &&
+				       strcmp(flag_word_value(flag, (const char *const *)word), "1") == 0);
+
+		for (int i = 0; stays && i < words_of_flag(word); i++)
+			shell_words_add(line, word[i]);
+	}
+}
+
+/* A seed replaces the user's --seeds, and is shrunk as in a sweep. */
 static struct shell_words
 make_line(struct request *r, const char *seed)
 {
@@ -130,8 +146,11 @@ make_line(struct request *r, const char *seed)
 	char **word = r->words;
 
 	shell_words_add(&line, "sim");
-	for (int i = 0; i < r->real.flags.count; i++)
-		shell_words_add(&line, r->real.flags.items[i]);
+	add_stored_flags(r, &line);
+	if (seed != NULL && !has_flag(r, "quiet") && !has_flag(r, "transcript") && !has_flag(r, "trace"))
+		shell_words_add(&line, "--minimise");
+	if (has_flag(r, "swarm") && !has_flag(r, "seed") && !has_flag(r, "seeds"))
+		shell_words_add_flag(&line, "--seeds", arena_printf(&r->arena, "%d", RECURRENCE_SEEDS));
 	if (r->bin != NULL)
 		shell_words_add_flag(&line, "--bin", r->bin);
 	for (; *word != NULL && strcmp(*word, "--") != 0; word += words_of_flag(word))
@@ -256,7 +275,7 @@ search(struct request *r, struct options *options, int (*sim)(int, char *[]))
 	return sim(line.count, line.items);
 }
 
-/* `sim` words the mistakes in a line, and prints the help. */
+/* `sim` words the mistakes in a line, prints the help, and runs a swarm as any other. */
 static int
 simulate(struct request *r, int (*sim)(int, char *[]))
 {
@@ -264,7 +283,8 @@ simulate(struct request *r, int (*sim)(int, char *[]))
 	struct buffer text = {0};
 	struct options options;
 	const enum parse parsed = options_parse(&options, COMMAND_SIM, line.count - 1, line.items + 1, &text);
-	const int status = parsed == PARSE_OK ? search(r, &options, sim) : sim(line.count, line.items);
+	const int status =
+	    parsed == PARSE_OK && !options.swarm ? search(r, &options, sim) : sim(line.count, line.items);
 
 	options_free(&options);
 	buffer_free(&text);
