@@ -14,8 +14,10 @@
 #include "check_screen.h"
 #include "check_words.h"
 #include "harness/exit.h"
+#include "harness/explain/finding.h"
 #include "harness/os/status_line.h"
 #include "harness/run/child/in_child.h"
+#include "harness/run/workload/workload.h"
 #include "memory.h"
 
 #define MIB_BITS 20
@@ -109,6 +111,26 @@ limit_memory(int64_t mib)
 	setrlimit(RLIMIT_AS, &limit);
 }
 
+/* The user's flags for the checkers have joined those of the run. */
+static struct judgement
+judge_maelstrom_run(struct maelstrom_run *m, const struct options *options)
+{
+	const struct workload *workload = m->run.workload;
+	struct history *history = &m->run.history;
+	const struct value *result;
+
+	m->options.test.check = options->test.check;
+	maelstrom_run_judge(m);
+	result = value_get(m->ours, "workload");
+	for (size_t i = 0; i < evidence_length(history->warnings); i++)
+		result = check_warn(&history->arena, result, history->warnings->items[i]->text);
+	return (struct judgement){.results = check_with(&history->arena, m->ours, "workload", result),
+	    .name = workload->name,
+	    .histories = &workload->checker.histories,
+	    .history = history,
+	    .is_workload = true};
+}
+
 static int
 judge_history(const struct check_run *run, const struct job *job)
 {
@@ -116,7 +138,8 @@ judge_history(const struct check_run *run, const struct job *job)
 	struct judgement judgement;
 
 	status_set(STATUS_RUN, "checking %s", job->path);
-	judgement = check_with_doubts(arena, run->history, &run->options);
+	judgement = check_run_is_judged_whole(run) ? judge_maelstrom_run(run->maelstrom, &run->options)
+						   : check_with_doubts(arena, run->history, &run->options);
 	check_review(arena, &judgement, job->options, run);
 	status_clear(STATUS_RUN);
 	answer(arena, job->options, job->path, &judgement, run);

@@ -287,27 +287,39 @@ doubt_finals(struct trial *t)
 static void
 doubt_success(struct trial *t)
 {
+	const struct value *result = value_get(t->judgement.results, "workload");
+	size_t count = 0;
+
+	for (const struct op *op = t->history->ops; op < t->history->ops + t->history->count; op++) {
+		if (op_is_client(op) && op->type == OP_OK)
+			return;
+		count += op_is_client(op) && op->type == OP_INVOKE;
+	}
+	if (result_lacks_transactions(result) && verdict_of(result) == VERDICT_UNKNOWN) {
+		result = check_with(t->arena, result, "error",
+		    value_printf(t->arena, "0 of %zu operations succeeded, so the history proves nothing", count));
+		t->judgement.results = check_with(t->arena, t->judgement.results, "workload", result);
+	}
 	if (verdict(&t->judgement) != VERDICT_VALID)
 		return;
-	for (size_t i = 0; i < t->history->count; i++)
-		if (op_is_client(&t->history->ops[i]) && t->history->ops[i].type == OP_OK)
-			return;
 	if (judging_is_strict(&t->check) || is_guessed(t))
 		doubt(t, "nothing was judged: no operation succeeded");
 	else
 		warn(t, "no operation succeeded, so nothing could be wrong. Jepsen ignores that; --strict does not");
 }
 
-/* What the first read returned, if nothing else had succeeded by then; otherwise NULL. */
+/* What the first operation that succeeded has found, if it is a read or a compare-and-set; otherwise NULL. */
 static const struct value *
 first_found(const struct history *history, bool keyed)
 {
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const struct value *value = keyed && value_is_pair(op->value) ? op->value->items[1] : op->value;
+
 		if (!op_is_client(op) || op->type != OP_OK)
 			continue;
-		if (strcmp(op->f, "read") != 0 && strcmp(op->f, "get") != 0)
-			return NULL;
-		return keyed && value_is_pair(op->value) ? op->value->items[1] : op->value;
+		if (strcmp(op->f, "cas") == 0 && value_is_pair(value))
+			return value->items[0];
+		return strcmp(op->f, "read") == 0 || strcmp(op->f, "get") == 0 ? value : NULL;
 	}
 	return NULL;
 }

@@ -53,7 +53,7 @@ add_what_only_the_run_saw(
     struct arena *arena, struct judgement *judgement, const struct options *user, const struct check_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
-	const struct value *results = check_run_results(arena, run), *workload = value_get(results, "workload");
+	const struct value *results = run->stored, *workload = value_get(results, "workload");
 
 	/* The rules of a workload may have judged replies that are no part of a history. */
 	if (result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL && !check_has_flags(user) &&
@@ -91,8 +91,7 @@ static void
 spare_as_the_run_was(struct arena *arena, struct judgement *judgement, const struct check_run *run)
 {
 	if (verdict_of(judgement->results) == VERDICT_VALID ||
-	    (run->theirs != NULL && history_has_clients(run->history)) ||
-	    !finds_the_same(judgement, check_run_results(arena, run)))
+	    (run->is_of_maelstrom && history_has_clients(run->history)) || !finds_the_same(judgement, run->stored))
 		return;
 	judgement->results = check_with(arena, judgement->results, "valid?", &value_true);
 	warn(arena, judgement,
@@ -108,22 +107,24 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 		warn_of_idle_flags(arena, judgement, user);
 	if (run->warning != NULL)
 		warn(arena, judgement, run->warning);
-	if (run->maelstrom != NULL)
-		judgement->results = maelstrom_run_complete(
-		    run->maelstrom, judgement->results, judging_is_strict(&run->options.test.check));
-	judgement->results = check_unfinished(arena, judgement->results, run->history);
+	if (!check_run_is_judged_whole(run))
+		judgement->results = check_unfinished(arena, judgement->results, run->history);
 	if (run->verdict == NULL)
 		return;
-	if (was_valid && run->history->unfinished == NULL && run->flags != NULL && !check_has_flags(user))
+	if (was_valid && !check_run_is_judged_whole(run) && run->history->unfinished == NULL && run->flags != NULL &&
+	    !check_has_flags(user))
 		spare_as_the_run_was(arena, judgement, run);
 	if (!was_valid && run->is_whole)
 		add_what_only_the_run_saw(arena, judgement, user, run);
 	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) == 0)
 		return;
-	if (run->theirs != NULL)
+	if (run->is_of_maelstrom)
 		warn(arena, judgement,
 		    arena_printf(arena, "the run itself was %s for Maelstrom: see `eddy compare %s`", run->verdict,
 			run->folder));
+	else if (!check_run_is_own(run->folder))
+		warn(arena, judgement,
+		    arena_printf(arena, "the run itself was %s, as the results.edn of its folder says", run->verdict));
 	else
 		warn(arena, judgement,
 		    arena_printf(arena, "the run itself was %s%s%s%s", run->verdict, run->failure != NULL ? ": " : "",

@@ -68,19 +68,21 @@ has_file(struct check_run *run, const char *name)
 	return access(arena_printf(&run->arena, "%s/%s", run->folder, name), F_OK) == 0;
 }
 
-const struct value *
-check_run_results(struct arena *arena, const struct check_run *run)
+bool
+check_run_is_own(const char *folder)
 {
-	const char *path = arena_printf(arena, "%s/results.edn", run->folder), *cursor, *why;
-	struct buffer text = {0};
-	const struct value *results = NULL;
+	struct check_run run = {.folder = folder};
+	const bool is_own = has_file(&run, "messages.jsonl") || has_file(&run, "test.json");
 
-	if (file_read(&text, path, HISTORY_SIZE_MAX + 1) && text.length <= HISTORY_SIZE_MAX) {
-		cursor = text.bytes;
-		results = edn_read(arena, &cursor, text.bytes + text.length, &why);
-	}
-	buffer_free(&text);
-	return results;
+	arena_free(&run.arena);
+	return is_own;
+}
+
+static void
+take_results(struct check_run *run, const struct value *results)
+{
+	run->stored = results;
+	run->verdict = value_get(results, "valid?") != NULL ? verdict_name(verdict_of(results)) : NULL;
 }
 
 static const char *
@@ -100,9 +102,10 @@ find_command(struct check_run *run)
 {
 	static const char label[] = "Command line:\n";
 	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
-	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error), *results;
+	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error);
 
-	run->verdict = text_under(entry, "verdict");
+	if (text_under(entry, "verdict") != NULL)
+		run->verdict = text_under(entry, "verdict");
 	run->failure = text_under(entry, "failure");
 	if (text_under(entry, "command") != NULL)
 		return text_under(entry, "command");
@@ -113,11 +116,7 @@ find_command(struct check_run *run)
 		return NULL;
 	log += strlen(label);
 	log = arena_copy(&run->arena, log, strcspn(log, "\r\n"));
-	if (!has_file(run, "messages.jsonl")) /* only eddy writes that */
-		return strstr(log, " --bin") != NULL ? log : NULL;
-	if (run->verdict == NULL && (results = check_run_results(&run->arena, run)) != NULL)
-		run->verdict = verdict_name(verdict_of(results));
-	return log;
+	return check_run_is_own(run->folder) || strstr(log, " --bin") != NULL ? log : NULL;
 }
 
 /* The value of the last flag of this name; NULL: there is none. */
@@ -266,13 +265,6 @@ take_maelstrom_flags(struct check_run *run, const struct maelstrom_flags *f, con
 	take_flags(run, &f->words, workload_find(value_of(&f->words, "workload")), user);
 }
 
-static void
-take_their_results(struct check_run *run, const struct value *theirs)
-{
-	run->theirs = theirs != NULL ? value_copy(&run->arena, theirs) : NULL;
-	run->verdict = theirs != NULL ? verdict_name(verdict_of(theirs)) : NULL;
-}
-
 static bool
 read_maelstrom_folder(struct check_run *run, const struct options *user, struct buffer *error)
 {
@@ -284,8 +276,20 @@ read_maelstrom_folder(struct check_run *run, const struct options *user, struct 
 	if (m->has_flags)
 		take_maelstrom_flags(run, &m->flags, user);
 	run->options.test.as_maelstrom = true;
-	take_their_results(run, m->theirs);
+	take_results(run, m->theirs);
 	return true;
+}
+
+bool
+check_run_is_judged_whole(const struct check_run *run)
+{
+	const struct options *o = &run->options;
+
+	for (const char *const *word = o->given; run->maelstrom != NULL && *word != NULL; word++)
+		if (flag_of_word(*word, IN_CHECK) != NULL && flag_of_word(*word, IN_CHECK)->group == GROUP_HISTORY)
+			return false;
+	return run->maelstrom != NULL && o->model == NULL &&
+	       (o->test.workload == NULL || o->test.workload == run->maelstrom->run.workload);
 }
 
 /* Of one file in such a folder, the messages are not read. */
@@ -301,7 +305,7 @@ take_maelstrom_folder(struct check_run *run, const struct options *user)
 	    run->history->unfinished == NULL)
 		history_break_off(
 		    run->history, HISTORY_UNFINISHED "its folder has no results, and `eddy why` tells more");
-	take_their_results(run, m.theirs);
+	take_results(run, m.theirs != NULL ? value_copy(&run->arena, m.theirs) : NULL);
 	maelstrom_run_free(&m);
 }
 
@@ -321,25 +325,27 @@ take_maelstrom_log(struct check_run *run, const struct options *user)
 bool
 check_run_read(struct check_run *run, const char *path, const struct options *user, struct buffer *error)
 {
-	bool is_of_maelstrom;
-
 	*run = (struct check_run){.options = *user};
 	run->options.arena = (struct arena){0};
 	run->folder = folder_of(&run->arena, path, &run->is_whole);
-	is_of_maelstrom = run->folder != NULL && maelstrom_run_is_in(run->folder);
-	if (is_of_maelstrom && run->is_whole)
+	run->is_of_maelstrom = run->folder != NULL && maelstrom_run_is_in(run->folder);
+	if (run->is_of_maelstrom && run->is_whole)
 		return read_maelstrom_folder(run, user, error);
 
 	run->history = arena_zero(&run->arena, sizeof(*run->history));
 	if (!history_load(run->history, path, error))
 		return false;
-	if (is_of_maelstrom)
+	if (run->is_of_maelstrom)
 		take_maelstrom_folder(run, user);
+	else if (run->folder != NULL)
+		take_results(run, maelstrom_results_read(&run->arena, run->folder, NULL));
 	if (run->history->command != NULL)
 		take_maelstrom_log(run, user);
-	else if (run->folder != NULL && !is_of_maelstrom)
+	else if (run->folder != NULL && !run->is_of_maelstrom)
 		take_command(run, user);
-	if (run->is_whole && has_file(run, "messages.jsonl") && !has_file(run, "results.edn"))
+	/* Jepsen writes history.txt after the last operation. */
+	if (run->is_whole && !has_file(run, "results.edn") &&
+	    (has_file(run, "messages.jsonl") || (run->history->lacks_fields && !has_file(run, "history.txt"))))
 		history_break_off(run->history, "the run did not end: it crashed, or was interrupted");
 	return true;
 }

@@ -8,7 +8,8 @@
 struct check_run {
 	struct history *history;
 	struct maelstrom_run *maelstrom; /* it owns the history; NULL: the path is no folder of Maelstrom */
-	const struct value *theirs;      /* Maelstrom's results for the run; NULL: there are none */
+	const struct value *stored;      /* the results in the run's folder; NULL: there are none */
+	bool is_of_maelstrom;            /* the folder is, even if the path is only a file in it */
 
 	struct options options; /* the user's, with the run's flags where the user gave none */
 	const char *folder;     /* NULL: the path is no part of a run */
@@ -29,8 +30,10 @@ struct check_run {
  */
 bool check_run_read(struct check_run *, const char *path, const struct options *user, struct buffer *error);
 void check_run_free(struct check_run *);
-/* What its results.edn holds, in the arena; NULL: nothing that can be read. */
-const struct value *check_run_results(struct arena *, const struct check_run *);
+/* Returns whether it is a folder of Maelstrom, and the user has not asked to read its history as something else. */
+bool check_run_is_judged_whole(const struct check_run *);
+/* Returns whether eddy itself has stored a run in this folder. */
+bool check_run_is_own(const char *folder);
 
 /* Whether the user has given the flag of this name, in any of its spellings. */
 bool check_has_flag(const struct options *user, const char *name);

@@ -13,7 +13,7 @@ struct view {
 	const struct judgement *judgement;
 	const struct check_run *run;
 	const struct workload *workload; /* NULL: a model has judged, or nothing has */
-	struct maelstrom_run *maelstrom; /* NULL: the user has named no folder of Maelstrom */
+	struct maelstrom_run *maelstrom; /* NULL: no folder of Maelstrom was judged as a whole */
 	const char *subject;
 	const char *reading; /* how the history was judged; NULL: it was not */
 };
@@ -46,7 +46,7 @@ timed_history(struct view *v)
 		if (history->fault != NULL || history->ops[i].time < 0 ||
 		    (i > 0 && history->ops[i].index <= history->ops[i - 1].index))
 			return NULL;
-	if (!history->lacks_fields || v->maelstrom != NULL)
+	if (!history->lacks_fields)
 		return history;
 	ops = history_copy_ops(&v->arena, history);
 	for (size_t i = 0; i < history->count; i++)
@@ -74,10 +74,9 @@ read_trace(struct view *v, struct trace *trace)
 static bool
 add_explanation(struct view *v, struct screen *screen)
 {
-	const bool has_crashed = v->maelstrom != NULL && v->maelstrom->run.crashed;
 	const struct evidence evidence = {
 	    .explainer = explainer_of(v),
-	    .history = has_crashed ? &v->maelstrom->run.history : timed_history(v),
+	    .history = v->maelstrom != NULL ? &v->maelstrom->run.history : timed_history(v),
 	    .results = v->judgement->results,
 	    .refusals = v->workload != NULL ? v->workload->liveness.answers : NULL,
 	    .check = &v->run->options.test.check,
@@ -86,12 +85,12 @@ add_explanation(struct view *v, struct screen *screen)
 	struct explanation e;
 	bool is_found;
 
-	if (!has_crashed &&
+	if (v->maelstrom == NULL &&
 	    (evidence.explainer == NULL || evidence.history == NULL || verdict_of(evidence.results) != VERDICT_INVALID))
 		return false;
 	read_trace(v, &trace);
 	explanation_begin(&e, evidence.history, &trace);
-	is_found = v->maelstrom != NULL ? maelstrom_report_find(&e.finding, v->maelstrom, &evidence)
+	is_found = v->maelstrom != NULL ? maelstrom_report_find(&e.finding, v->maelstrom)
 					: finding_of_run(&e.finding, &evidence);
 	if (is_found) {
 		explanation_finish(&e);
@@ -111,16 +110,17 @@ print_failure(struct view *v)
 	struct screen screen = {0};
 	struct buffer text = {0};
 
-	screen_print_verdict(
-	    v->subject, is_invalid ? SCREEN_BAD : SCREEN_DOUBTFUL, is_invalid ? "INVALID" : "UNKNOWN", "", stdout);
+	screen_print_verdict(v->subject, is_invalid ? SCREEN_BAD : SCREEN_DOUBTFUL, is_invalid ? "INVALID" : "UNKNOWN",
+	    v->maelstrom != NULL ? maelstrom_report_own_verdict(v->maelstrom) : "", stdout);
 	putchar('\n');
 	if (v->workload != NULL && !v->workload->maelstrom_lacks &&
-	    !result_is_failure(value_get(v->run->theirs, "workload")))
+	    (v->maelstrom == NULL || v->maelstrom->run.results == v->maelstrom->ours) && *unfinished == '\0' &&
+	    !(v->run->is_of_maelstrom && result_is_failure(value_get(v->run->stored, "workload"))))
 		screen_add(&screen, SCREEN_CAVEAT, results_overlooked(&v->arena, results));
 	if (!add_explanation(v, &screen)) {
 		check_reasons(&text, results);
 		fputs(words_take(&v->arena, &text), stdout);
-	} else if (*unfinished != '\0') {
+	} else if (*unfinished != '\0' && strstr(screen_text(&v->arena, &screen, SCREEN_TITLE), unfinished) == NULL) {
 		buffer_printf(&text, "warning: %s\n", unfinished);
 	}
 	check_warnings(&text, "", results);
@@ -153,14 +153,15 @@ void
 check_screen(const char *path, const struct judgement *judgement, const struct check_run *run)
 {
 	const struct workload *given = run->options.test.workload;
-	struct view v = {.judgement = judgement, .run = run, .maelstrom = run->maelstrom, .subject = path};
+	struct view v = {.judgement = judgement, .run = run, .subject = path};
 
+	v.maelstrom = check_run_is_judged_whole(run) ? run->maelstrom : NULL;
 	if (judgement->is_workload)
 		v.workload = workload_find(judgement->name);
 	else if (given != NULL && given->folder != NULL)
 		v.workload = given;
 	v.reading = check_reading(&v.arena, judgement, run->flags);
-	if (run->theirs != NULL && verdict_of(run->theirs) == verdict_of(judgement->results))
+	if (run->is_of_maelstrom && run->stored != NULL && verdict_of(run->stored) == verdict_of(judgement->results))
 		v.reading = words_join(
 		    &v.arena, v.reading, " ", arena_printf(&v.arena, "It is %s for Maelstrom, too.", run->verdict));
 	if (verdict_of(judgement->results) == VERDICT_VALID)

@@ -107,7 +107,8 @@ check_reasons(struct buffer *text, const struct value *results)
 
 	if (reason != NULL)
 		buffer_printf(text, "  %s\n", reason);
-	add_explanation(text, value_get(results, "workload"));
+	if (reason == NULL || !results_lack_transactions(results)) /* the reason has said that */
+		add_explanation(text, value_get(results, "workload"));
 	add_stats(text, value_get(results, "stats"));
 	add_availability(text, value_get(results, "availability"));
 }

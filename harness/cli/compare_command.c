@@ -55,11 +55,13 @@ static const char *
 verdict_words(struct maelstrom_run *m)
 {
 	const enum verdict theirs = verdict_of(m->theirs), ours = verdict_of(m->ours);
+	const char *own = maelstrom_report_own_verdict(m);
 	struct arena *arena = &m->run.history.arena;
 
 	if (m->theirs == NULL)
-		return words_join(
-		    arena, arena_printf(arena, "%s for eddy", verdict_name(ours)), "; ", m->run.history.unfinished);
+		return words_join(arena,
+		    arena_printf(arena, "%s%s", verdict_name(ours), *own != '\0' ? own : " for eddy"), "; ",
+		    m->run.history.unfinished);
 	if (theirs == ours)
 		return arena_printf(arena, "%s for both", verdict_name(ours));
 	return arena_printf(arena, "%s for Maelstrom%s, %s for eddy", verdict_name(theirs),

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "check_command.h"
+#include "check_run.h"
 #include "harness/cli/cases/case_run.h"
 #include "harness/cli/sim/real_run.h"
 #include "harness/exit.h"
@@ -42,8 +44,8 @@ static const char usage[] =
 struct request {
 	const char *store, *run, *value, *zipkin;
 	bool transcript, code;
-	int64_t row;                     /* of --code; 0: all */
-	const struct workload *workload; /* NULL: as the folder is called */
+	int64_t row;          /* of --code; 0: all */
+	const char *workload; /* or a model; NULL: as the folder is called */
 };
 
 static int
@@ -70,7 +72,7 @@ find(struct finding *finding, const struct stored_run *run, const char *text)
 	const struct evidence evidence = stored_run_evidence(run);
 
 	if (text == NULL && run->maelstrom != NULL)
-		return maelstrom_report_find(finding, run->maelstrom, &evidence);
+		return maelstrom_report_find(finding, run->maelstrom);
 	if (text == NULL)
 		return finding_of_run(finding, &evidence);
 	return finding_of_subject(finding, read_value(finding->arena, text)) ||
@@ -134,18 +136,26 @@ stored_verdict(struct arena *arena, const char *directory, const struct value *r
 	    results != NULL && verdict_of(results) == VERDICT_VALID ? "VALID" : "UNKNOWN", ""};
 }
 
-/* Prints the screen of a run's own failure, and ends with its finding. NULL: the results have not been read. */
+static const struct value *
+deciding_results(const struct stored_run *run)
+{
+	return run->maelstrom != NULL ? run->maelstrom->ours : run->results;
+}
+
+/* Prints the screen of a run's own failure, and ends with its finding. NULL: the run has not been read. */
 static void
-print_failure(const struct screen *screen, const char *directory, const struct value *results)
+print_failure(const struct screen *screen, const char *directory, const struct stored_run *run)
 {
 	struct arena arena = {0};
-	const struct screen_verdict verdict = stored_verdict(&arena, directory, results);
+	struct screen_verdict verdict = stored_verdict(&arena, directory, run != NULL ? deciding_results(run) : NULL);
 
+	if (run != NULL && run->maelstrom != NULL)
+		verdict.rest = maelstrom_report_own_verdict(run->maelstrom);
 	closing_set_verdict(&verdict);
 	closing_show_whole(screen);
 	if (screen_has(screen, SCREEN_DEBUG) && !screen_has(screen, SCREEN_NEXT))
 		closing_set_finding(NULL, next_command(&arena, "debug", directory, "a debugger there"));
-	else if (!closing_has_next())
+	else if (!closing_has_next() && screen_has(screen, SCREEN_EXTENT))
 		closing_set_finding(NULL, next_command(&arena, "why --transcript", directory, "all rows"));
 	arena_free(&arena);
 }
@@ -177,7 +187,7 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	if (!told && is_general && is_valid)
 		why_add_costs(&screen, &e, run, directory);
 	if (is_general && screen_has(&screen, SCREEN_TITLE))
-		print_failure(&screen, directory, run->results);
+		print_failure(&screen, directory, run);
 	else
 		screen_print(&screen, stdout);
 	if (!told && !is_general) {
@@ -189,6 +199,8 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	}
 	screen_free(&screen);
 	explanation_free(&e);
+	if (is_general && run->maelstrom != NULL)
+		return verdict_exit_status(verdict_of(deciding_results(run)));
 	return told || (is_general && is_valid) ? 0 : 1;
 }
 
@@ -234,18 +246,39 @@ tell_code(const struct stored_run *run, const char *directory, int64_t row)
 }
 
 static bool
-take_workload(void *arguments, const char *name)
+is_of_jepsen(const char *directory)
 {
-	struct request *request = arguments;
+	return file_is_folder(directory) && !check_run_is_own(directory) && !maelstrom_run_is_in(directory);
+}
 
-	if ((request->workload = stored_run_workload(name)) == NULL)
-		bad("no such workload: ", name);
-	return request->workload != NULL;
+/* A run of Jepsen has only a history, so `eddy check` tells all that is known of it. */
+static int
+tell_as_check(const char *directory, const char *workload)
+{
+	struct arena arena = {0};
+	struct shell_words line = {.arena = &arena};
+	struct buffer error = {0};
+	struct options options;
+	int status;
+
+	if (workload != NULL)
+		shell_words_add_flag(&line, "-w", workload);
+	shell_words_add(&line, directory);
+	if (options_parse(&options, COMMAND_CHECK, line.count, line.items, &error) == PARSE_OK) {
+		options.answer = ANSWER_WORDS;
+		status = check_command(&options);
+	} else {
+		status = bad(buffer_string(&error), "");
+	}
+	options_free(&options);
+	buffer_free(&error);
+	arena_free(&arena);
+	return status;
 }
 
 static const struct command_flag flags[] = {
     {.name = "store", .offset = offsetof(struct request, store)},
-    {.name = "workload", .letter = 'w', .take = take_workload},
+    {.name = "workload", .letter = 'w', .offset = offsetof(struct request, workload)},
     {.name = "transcript", .kind = FLAG_SWITCH, .offset = offsetof(struct request, transcript)},
     {.name = "code", .kind = FLAG_SWITCH, .offset = offsetof(struct request, code)},
     {.name = "zipkin", .offset = offsetof(struct request, zipkin)},
@@ -285,6 +318,8 @@ why_main(int argc, char *argv[])
 	struct stored_run run = {0};
 	struct screen saved = {0};
 	struct buffer path = {0}, error = {0};
+	const struct workload *workload = NULL;
+	bool is_plain;
 	int status;
 	char **words = command_flags_parse(&syntax, &request, argc, argv, &status);
 
@@ -297,15 +332,18 @@ why_main(int argc, char *argv[])
 	else
 		buffer_printf(&path, "%s/latest",
 		    request.store != NULL ? request.store : stored_test_default(&run.history.arena));
-	if (request.value == NULL && !request.transcript && !request.code && request.zipkin == NULL &&
-	    load_saved(&saved, buffer_string(&path))) {
+	is_plain = request.value == NULL && !request.transcript && !request.code && request.zipkin == NULL;
+	if (is_plain && load_saved(&saved, buffer_string(&path))) {
 		propose_simulation(&saved, buffer_string(&path));
 		print_failure(&saved, buffer_string(&path), NULL);
-		status = 0;
-	} else if (stored_run_read(&run, buffer_string(&path), request.workload, &error)) {
-		if (run.trace.message_count == 0 && request.zipkin == NULL)
-			fprintf(stderr, "eddy why: %s, so the explanation uses only the history\n",
-			    run.maelstrom != NULL ? "no messages could be read" : "there is no messages.jsonl");
+	} else if (is_plain && is_of_jepsen(buffer_string(&path))) {
+		status = tell_as_check(buffer_string(&path), request.workload);
+	} else if (request.workload != NULL && (workload = stored_run_workload(request.workload)) == NULL) {
+		status = bad("no such workload: ", request.workload);
+	} else if (stored_run_read(&run, buffer_string(&path), workload, &error)) {
+		if (run.trace.message_count == 0 && request.zipkin == NULL && run.maelstrom == NULL)
+			fputs(
+			    "eddy why: there is no messages.jsonl, so the explanation uses only the history\n", stderr);
 		if (request.zipkin != NULL)
 			status = why_export(&run, buffer_string(&path), request.zipkin);
 		else if (request.code)

@@ -242,6 +242,13 @@ read_body(struct client *client, const struct envelope *envelope)
 	return shared;
 }
 
+void
+client_answer(struct client *client, const struct value *body)
+{
+	body = keywordize(client->arena, body);
+	finish(client, value_is_string(value_get(body, "type"), "error") ? ANSWER_ERROR : ANSWER_REPLY, body);
+}
+
 static bool
 receive(void *arg, const struct envelope *envelope)
 {
@@ -256,8 +263,7 @@ receive(void *arg, const struct envelope *envelope)
 		report_stray(client, envelope->src, body);
 		return true;
 	}
-	body = keywordize(client->arena, body);
-	finish(client, value_is_string(value_get(body, "type"), "error") ? ANSWER_ERROR : ANSWER_REPLY, body);
+	client_answer(client, body);
 	return true;
 }
 

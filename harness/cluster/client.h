@@ -82,6 +82,8 @@ void client_request(struct client *, const char *dest, struct arena *, const str
 const char *client_pending(struct client *);
 /* Gives a waiting client a message of a node, whose body is JSON. Returns whether it was the answer. */
 bool client_deliver(struct client *, const char *node, const char *body);
+/* Ends the wait with this body, whatever its in_reply_to. The body must live as long as the request's arena. */
+void client_answer(struct client *, const struct value *body);
 /* Ends the wait without an answer. */
 void client_time_out(struct client *);
 

@@ -70,6 +70,18 @@ protocol_add(struct protocol *protocol, const char *node, const struct breach *b
 		describe(protocol, node, breach);
 }
 
+const struct protocol_entry *
+protocol_first(const struct protocol *protocol, const char *node)
+{
+	const struct protocol_entry *first = NULL;
+
+	for (const struct protocol_entry *e = protocol->entries; e < protocol->entries + protocol->entry_count; e++)
+		if (strcmp(e->rule, "early") != 0 && (node == NULL || strcmp(e->node, node) == 0) &&
+		    (first == NULL || e->time < first->time))
+			first = e;
+	return first;
+}
+
 static struct value *
 entry_value(struct arena *arena, const struct protocol_entry *entry)
 {

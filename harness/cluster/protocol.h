@@ -56,6 +56,12 @@ struct protocol {
 void protocol_add(struct protocol *, const char *node, const struct breach *);
 
 /*
+ * Returns the earliest entry of a node (NULL: of any), or NULL. A message to a node that had not started is no mistake,
+ * and does not count.
+ */
+const struct protocol_entry *protocol_first(const struct protocol *, const char *node);
+
+/*
  * Returns {:valid? :count :errors [{:node :rule :cause :line :count :time} ...]},
  * where :count is the number of errors. If there are warnings, :warning-count
  * and :warnings follow in the same form. An entry has a :kind if that is not its rule.

@@ -13,6 +13,8 @@ static const struct advice {
 	const char *key, *text;
 } table[] = {
     {FACT, .key = "no-newline", "End each message with a newline, and flush stdout."},
+    {FACT, .key = "no-line",
+	"Maelstrom reads only whole lines from stdout. So a reply must go there, end with a newline, and be flushed."},
     {FACT, .key = "no-output",
 	"If the node was still starting, give it more time with --init-timeout SECONDS. Otherwise, read stdin line by "
 	"line, reply to init, and flush stdout after each line."},

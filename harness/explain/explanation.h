@@ -30,11 +30,12 @@ struct explanation_row {
 	const struct slice_row *shown; /* NULL: it is a moment of the finding, or a step */
 	const struct trace_step *step; /* NULL: it is none */
 	int64_t time_ns;
-	const char *who;                          /* "c1 -> n1"; "c1" for a step; empty for a fault or a moment */
-	const char *what;                         /* "read {key: 1}" */
-	const char *outcome;                      /* "read_ok {value: 3}", "lost (partition)" */
-	const char *notes;                        /* "on a timer; 12 times until 3.200 s" */
-	const char *place;                        /* "node.py:31" (harness/source/source.h); NULL: unknown */
+	bool is_untimed;     /* its history has no times; otherwise a negative one is in the set-up */
+	const char *who;     /* "c1 -> n1"; "c1" for a step; empty for a fault or a moment */
+	const char *what;    /* "read {key: 1}" */
+	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
+	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
+	const char *place;   /* "node.py:31" (harness/source/source.h); NULL: unknown */
 	const struct explanation_change *changes; /* they stand under it; NULL: there are none */
 };
 

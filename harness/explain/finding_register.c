@@ -172,9 +172,13 @@ headline(struct arena *arena, const struct misfit *m)
 static void
 tell_unwritten(struct finding *finding, const struct misfit *m)
 {
+	const struct op *spelled = NULL;
 	const char *kind = NULL;
 
 	for (const struct op *op = previous(m, NULL); op != NULL; op = previous(m, op)) {
+		if (!is_read(op) && op->type == OP_OK && value_after(op)->type == VALUE_INT && spelled == NULL &&
+		    value_is_string(m->wanted, words_value(finding->arena, value_after(op))))
+			spelled = op;
 		if (is_read(op) || !value_equal(value_after(op), m->wanted))
 			continue;
 		if (kind == NULL)
@@ -185,7 +189,12 @@ tell_unwritten(struct finding *finding, const struct misfit *m)
 		kind = kind == NULL || strcmp(kind, op->f) == 0 ? op->f : "operation";
 		finding_op(finding, op);
 	}
-	if (kind == NULL)
+	if (kind == NULL && spelled != NULL)
+		finding_printf(finding, seen,
+		    SENTENCE("register-spelled before number row",
+			"%s\nThe number %s was written%s, and came back as a string."),
+		    finding->seen, m->wanted->text, finding_cite(finding, spelled));
+	else if (kind == NULL)
 		finding_printf(finding, seen,
 		    SENTENCE(
 			"register-no-writer before value", "%s\nNo other operation had tried to write %s to that key."),

@@ -125,6 +125,15 @@ tell_extent(struct finding *finding, const struct history *h, const struct op **
 		    acknowledged, words_list(arena, parts, count));
 }
 
+/* Digits look alike with and without quotes. */
+static void
+add_spelling(struct finding *finding, const char *number)
+{
+	finding_printf(finding, seen,
+	    SENTENCE("set-spelled before number", "%s The number %s was added, and came back as a string."),
+	    finding->seen, number);
+}
+
 static void
 tell_missing(struct finding *finding, const struct history *h, const struct set_element *element)
 {
@@ -146,6 +155,9 @@ tell_missing(struct finding *finding, const struct history *h, const struct set_
 		"missing-value-seen value how read node row", "Value %s was %s%s, but the %s read at %s lacks it%s."),
 	    name, how, finding_cite(finding, known), read->final ? "final" : "last successful", node,
 	    finding_cite_wrong(finding, read));
+	if (element->value->type == VALUE_INT &&
+	    evidence_occurrences(read->value, value_string(finding->arena, name)) > 0)
+		add_spelling(finding, name);
 	for (const struct op *op = element->last_absent; read->node != NULL && op > known; op--)
 		if (evidence_is_ok(op, "read") && strcmp(evidence_node(op), node) == 0 &&
 		    evidence_occurrences(op->value, element->value) > 0) {
@@ -238,6 +250,13 @@ find_invented(struct finding *finding, const struct history *h, const struct set
 		finding_printf(finding, title, "A read returned %s, which no client added", name);
 		finding_printf(finding, seen, "A read at %s returned %s%s, but no client sent %s.", evidence_node(read),
 		    words_value(finding->arena, read->value), finding_cite_wrong(finding, read), name);
+		if (element->value->type == VALUE_STRING) {
+			const char *error;
+			const int64_t number = strtonum(element->value->text, INT64_MIN, INT64_MAX, &error);
+
+			if (error == NULL && find_add(h, value_int(finding->arena, number)) != NULL)
+				add_spelling(finding, element->value->text);
+		}
 	}
 	return true;
 }

@@ -264,11 +264,17 @@ word_operation(struct wording *w, struct explanation_row *words)
 	words->who = words_join(w->arena, arena_printf(w->arena, "process %" PRId64, op->process), " -> ", op->node);
 	words->what = words_join(w->arena, op->f, " ", abridge_value(&w->e->finding, op->value, w->body_bytes));
 	words->outcome = "no reply";
+	words->is_untimed = op->time < 0;
 	if (end == NULL)
 		return;
+	if (w->t->history->lacks_end && end->type == OP_INFO && end->error == NULL) {
+		words->outcome = "still open at the end";
+		return;
+	}
 	words->outcome = words_join(w->arena, op_type_name(end->type), " ",
 	    abridge_value(&w->e->finding, end->error != NULL ? end->error : end->value, w->body_bytes));
-	note(w, "ends at %s", words_time(w->arena, end->time));
+	if (end->time >= 0)
+		note(w, "ends at %s", words_time(w->arena, end->time));
 }
 
 /* Whether the row is a request that eddy has added to learn the state, and has marked with this key. */

@@ -169,7 +169,8 @@ is_library(const char *frame)
 static bool
 begins_report(const char *line)
 {
-	return begins(line, WORDS("panic: ", "fatal error: ", "Exception in thread \"", "WARNING: DATA RACE")) ||
+	return begins(line, WORDS("panic: ", "fatal error: ", "Fatal error: exception ", "Exception in thread \"",
+				"WARNING: DATA RACE")) ||
 	       contains(line, WORDS(" panicked at ", "ERROR: AddressSanitizer", "WARNING: ThreadSanitizer"));
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
+#include "harness/check/elle/consistency.h"
 #include "harness/check/recognition.h"
 #include "harness/explain/finding.h"
 
@@ -20,6 +21,7 @@ struct spot {
 	bool has_searched_less;        /* this is in a result in which Elle may have missed cycles */
 	bool rules_out_all;            /* there eddy rules out each consistency model that Elle does */
 	const struct value *anomalies; /* Elle's map of them, there; NULL: it has none */
+	uint64_t implied;              /* the anomalies that follow from eddy's cycles, there */
 };
 
 static void compare(struct spot, const struct value *theirs, const struct value *ours);
@@ -138,6 +140,29 @@ is_fallback(struct spot at, const char *kind)
 	return are_cycles(cycles) && evidence_length(cycles) <= count;
 }
 
+/* Returns whether eddy lacks a kind of cycle for a good reason. It does not look for those that others imply. */
+static bool
+may_lack(struct spot at, const char *kind)
+{
+	uint64_t anomaly = 0;
+
+	return is_fallback(at, kind) || (are_cycles(value_get(at.anomalies, kind)) && anomaly_find(kind, &anomaly) &&
+					    (at.implied & anomaly) != 0);
+}
+
+/* Returns the anomalies that follow from the cycles in a result. */
+static uint64_t
+implied_by(const struct value *result)
+{
+	const struct value *all = evidence_field(result, "anomalies");
+	uint64_t found = 0;
+
+	for (size_t i = 0; all->type == VALUE_MAP && i < all->count; i += 2)
+		if (are_cycles(all->items[i + 1]))
+			anomaly_find(evidence_name(all->items[i]), &found);
+	return anomalies_implied_by(found);
+}
+
 /* Jepsen turns an exception into :error, and Knossos names the :cause for which it gave up. */
 static bool
 has_given_up(const struct value *result)
@@ -173,8 +198,7 @@ includes(struct spot at, const struct value *ours, const struct value *theirs)
 {
 	for (size_t i = 0; i < evidence_length(theirs); i++)
 		if (!is_sign_of_time_out(evidence_name(theirs->items[i])) &&
-		    !is_fallback(at, evidence_name(theirs->items[i])) &&
-		    evidence_occurrences(ours, theirs->items[i]) == 0)
+		    !may_lack(at, evidence_name(theirs->items[i])) && evidence_occurrences(ours, theirs->items[i]) == 0)
 			return false;
 	return true;
 }
@@ -199,7 +223,7 @@ is_excused(struct spot at, const struct value *map, const struct value *theirs, 
 		return ours == NULL || ours->type != VALUE_MAP;
 	if (recognition_lists(FUNCTIONS("not", "also-not"), at.key))
 		return at.rules_out_all;
-	if (ours == NULL && is_fallback(at, at.key))
+	if (ours == NULL && may_lack(at, at.key))
 		return true;
 	return is_sign_of_time_out(at.key) || (theirs == NULL && are_cycles(ours)) ||
 	       (are_cycles(value_get(ours, "errs")) &&
@@ -245,8 +269,10 @@ compare_maps(struct spot at, const struct value *theirs, const struct value *our
 
 	if (further != NULL)
 		at.comparison->further_cycles = further;
-	if (value_get(theirs, "anomalies") != NULL)
+	if (value_get(theirs, "anomalies") != NULL) {
 		at.anomalies = value_get(theirs, "anomalies");
+		at.implied = implied_by(ours);
+	}
 	at.has_searched_less |= has_timed_out(theirs) || further != NULL;
 	at.rules_out_all = rules_out(ours, value_get(theirs, "not")) && rules_out(ours, value_get(theirs, "also-not"));
 	for (size_t side = 0; side < 2; side++)

@@ -104,24 +104,33 @@ kind_of_dest(const struct maelstrom_run *m, const char *dest)
 }
 
 static struct breach
-misaddressed(struct maelstrom_run *m, struct buffer *cause, const struct value *message, const char *field)
+misaddressed(
+    struct maelstrom_run *m, struct buffer *cause, const char *node, const struct value *message, const char *field)
 {
 	struct arena *arena = &m->run.history.arena;
 	const char *id = evidence_text(message, field);
-	const enum bad_address kind = strcmp(field, "src") == 0 ? BAD_SRC : kind_of_dest(m, id);
+	const bool is_unswapped = id[0] == 'c' && value_is_string(value_get(message, "dest"), node);
+	const enum bad_address kind = strcmp(field, "src") != 0 ? kind_of_dest(m, id)
+				      : is_unswapped            ? BAD_SELF
+								: BAD_SRC;
 	struct breach breach = bad_line_address(cause, kind == BAD_EARLY ? BAD_DEST : kind, id, strlen(id));
 
 	if (kind == BAD_EARLY) { /* a right node may do that, but it has been cut off all the same */
+		breach.kind = breach.rule;
+		breach.rule = "early";
 		breach.cause = arena_printf(arena, "wrote to %s before that had started: run the test again", id);
 		breach.warning = true;
+	} else if (kind == BAD_LATE && !history_has_clients(&m->run.history)) { /* the set-up has other time-outs */
+		breach.cause = arena_printf(arena, "wrote to %s, a client that Maelstrom had already closed", id);
 	}
+	breach.cuts_off = true;
 	breach.line = value_get(message, "body") != NULL ? json_of(arena, message) : "";
 	breach.length = strlen(breach.line);
 	return breach;
 }
 
 static struct breach
-breach_of(struct maelstrom_run *m, struct buffer *cause, const char *exception)
+breach_of(struct maelstrom_run *m, struct buffer *cause, const char *node, const char *exception)
 {
 	struct arena *arena = &m->run.history.arena;
 	struct value *message = value_collection(arena, VALUE_MAP);
@@ -133,12 +142,12 @@ breach_of(struct maelstrom_run *m, struct buffer *cause, const char *exception)
 	if ((rest = after(exception, "the following message via STDOUT:\n")) != NULL)
 		return malformed_message(arena, cause, printed_message(arena, rest));
 	if ((rest = after(exception, "Assert failed: Invalid source for message ")) != NULL)
-		return misaddressed(m, cause, printed_message(arena, rest), "src");
+		return misaddressed(m, cause, node, printed_message(arena, rest), "src");
 	if ((rest = after(exception, INVALID_DEST)) != NULL)
-		return misaddressed(m, cause, printed_message(arena, rest), "dest");
+		return misaddressed(m, cause, node, printed_message(arena, rest), "dest");
 	if ((rest = after(exception, "No such node in network: ")) != NULL) {
 		value_put_keyword(arena, message, "dest", printed_message(arena, rest));
-		return misaddressed(m, cause, message, "dest");
+		return misaddressed(m, cause, node, message, "dest");
 	}
 	other = bad_line_unreadable(cause, "", 0, "");
 	other.cause = arena_printf(
@@ -146,27 +155,112 @@ breach_of(struct maelstrom_run *m, struct buffer *cause, const char *exception)
 	return other;
 }
 
+/* An entry has the time of its earliest violation. */
+static void
+add_breach(struct maelstrom_run *m, const char *node, const struct breach *breach, int64_t time)
+{
+	struct protocol *protocol = &m->run.protocol;
+
+	protocol_add(protocol, node, breach);
+	for (struct protocol_entry *e = protocol->entries; e < protocol->entries + protocol->entry_count; e++)
+		if (strcmp(e->node, node) == 0 && strcmp(e->rule, breach->rule) == 0 &&
+		    (e->count == 1 || time < e->time))
+			e->time = time;
+}
+
 /* All clients are closed after the last operation. An answer that comes then does no harm. */
 void
 incidents_add_cutoffs(struct maelstrom_run *m)
 {
 	const struct history *history = &m->run.history;
-	struct protocol *protocol = &m->run.protocol;
 	struct buffer cause = {0};
 
 	for (const struct maelstrom_cutoff *c = m->log.cutoffs; c < m->log.cutoffs + m->log.cutoff_count; c++) {
 		const int64_t time = m->log.origin >= 0 && c->time >= m->log.origin ? c->time - m->log.origin : -1;
 		const bool is_over =
 		    history->count > 0 && !history->lacks_end && time > history->ops[history->count - 1].time;
-		const struct breach breach = breach_of(m, &cause, c->exception);
-		const size_t place = protocol->entry_count;
+		const struct breach breach = breach_of(m, &cause, c->node, c->exception);
 
 		if (!is_over || strcmp(breach.rule, "late-reply") != 0)
-			protocol_add(protocol, c->node, &breach);
-		if (place < protocol->entry_count)
-			protocol->entries[place].time = time;
+			add_breach(m, c->node, &breach, time);
 	}
 	buffer_free(&cause);
+}
+
+void
+incidents_add_unswapped(struct maelstrom_run *m)
+{
+	struct buffer cause = {0};
+
+	for (const struct client_thread *t = m->survey.threads; t < m->survey.threads + m->survey.thread_count; t++) {
+		const char *client = evidence_text(t->first_unswapped, "src");
+		struct breach breach = bad_line_address(&cause, BAD_SELF, client, strlen(client));
+
+		if (t->unswapped_count == 0)
+			continue;
+		breach.line = json_of(&m->run.history.arena, t->first_unswapped);
+		breach.length = strlen(breach.line);
+		for (size_t i = 0; i < t->unswapped_count; i++)
+			add_breach(m, t->server, &breach, t->unswapped_time - m->origin);
+	}
+	buffer_free(&cause);
+}
+
+/* ---- exceptions of clients --------------------------------------------------------------- */
+
+/* Returns the :data that history.edn would have for an exception, as far as its text tells. */
+static const struct value *
+data_of(struct arena *arena, const char *text)
+{
+	static const char received[] = "... but instead received";
+	struct value *data = value_collection(arena, VALUE_MAP);
+	const char *rest;
+
+	if ((rest = after(text, "throw+: ")) != NULL)
+		return printed_message(arena, rest);
+	if (after(text, CALL_TIMEOUT_TEXT) != NULL) {
+		value_put_keyword(arena, data, "type", value_keyword(arena, "maelstrom.client/timeout"));
+	} else if (after(text, "Malformed RPC response") != NULL && (rest = strstr(text, received)) != NULL) {
+		value_put_keyword(arena, data, "type", value_keyword(arena, "malformed-rpc-response"));
+		value_put_keyword(arena, data, "body", printed_message(arena, rest + strlen(received)));
+	}
+	return data;
+}
+
+static const char *
+first_sentence(struct arena *arena, const char *text)
+{
+	const char *next = after(text, ". ");
+
+	return next != NULL ? arena_copy(arena, text, (size_t)(next - text) - strlen(". ")) : first_line(arena, text);
+}
+
+/* A process ends with its exception, so only its last operation can have one. */
+void
+incidents_add_thrown(struct maelstrom_run *m)
+{
+	const struct value *thrown = m->log.thrown;
+	struct history *history = &m->run.history;
+	struct arena *arena = &history->arena;
+	struct number_map places = {0};
+
+	for (size_t i = 0; i < thrown->count; i += 2)
+		number_map_add(&places, (uint64_t)thrown->items[i]->integer, (int64_t)i + 1);
+	for (struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const struct value *text;
+		struct value *exception;
+		const char *message;
+
+		if (op->type != OP_INFO || op->exception != NULL || !number_map_has(&places, (uint64_t)op->process))
+			continue;
+		text = thrown->items[*number_map_add(&places, (uint64_t)op->process, 0)];
+		message = after(text->text, ": ") != NULL ? after(text->text, ": ") : text->text;
+		op->exception = exception = value_collection(arena, VALUE_MAP);
+		op->error = value_printf(arena, "indeterminate: %s", first_sentence(arena, message));
+		value_put_keyword(arena, exception, "cause", text);
+		value_put_keyword(arena, exception, "data", data_of(arena, text->text));
+	}
+	number_map_free(&places);
 }
 
 /* ---- crashes ----------------------------------------------------------------------------- */

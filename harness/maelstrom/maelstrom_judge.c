@@ -19,23 +19,42 @@ lenient_result(const struct protocol *protocol)
 	return protocol_result(&lenient);
 }
 
-static const struct value *
-with_violation(struct arena *arena, const struct value *result, const struct protocol_entry *entry)
+static bool
+is_alike(const struct protocol_entry *a, const struct protocol_entry *b)
 {
-	const char *what = arena_printf(arena, "%s %s", entry->node, entry->cause);
+	return strcmp(a->rule, b->rule) == 0 && strcmp(a->signature, b->signature) == 0 && a->warning == b->warning;
+}
 
+/* The first entry of a kind stands for those of the other nodes, too. */
+static const struct value *
+with_violation(
+    struct arena *arena, const struct value *result, const struct protocol *all, const struct protocol_entry *entry)
+{
+	const char *what = arena_printf(arena, "%s %s", entry->node, entry->cause), *others[PROTOCOL_ENTRIES_MAX];
+	size_t count = 0;
+
+	for (const struct protocol_entry *other = all->entries; other < all->entries + all->entry_count; other++) {
+		if (other < entry && is_alike(other, entry))
+			return result;
+		if (other > entry && is_alike(other, entry))
+			others[count++] = other->node;
+	}
 	if (strcmp(entry->rule, "stdout") == 0 && entry->line->length > 0)
 		what = arena_printf(
 		    arena, "%s printed a line that is no message: %s", entry->node, check_text(arena, entry->line));
 	else if (entry->line->length > 0)
 		what = arena_printf(arena, "%s (%s)", what, entry->line->text);
+	if (count > 0)
+		what = arena_printf(arena, "%s. %s broke this rule, too", what, words_list(arena, others, count));
 	if (entry->warning)
 		return check_warn(arena, result, what);
 	return check_beside_jepsen(arena, check_warn_overlooked(arena, result, NULL, what), result, what);
 }
 
-const struct value *
-maelstrom_run_complete(struct maelstrom_run *m, const struct value *results, bool strict)
+/* Adds what only the folder knows: the counts of messages, violations of the protocol, and time-outs without a cause.
+ */
+static const struct value *
+complete(struct maelstrom_run *m, const struct value *results, bool strict)
 {
 	struct check_options check = judge_options(&m->options.test);
 	const struct value *workload = value_get(results, "workload");
@@ -48,7 +67,7 @@ maelstrom_run_complete(struct maelstrom_run *m, const struct value *results, boo
 	if (m->survey.has_journal && m->survey.damage == NULL)
 		results = check_with(arena, results, "net", check_net(arena, &m->run.history, &check));
 	for (size_t i = 0; i < protocol->entry_count; i++)
-		workload = with_violation(arena, workload, &protocol->entries[i]);
+		workload = with_violation(arena, workload, protocol, &protocol->entries[i]);
 	silence = silence_warning(arena, &m->run.history, &check, m->options.test.cluster.nodes, &unanswered);
 	if (silence != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed && m->log.cutoff_count == 0)
 		workload = check_warn(arena, workload,
@@ -75,7 +94,7 @@ judge(struct maelstrom_run *m, bool strict)
 	results = check_with_workload(arena, results, result);
 	results = evasion_judge_errors(arena, results, history, workload, &check, false);
 	results = evasion_judge_finals(arena, results, history, workload, SIZE_MAX, strict);
-	return check_unfinished(arena, maelstrom_run_complete(m, results, strict), history);
+	return check_unfinished(arena, complete(m, results, strict), history);
 }
 
 void
@@ -83,9 +102,9 @@ maelstrom_run_judge(struct maelstrom_run *m)
 {
 	const struct value *workload;
 
-	m->ours = m->run.results = judge(m, false);
+	m->ours = m->run.results = judge(m, judging_is_strict(&m->options.test.check));
 	workload = value_get(m->ours, "workload");
-	if (!result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL)
+	if (!m->run.crashed && !result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL)
 		m->run.results = judge(m, true);
 	m->run.verdict = verdict_of(m->run.results);
 }

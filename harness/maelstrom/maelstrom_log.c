@@ -52,6 +52,15 @@ take_cutoff(struct maelstrom_log *log, struct arena *arena, struct entry *entry)
 }
 
 static void
+take_thrown(struct maelstrom_log *log, struct arena *arena, struct entry *entry)
+{
+	const char *text = further_lines(&entry->arena, entry), *stack = strstr(text, "\n\tat ");
+
+	value_put(arena, log->thrown, value_int(arena, strtoll(entry->text.bytes + strlen("Process "), NULL, 10)),
+	    value_string_n(arena, text, stack != NULL ? (size_t)(stack - text) : strlen(text)));
+}
+
+static void
 take_entry(struct maelstrom_log *log, struct arena *arena, struct entry *entry)
 {
 	if (log->command == NULL && says(entry, "jepsen.core", "Command line:"))
@@ -64,6 +73,8 @@ take_entry(struct maelstrom_log *log, struct arena *arena, struct entry *entry)
 		log->origin = time_of(entry);
 	else if (says(entry, "maelstrom.process", "Error!"))
 		take_cutoff(log, arena, entry);
+	else if (says(entry, "jepsen.generator.interpreter", "Process "))
+		take_thrown(log, arena, entry);
 	log->has_opened_journal |= says(entry, "maelstrom.net", "Starting Maelstrom network");
 	log->has_closed_journal |= says(entry, "maelstrom.net", "Shutting down Maelstrom network");
 	log->is_tearing_down |= says(entry, "maelstrom.db", "Tearing down");
@@ -118,7 +129,7 @@ struct maelstrom_log
 maelstrom_log_read(struct arena *arena, FILE *file)
 {
 	const bool is_json = file != NULL && ungetc(getc(file), file) == '{';
-	struct maelstrom_log log = {.origin = -1};
+	struct maelstrom_log log = {.origin = -1, .thrown = value_collection(arena, VALUE_MAP)};
 	struct entry entry = {0};
 	char *line = NULL;
 	size_t capacity = 0;

@@ -14,6 +14,8 @@ struct maelstrom_log {
 	const char *test;    /* the printed map of the test */
 	const char *crash;   /* the exception that has ended the test, with its stack */
 	int64_t origin;      /* time 0 of the history; -1: the set-up did not end */
+	struct value
+	    *thrown; /* a map from a process to the exception that has ended its operation, without the stack */
 	bool has_opened_journal, is_complete, is_tearing_down, has_closed_journal, is_analysed;
 
 	/* The exceptions after which Maelstrom has read nothing more from a node, up to the teardown. */

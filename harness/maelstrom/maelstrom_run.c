@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "common/toolkit/array.h"
+#include "harness/check/audit/audit.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
@@ -47,7 +48,8 @@ read_text(struct arena *arena, const char *folder, const char *name, size_t max)
 static bool
 is_maelstroms_log(const char *log)
 {
-	return strstr(log, "maelstrom.net$") != NULL || strstr(log, "at maelstrom.core") != NULL;
+	return strstr(log, "maelstrom.net$") != NULL || strstr(log, "] maelstrom.net: ") != NULL ||
+	       strstr(log, "at maelstrom.core") != NULL;
 }
 
 /* eddy has no :perf in its results, and other tests of Jepsen count no messages. */
@@ -101,23 +103,33 @@ read_log(struct maelstrom_run *m)
 		fclose(file);
 }
 
-static void
-read_results(struct maelstrom_run *m)
+const struct value *
+maelstrom_results_read(struct arena *arena, const char *folder, const char **why)
 {
-	struct arena *arena = &m->run.history.arena;
-	const char *path = find(arena, m->folder, "results.edn", S_IFREG), *at, *why = NULL;
+	const char *path = find(arena, folder, "results.edn", S_IFREG), *at, *error = NULL;
 	const struct value *results;
 	struct buffer text = {0}; /* Clojure prints a zero byte in a string as it is */
 
 	if (path != NULL)
 		file_read(&text, path, HISTORY_SIZE_MAX);
 	at = buffer_string(&text);
-	results = edn_read(arena, &at, at + text.length, &why);
-	if (results != NULL && results->type == VALUE_MAP)
-		m->theirs = results;
-	else if (text.length > 0)
-		add_warning(&m->run.history, "results.edn cannot be read: %s", why != NULL ? why : "it is no map");
+	results = edn_read(arena, &at, at + text.length, &error);
+	if (results != NULL && results->type != VALUE_MAP)
+		results = NULL;
+	if (results == NULL && text.length > 0 && why != NULL)
+		*why = error != NULL ? error : "it is no map";
 	buffer_free(&text);
+	return results;
+}
+
+static void
+read_results(struct maelstrom_run *m)
+{
+	const char *why = NULL;
+
+	m->theirs = maelstrom_results_read(&m->run.history.arena, m->folder, &why);
+	if (why != NULL)
+		add_warning(&m->run.history, "results.edn cannot be read: %s", why);
 }
 
 /* ---- the test ---------------------------------------------------------------------------- */
@@ -153,17 +165,21 @@ read_flags(struct maelstrom_run *m)
 static bool
 make_test(struct maelstrom_run *m, const struct workload *workload, struct buffer *error)
 {
+	struct history *history = &m->run.history;
+
 	if (!maelstrom_flags_parse(&m->flags, &m->options, error))
 		return false;
 	if (!m->has_flags) {
-		add_warning(
-		    &m->run.history, "the flags of the run are not known, since it has no jepsen.log with them");
+		add_warning(history, "the flags of the run are not known, since it has no jepsen.log with them");
 		if (workload == NULL && (workload = store_workload_of(m->folder)) == NULL)
-			workload = guess_workload(&m->run.history);
+			workload = guess_workload(history);
 		m->options.test.workload = workload;
 	}
 	m->options.test.as_maelstrom = true;
 	m->run.workload = m->options.test.workload;
+	if (history->lacks_finals && m->run.workload->checker.histories.needs_finals)
+		memcpy(history->ops, audit_mark_finals(&history->arena, history)->ops,
+		    history->count * sizeof(*history->ops));
 	return true;
 }
 
@@ -209,8 +225,21 @@ note_end(struct maelstrom_run *m)
 		history_break_off(history, crash_words(m));
 	else if (m->log.is_complete && m->log.is_tearing_down)
 		history->unfinished = HISTORY_UNFINISHED "its log ends before the results";
+	else if (m->log.test != NULL && !history_has_clients(history))
+		history_break_off(history, HISTORY_UNFINISHED "its log ends before the first operation");
 	else if (history->unfinished == NULL)
 		history_break_off(history, HISTORY_UNFINISHED "Maelstrom has stored no results");
+}
+
+static int
+by_time(const void *a, const void *b)
+{
+	const struct protocol_entry *x = a, *y = b;
+	const int by_node = strcmp(x->node, y->node);
+
+	return x->time != y->time ? (x->time > y->time) - (x->time < y->time)
+	       : by_node != 0     ? by_node
+				  : strcmp(x->kind, y->kind);
 }
 
 static void
@@ -223,17 +252,19 @@ join_messages(struct maelstrom_run *m)
 	if (m->has_flags)
 		played = playback_run(&m->run, &m->options.test, survey);
 	m->origin = played.origin;
+	incidents_add_unswapped(m);
+	qsort(m->run.protocol.entries, m->run.protocol.entry_count, sizeof(*m->run.protocol.entries), by_time);
 	if (survey->has_journal && survey->damage == NULL && m->theirs == NULL && m->log.has_opened_journal &&
 	    !m->log.has_closed_journal)
 		survey->damage = "Maelstrom has not closed it";
-	if (survey->damage == NULL && played.missing != NULL)
+	if (survey->has_journal && survey->damage == NULL && played.missing != NULL)
 		survey->damage =
 		    arena_printf(&history->arena, "it lacks messages of operation %" PRId64, played.missing->index);
 
 	if (survey->damage != NULL)
 		add_warning(history, NET_JOURNAL " is cut or damaged (%s), so any message may be missing from it",
 		    survey->damage);
-	else if (played.misfit != NULL)
+	else if (survey->has_journal && played.misfit != NULL)
 		add_warning(history,
 		    "operation %" PRId64 " does not fit its messages in " NET_JOURNAL
 		    ", so later answers were only judged by the history",
@@ -259,6 +290,9 @@ read_history(struct maelstrom_run *m, struct buffer *error)
 		if (m->log.crash != NULL && m->log.test == NULL) { /* the test has never begun */
 			error->length = 0;
 			buffer_printf(error, "%s: %s", m->folder, crash_words(m));
+		} else if (m->theirs != NULL) {
+			buffer_printf(
+			    error, ". The run itself was %s for Maelstrom", verdict_name(verdict_of(m->theirs)));
 		}
 		return false;
 	}
@@ -281,6 +315,7 @@ maelstrom_run_read(struct maelstrom_run *m, const char *folder, const struct wor
 		return false;
 	survey_read(&m->survey, folder);
 	m->run.net = m->survey.net;
+	incidents_add_thrown(m);
 	incidents_add_cutoffs(m);
 	incidents_add_crash(m);
 	note_end(m);

@@ -2,7 +2,7 @@
  * Reads a folder that the real Maelstrom has stored into the data that eddy's own runs have. It writes nothing, and
  * starts no program.
  *
- *	jepsen.log    -> flags, crash, unreadable lines       maelstrom_log.h, maelstrom_flags.h, incidents.c
+ *	jepsen.log    -> flags, exceptions, unreadable lines  maelstrom_log.h, maelstrom_flags.h, incidents.c
  *	net-journal   -> counts, answers, trace               fressian.h, net_journal.h, survey.h
  *	history.edn   -> operations with nodes and clients    playback.h
  *	results.edn   -> Maelstrom's own results              comparison.h
@@ -40,24 +40,31 @@ bool maelstrom_run_is_in(const char *folder);
 bool maelstrom_run_read(struct maelstrom_run *, const char *folder, const struct workload *, struct buffer *error);
 /* Reads only its log, its flags and Maelstrom's results. Call maelstrom_run_free() afterwards. */
 void maelstrom_run_open(struct maelstrom_run *, const char *folder);
+/*
+ * Returns the map in the results.edn of any run, in the arena, or NULL. If the file is there but has none, it sets
+ * `why`, unless that is NULL.
+ */
+const struct value *maelstrom_results_read(struct arena *, const char *folder, const char **why);
 /* Reads its messages into an empty trace. */
 void maelstrom_run_trace(struct maelstrom_run *, struct trace *);
 void maelstrom_run_free(struct maelstrom_run *);
 
 /* ---- maelstrom_judge.c ---- */
 
-/* Sets `ours`, and the run's results. These are the same, unless only --strict finds a failure: then they have that. */
-void maelstrom_run_judge(struct maelstrom_run *);
 /*
- * Adds what only the folder knows to results for its history: the counts of messages, the violations of the protocol,
- * and time-outs without a cause. As in Maelstrom, a violation changes no verdict, unless the check is `strict`.
+ * Sets `ours`, which is the verdict of every command. The run gets the same results, unless only eddy's own rules find
+ * a failure: then it gets that. As in Maelstrom, a violation of the protocol changes `ours` only if the test is strict.
  */
-const struct value *maelstrom_run_complete(struct maelstrom_run *, const struct value *results, bool strict);
+void maelstrom_run_judge(struct maelstrom_run *);
 
 /* ---- incidents.c, for maelstrom_run_read() ---- */
 
 /* Adds a violation of the protocol for each line after which Maelstrom has ignored a node. */
 void incidents_add_cutoffs(struct maelstrom_run *);
+/* Adds one for each reply in the journal that has the src and the dest of its request. It needs the `origin`. */
+void incidents_add_unswapped(struct maelstrom_run *);
+/* Gives the operations the exceptions that the log has for them, if they lack those. */
+void incidents_add_thrown(struct maelstrom_run *);
 /* Reads the ends of the nodes' logs, and sets the run's mishap or `late_reply` if they explain a crash. */
 void incidents_add_crash(struct maelstrom_run *);
 

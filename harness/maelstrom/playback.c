@@ -44,7 +44,7 @@ struct playback {
 	struct player *players;
 	const struct op **following; /* by the place of an invocation: the next one of its worker, or NULL */
 	int64_t *answered;           /* by the place of a completion: the time of its last event, or INT64_MIN */
-	int64_t earliest, latest;    /* the bounds of the origin */
+	int64_t origin;              /* the latest one that all operations allow; INT64_MAX: none tells */
 	struct playback_outcome outcome;
 };
 
@@ -101,8 +101,28 @@ is_same_json(struct arena *scratch, const char *a, const char *b)
 	return one != NULL && other != NULL && value_equal(one, other);
 }
 
-/* Gives the client all that its thread has received before its next request. It times out if none of that answers. */
+/*
+ * The exception of an operation quotes the error or the malformed reply that has caused it. Gives that to the client,
+ * unless it answers a later request of the operation.
+ */
 static void
+answer_from_exception(struct stage *stage, struct player *player, const struct op *completion)
+{
+	const struct value *body = evidence_field(value_get(completion->exception, "data"), "body");
+	const char *request = client_pending(player->client), *type, *error;
+
+	if (request == NULL || body->type != VALUE_MAP)
+		return;
+	type = evidence_text(json_read(&stage->scratch, &request, request + strlen(request), &error), "type");
+	stage->clients.protocol = stage->protocol;
+	if (value_is_string(value_get(body, "type"), "error") ||
+	    strstr(evidence_text(completion->exception, "cause"), arena_printf(&stage->scratch, "\"%s\"", type)) !=
+		NULL)
+		client_answer(player->client, body);
+}
+
+/* Gives the client all that its thread has received before its next request. Returns whether any of that answers. */
+static bool
 answer_request(struct stage *stage, struct player *player)
 {
 	for (const struct client_event *event; (event = next_event(player)) != NULL && !event->is_request;) {
@@ -111,9 +131,9 @@ answer_request(struct stage *stage, struct player *player)
 		stage->clients.protocol = player->has_doubts ? NULL : stage->protocol;
 		stage->clients.now = event->time;
 		if (client_deliver(player->client, event->node, event->body))
-			return;
+			return true;
 	}
-	client_time_out(player->client);
+	return false;
 }
 
 /* Returns whether the operation has made the thread's requests, and has succeeded just if the history says so. */
@@ -125,11 +145,16 @@ end_op(struct stage *stage, struct player *player, const struct op *completion)
 
 		player->is_astray =
 		    event == NULL || !event->is_request || !is_same_json(&stage->scratch, request, event->body);
-		if (!player->is_astray) {
-			player->next++;
-			answer_request(stage, player);
-		}
+		if (player->is_astray)
+			break;
+		player->next++;
+		if (answer_request(stage, player))
+			continue;
+		answer_from_exception(stage, player, completion);
+		if (!player->is_done)
+			client_time_out(player->client);
 	}
+	answer_from_exception(stage, player, completion);
 	return !player->is_astray && player->is_done &&
 	       (player->outcome.type == OP_OK) == (completion->type == OP_OK) &&
 	       strcmp(player->outcome.f, completion->f) == 0;
@@ -260,7 +285,7 @@ is_timed(const struct op *op)
 	return op->time >= 0 && op->time <= NET_JOURNAL_TIME_MAX / 2;
 }
 
-/* The events of an operation lie between its invocation and its completion, which bounds the origin. */
+/* A client sends its request right after the invocation. So the shortest gap between the two gives the origin. */
 static void
 play_completion(struct playback *p, struct stage *stage, struct op *op)
 {
@@ -281,8 +306,7 @@ play_completion(struct playback *p, struct stage *stage, struct op *op)
 	if (first == NULL || first == next_event(player) || !is_timed(invocation) || !is_timed(op))
 		return;
 	p->answered[op - p->history->ops] = player->thread->events[player->next - 1].time;
-	p->earliest = MAX(p->earliest, p->answered[op - p->history->ops] - op->time);
-	p->latest = MIN(p->latest, first->time - invocation->time);
+	p->origin = MIN(p->origin, first->time - invocation->time);
 }
 
 static void
@@ -343,9 +367,9 @@ find_origin(const struct playback *p, const struct survey *survey)
 {
 	const struct op *last = p->history->count > 0 ? &p->history->ops[p->history->count - 1] : NULL;
 
-	if (p->latest == INT64_MAX)
-		return survey->last_time - (last != NULL && is_timed(last) ? last->time : -1);
-	return p->earliest < p->latest ? p->earliest + (p->latest - p->earliest) / 2 : p->latest;
+	if (p->origin != INT64_MAX)
+		return p->origin;
+	return survey->last_time - (last != NULL && is_timed(last) ? last->time : -1);
 }
 
 /* A log has only whole milliseconds, so an operation may seem to end before its answer. */
@@ -382,21 +406,19 @@ name_clients(struct playback *p)
 struct playback_outcome
 playback_run(struct run *run, const struct test_options *test, const struct survey *survey)
 {
-	struct playback p = {.history = &run->history, .test = test, .earliest = INT64_MIN, .latest = INT64_MAX};
+	struct playback p = {.history = &run->history, .test = test, .origin = INT64_MAX};
 
 	p.players = arena_zero(&p.arena, (size_t)test->concurrency * sizeof(*p.players));
 	p.following = arena_zero(&p.arena, p.history->count * sizeof(const struct op *));
 	p.answered = arena_zero(&p.arena, p.history->count * sizeof(*p.answered));
 	name_nodes(&p);
-	if (survey->has_journal) {
-		assign_threads(&p, survey);
-		play_history(&p, &run->protocol);
-		drop_doubtful_notes(&p);
-		p.outcome.origin = find_origin(&p, survey);
-		if (p.history->lacks_fields)
-			refine_times(&p);
-		name_clients(&p);
-	}
+	assign_threads(&p, survey);
+	play_history(&p, &run->protocol);
+	drop_doubtful_notes(&p);
+	p.outcome.origin = find_origin(&p, survey);
+	if (p.history->lacks_fields)
+		refine_times(&p);
+	name_clients(&p);
 	arena_free(&p.arena);
 	return p.outcome;
 }

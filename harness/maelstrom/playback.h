@@ -3,7 +3,8 @@
  *
  * The workload's own client does each operation again, and gets the answers that the journal has. A thread of the
  * journal belongs to the worker whose operations make the same requests. So no code here knows a protocol, and the
- * client checks every answer as it does in one of eddy's runs.
+ * client checks every answer as it does in one of eddy's runs. If the journal lacks an answer, the operation's
+ * exception may still have it.
  */
 #ifndef PLAYBACK_H
 #define PLAYBACK_H

@@ -9,7 +9,6 @@
 
 #include "common/toolkit/array.h"
 #include "harness/value/digest.h"
-#include "net_journal.h"
 
 static bool
 involves_client(const struct net_event *event)
@@ -90,6 +89,33 @@ follow_message(struct survey *t, const struct net_event *event)
 	return is_same;
 }
 
+bool
+survey_is_unswapped(const struct survey *t, const struct net_event *event)
+{
+	const char *server = event->stripe < t->thread_count ? t->threads[event->stripe].server : NULL;
+
+	return event->is_send && server != NULL && value_is_string(event->dest, server) &&
+	       client_number_of(event->src) >= 0;
+}
+
+static void
+keep_for_server(struct survey *t, const struct net_event *event)
+{
+	struct client_thread *thread = &t->threads[event->stripe];
+	const struct value *owner = event->is_send ? event->src : event->dest;
+	struct value *message;
+
+	if (thread->server == NULL && client_number_of(owner) < 0)
+		thread->server = arena_printf(&t->arena, "%s", owner->text);
+	if (!survey_is_unswapped(t, event) || thread->unswapped_count++ > 0)
+		return;
+	thread->first_unswapped = message = value_collection(&t->arena, VALUE_MAP);
+	thread->unswapped_time = event->time;
+	value_put_keyword(&t->arena, message, "src", value_copy(&t->arena, event->src));
+	value_put_keyword(&t->arena, message, "dest", value_copy(&t->arena, event->dest));
+	value_put_keyword(&t->arena, message, "body", value_copy(&t->arena, event->body));
+}
+
 static void
 keep_for_client(struct survey *t, const struct net_event *event, bool is_doubtful, struct buffer *text)
 {
@@ -97,8 +123,7 @@ keep_for_client(struct survey *t, const struct net_event *event, bool is_doubtfu
 	const int client = client_number_of(event->is_send ? event->src : event->dest);
 	size_t node;
 
-	thread->is_of_server |= client < 0;
-	if (thread->is_of_server)
+	if (thread->server != NULL)
 		return;
 	node = add_endpoint(t, event->is_send ? event->dest : event->src);
 	text->length = 0;
@@ -125,6 +150,7 @@ survey_read(struct survey *t, const char *run)
 	t->threads = arena_zero(&t->arena, t->thread_count * sizeof(*t->threads));
 	for (const struct net_event *event; (event = net_journal_next(&journal)) != NULL;) {
 		count_event(t, event);
+		keep_for_server(t, event);
 		keep_for_client(t, event, !follow_message(t, event), &text);
 	}
 	if (journal.damage != NULL)

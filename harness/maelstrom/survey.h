@@ -7,6 +7,7 @@
 
 #include "harness/explain/trace.h"
 #include "harness/network/net.h"
+#include "net_journal.h"
 
 /* A request that a client has sent, or a message that it has received. */
 struct client_event {
@@ -22,7 +23,12 @@ struct client_event {
 struct client_thread {
 	struct client_event *events;
 	size_t count, capacity;
-	bool is_of_server; /* it sends for a node, which may pass a request on under the client's name */
+	const char *server; /* it sends for this node, which may pass a request on under the client's name; or NULL */
+
+	/* The messages that this node has sent to itself under the name of a client. */
+	const struct value *first_unswapped;
+	int64_t unswapped_time;
+	size_t unswapped_count;
 };
 
 struct survey_endpoint {
@@ -51,6 +57,8 @@ struct survey {
 void survey_read(struct survey *, const char *run);
 /* Returns an endpoint that occurs in the journal, or NULL. */
 const struct survey_endpoint *survey_endpoint(const struct survey *, const char *name);
+/* Returns whether a node sends to itself under the name of a client in this event. */
+bool survey_is_unswapped(const struct survey *, const struct net_event *);
 void survey_free(struct survey *);
 
 /*

@@ -10,8 +10,9 @@
 #include "common/toolkit/array.h"
 #include "harness/explain/finding.h"
 #include "harness/value/bisect.h"
-#include "net_journal.h"
 #include "survey.h"
+
+#define LEFT_OUT (-2) /* in place of the trace's id of a message */
 
 /* From when the nemesis began to cut, until it had healed everything. */
 struct partition_span {
@@ -106,6 +107,10 @@ take_event(struct tracing *t, const struct net_event *event)
 	int64_t *id = number_map_add(&t->ids, (uint64_t)event->message_id, -1);
 
 	begin_partitions(t, time);
+	if (survey_is_unswapped(t->survey, event)) /* it would pass for a request of that client */
+		*id = LEFT_OUT;
+	if (*id == LEFT_OUT)
+		return;
 	if (*id < 0)
 		*id = trace_add_message(t->trace, time, event->src, event->dest, event->body);
 	if (!event->is_send)

@@ -16,7 +16,7 @@
 
 /* ---- the parts of a message --------------------------------------------------- */
 
-enum part { PART_ID, PART_SRC, PART_DEST, PART_BODY, PART_OTHER };
+enum part { PART_ID, PART_SRC, PART_DEST, PART_BODY, PART_REPLY, PART_OTHER }; /* PART_REPLY is one of a body */
 
 static enum part
 part_named(const char *name, size_t length)
@@ -29,6 +29,8 @@ part_named(const char *name, size_t length)
 		return PART_DEST;
 	if (length == 4 && memcmp(name, "body", 4) == 0)
 		return PART_BODY;
+	if (length == 11 && memcmp(name, "in_reply_to", 11) == 0)
+		return PART_REPLY;
 	return PART_OTHER;
 }
 
@@ -101,8 +103,10 @@ static const char *
 judge(struct parsed_envelope *parsed, const struct span parts[PART_OTHER + 1])
 {
 	if (parts[PART_SRC].start == NULL && parts[PART_DEST].start == NULL && parts[PART_BODY].start == NULL)
-		return "it has no src, dest or body. A log line belongs on stderr, since stdout is for messages only";
-	if (parts[PART_OTHER].start != NULL)
+		return parts[PART_REPLY].start != NULL ? "it is only a body, and needs src, dest and body around it"
+						       : "it has no src, dest or body. If it is a body, it needs these "
+							 "around it. A log line belongs on stderr";
+	if (parts[PART_OTHER].start != NULL || parts[PART_REPLY].start != NULL)
 		return "a top-level key other than id, src, dest and body";
 	if (parts[PART_ID].start != NULL && !span_is_integer(parts[PART_ID]))
 		return "id is not an integer";

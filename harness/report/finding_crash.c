@@ -2,6 +2,7 @@
 #include "finding_crash.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <sys/stat.h>
 
 #include "common/runtime/host.h"
@@ -59,6 +60,24 @@ time_of_death(const struct run *run, const struct trace *trace)
 	return trace->message_count > 0 ? run->duration_ns : -1;
 }
 
+/* The end of a node would otherwise hide an earlier mistake. After a crash, Maelstrom lets the others run on. */
+static void
+add_first_violation(struct finding *finding, const struct run *run)
+{
+	const struct protocol_entry *own = protocol_first(&run->protocol, run->mishap.node);
+	const struct protocol_entry *first = own != NULL ? own : protocol_first(&run->protocol, NULL);
+	struct arena *arena = finding->arena;
+
+	if (first == NULL)
+		return;
+	finding->seen = words_join(arena, finding->seen, "\n",
+	    arena_printf(arena, SENTENCE("first-violation when node cause", "%s, %s %s%s."),
+		own != NULL ? SENTENCE("before-that", "Before that") : "Besides", first->node, first->cause,
+		first->count > 1 ? arena_printf(arena, " (%" PRIu64 " times)", first->count) : ""));
+	if (first->cuts_off && first->line->length > 0) /* no row has it */
+		finding_printf(finding, seen, "%s\nThe line was %s", finding->seen, first->line->text);
+}
+
 /* With threads, the one that ends the node may still be at work on an earlier message. */
 static void
 tell_death(struct finding *finding, const struct run *run)
@@ -91,6 +110,7 @@ tell_death(struct finding *finding, const struct run *run)
 		finding->seen = sentence(finding->arena, mishap->how, true);
 	if (kind == ENDING_EXITED && mishap->ending.number == 0)
 		finding->fact = "exit-0";
+	add_first_violation(finding, run);
 }
 
 static void
@@ -343,7 +363,8 @@ add_survived(struct finding *finding, const struct run *run, const struct cluste
 		finding->printed = found.lines;
 		finding_printf(finding, survived, "%s printed \"%s\"", node, found.gist);
 		finding->seen = words_join(arena, finding->seen, "\n",
-		    arena_printf(arena, "%s printed the %s below, and ran on.", node, what));
+		    arena_printf(arena, "%s printed the %s below%s.", node, what,
+			run->history.unfinished == NULL ? ", and ran on" : ""));
 	}
 }
 
@@ -352,4 +373,16 @@ finding_add_exception(struct finding *finding, const struct run *run, const stru
 {
 	add_survived(finding, run, cluster, "error", find_error);
 	add_survived(finding, run, cluster, "warning", traceback_find_warning);
+}
+
+void
+finding_add_last_lines(struct finding *finding, const struct run *run, const char *node)
+{
+	if (finding->printed != NULL || run->remarks.count == 0)
+		return;
+	finding->printed = traceback_find(finding->arena, log_of(finding->arena, &run->remarks, node)).lines;
+	if (finding->printed != NULL)
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(
+			finding->arena, SENTENCE("log-ends node", "The last lines of %s's log are below."), node));
 }

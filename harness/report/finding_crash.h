@@ -21,5 +21,7 @@ void finding_of_claim(struct finding *, const struct claims *);
  * warning, unless lines are there already.
  */
 void finding_add_exception(struct finding *, const struct run *, const struct cluster_options *);
+/* Adds the end of a node's log, without the lines that only log a message, unless lines are there already. */
+void finding_add_last_lines(struct finding *, const struct run *, const char *node);
 
 #endif

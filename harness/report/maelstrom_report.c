@@ -5,6 +5,7 @@
 #include "harness/explain/finding_run.h"
 #include "harness/run/workload/workload.h"
 #include "harness/screen/next_command.h"
+#include "harness/value/sentence.h"
 #include "page.h"
 #include "report.h"
 #include "scene.h"
@@ -54,7 +55,8 @@ tell_silence(struct finding *finding, const char *name)
 	const struct trace_message *got = first_after_silence(t->trace, node), *asked = first_unanswered(t, node);
 
 	finding->moment_count = 0;
-	finding_printf(finding, seen, "Maelstrom does not record when %s crashed.", name);
+	finding->seen = words_join(finding->arena, finding->seen, "\n",
+	    arena_printf(finding->arena, "Maelstrom does not record when %s crashed.", name));
 	if (got != NULL && transcript_entry(t, got)->row > 0) {
 		finding_message(finding, got);
 		finding_printf(finding, seen,
@@ -62,24 +64,52 @@ tell_silence(struct finding *finding, const char *name)
 		    words_article(finding->arena, *got->type != '\0' ? got->type : "message"),
 		    trace_name(t->trace, got->src), transcript_entry(t, got)->row);
 	}
-	if (asked != NULL && asked != got) {
+	if (asked != got)
 		finding_message(finding, asked);
-		finding_printf(finding, seen, "%s From row %zu on, no client got an answer from it.", finding->seen,
-		    transcript_entry(t, asked)->row);
-	}
+}
+
+/* Maelstrom names only one of the nodes that have not answered a request of the set-up. */
+static void
+add_other_silent(struct finding *finding, const struct mishap *mishap)
+{
+	const struct transcript *t = finding->transcript;
+	const char *others[NODES_MAX];
+	size_t count = 0;
+
+	for (const struct trace_message *m = t->trace->messages; m < t->trace->messages + t->trace->message_count; m++)
+		if (count < NODES_MAX && trace_is_client(t->trace, m->src) && transcript_entry(t, m)->reply == NULL &&
+		    strcmp(m->type, mishap->ending.request) == 0 && m->dest != trace_endpoint(t->trace, mishap->node))
+			others[count++] = trace_name(t->trace, m->dest);
+	if (count > 0 && trace_is_whole(t->trace))
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena, SENTENCE("others-silent nodes", "No answer came from %s either."),
+			words_list(finding->arena, others, count)));
 }
 
 static void
-find_crash(struct finding *finding, const struct run *run)
+find_crash(struct finding *finding, const struct run *run, const struct evidence *evidence)
 {
+	const struct mishap *mishap = &run->mishap;
+	struct finding proven = {.arena = finding->arena, .transcript = finding->transcript};
+
 	finding_of_crash(finding, run);
-	if (run->mishap.ending.kind == ENDING_EXITED || run->mishap.ending.kind == ENDING_SIGNALLED) {
-		tell_silence(finding, run->mishap.node);
-	} else if (run->mishap.remains.lines == 0) { /* it may have written a part of a line */
-		finding->seen = "Maelstrom got no message from it.";
-		finding->fact = "no-newline";
+	if (mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED) {
+		tell_silence(finding, mishap->node);
+	} else if (mishap->ending.kind == ENDING_NO_ANSWER) {
+		if (mishap->remains.lines == 0) { /* it may have written a part of a line */
+			finding->seen = "Maelstrom got no message from it.";
+			finding->fact = finding->fact != NULL ? "no-line" : NULL;
+		}
+		add_other_silent(finding, mishap);
 	}
+	if (result_is_failure(value_get(run->results, "workload")) && finding_of_run(&proven, evidence) &&
+	    (finding->seen == NULL || strstr(finding->seen, proven.title) == NULL))
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena, SENTENCE("also-invalid finding", "The run is invalid for this: %s."),
+			proven.title));
 }
+
+/* ---- runs that did not finish ------------------------------------------------------------ */
 
 /* Returns the request that a service's last reply answers, or NULL. The journal lacks the reply itself. */
 static const struct trace_message *
@@ -115,51 +145,110 @@ tell_late_reply(struct finding *finding, const struct value *reply)
 	    " ", finding->seen != NULL ? finding->seen : "");
 }
 
-bool
-maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m, const struct evidence *evidence)
+/* Returns whether no mistake of a node is known, so that the end of the run is all there is to tell. */
+static bool
+has_only_ended(const struct maelstrom_run *m)
 {
+	return m->run.history.unfinished != NULL && !m->run.crashed && m->run.verdict != VERDICT_INVALID &&
+	       protocol_first(&m->run.protocol, NULL) == NULL;
+}
+
+/* An operation that was still open at the end has no error. */
+static bool
+has_error(const struct op *op)
+{
+	return op->error != NULL;
+}
+
+static void
+tell_end(struct finding *finding, const struct maelstrom_run *m, const struct evidence *evidence)
+{
+	const struct cluster_options *cluster = &m->options.test.cluster;
+	const struct op *failed = evidence_first_failure(evidence, has_error);
+	const bool has_begun = history_has_clients(evidence->history);
+
+	if (m->late_reply == NULL && failed != NULL && !evidence_is_refusal(evidence, failed) &&
+	    finding_of_failed(finding, evidence, failed, SENTENCE("first-failure", "The first operation that failed")))
+		finding_printf(finding, seen, "%s%s.", finding->title, finding_cite(finding, failed));
+	finding_printf(finding, title, "There is no verdict, since %s", m->run.history.unfinished);
+	finding_add_exception(finding, &m->run, cluster);
+	if (finding->failed != NULL || (!has_begun && m->log.crash == NULL))
+		finding_add_last_lines(finding, &m->run, has_begun ? evidence_node(failed) : cluster->nodes[0]);
+	if (finding->seen == NULL && has_begun)
+		finding->seen = SENTENCE("no-mistake", "eddy finds no mistake in the operations up to then.");
+	if (m->late_reply != NULL)
+		tell_late_reply(finding, m->late_reply);
+}
+
+static struct evidence
+evidence_of(const struct maelstrom_run *m)
+{
+	return (struct evidence){
+	    .explainer = &m->run.workload->checker.explain,
+	    .history = &m->run.history,
+	    .results = m->run.results,
+	    .check = &m->options.test.check,
+	    .refusals = m->run.workload->liveness.answers,
+	};
+}
+
+bool
+maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m)
+{
+	const struct evidence evidence = evidence_of(m);
+	const struct protocol_entry *first = protocol_first(&m->run.protocol, NULL);
+
 	if (m->run.crashed) {
-		find_crash(finding, &m->run);
-		return true;
+		find_crash(finding, &m->run, &evidence);
+	} else if (has_only_ended(m)) {
+		tell_end(finding, m, &evidence);
+	} else if (m->run.verdict == VERDICT_UNKNOWN && m->run.history.unfinished != NULL && first != NULL
+		       ? finding_of_rule(finding, &evidence, first->rule, first->node)
+		       : finding_of_run(finding, &evidence)) {
+		finding_add_exception(finding, &m->run, &m->options.test.cluster);
 	}
-	if (m->run.history.unfinished != NULL && verdict_of(evidence->results) == VERDICT_UNKNOWN) {
-		finding_printf(finding, title, "There is no verdict, since %s", m->run.history.unfinished);
-		finding->seen = history_has_clients(evidence->history)
-				    ? "eddy finds no mistake in the operations up to then."
-				    : NULL;
-		if (m->late_reply != NULL)
-			tell_late_reply(finding, m->late_reply);
-	} else if (!finding_of_run(finding, evidence)) {
-		return false;
-	}
-	finding_add_exception(finding, &m->run, &m->options.test.cluster);
-	return true;
+	return finding->title != NULL;
 }
 
 /* ---- screens ----------------------------------------------------------------------------- */
+
+const char *
+maelstrom_report_own_verdict(const struct maelstrom_run *m)
+{
+	return m->run.verdict == VERDICT_INVALID && verdict_of(m->ours) != VERDICT_INVALID
+		   ? " by Maelstrom's rules, but invalid by eddy's"
+		   : "";
+}
 
 void
 maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *m)
 {
 	const struct history *history = &m->run.history;
 	struct arena arena = {0};
+	struct value *ignored = value_collection(&arena, VALUE_VECTOR);
 
 	for (size_t i = 0; i < evidence_length(history->warnings); i++)
 		screen_add(
 		    screen, SCREEN_CAVEAT, arena_printf(&arena, "Warning: %s.", history->warnings->items[i]->text));
-	if (history->unfinished != NULL && !m->run.crashed && m->run.verdict == VERDICT_INVALID)
+	if (history->unfinished != NULL && !m->run.crashed && !has_only_ended(m))
 		screen_add(screen, SCREEN_CAVEAT, arena_printf(&arena, "Warning: %s.", history->unfinished));
-	if (m->theirs != NULL && verdict_of(m->theirs) != m->run.verdict)
+	if (m->theirs != NULL && verdict_of(m->theirs) != verdict_of(m->ours))
 		screen_add(screen, SCREEN_CAVEAT,
-		    arena_printf(&arena, "The run is %s for Maelstrom, %s.", verdict_name(verdict_of(m->theirs)),
-			m->run.results != m->ours ? "whose checkers do not look for this"
-						  : "but not for eddy: see `eddy compare`"));
+		    arena_printf(&arena, "Warning: the run itself was %s for Maelstrom: see `eddy compare`.",
+			verdict_name(verdict_of(m->theirs))));
+	else if (m->theirs != NULL && verdict_of(m->theirs) != m->run.verdict)
+		screen_add(screen, SCREEN_CAVEAT,
+		    arena_printf(&arena, "The run is %s for Maelstrom, whose checkers do not look for this.",
+			verdict_name(verdict_of(m->theirs))));
 	for (size_t i = 0; i < m->run.protocol.entry_count; i++)
 		if (m->run.protocol.entries[i].cuts_off)
-			screen_add(screen, SCREEN_CAUSE,
-			    arena_printf(&arena,
-				"After a line that it could not take, Maelstrom ignored all messages of %s.",
-				m->run.protocol.entries[i].node));
+			value_push(&arena, ignored, value_string(&arena, m->run.protocol.entries[i].node));
+	if (ignored->count > 0)
+		screen_add(screen, SCREEN_CAUSE,
+		    arena_printf(&arena,
+			SENTENCE("ignored-nodes nodes",
+			    "After a line that it could not take, Maelstrom ignored all messages of %s."),
+			words_names(&arena, ignored)));
 	arena_free(&arena);
 }
 
@@ -200,13 +289,6 @@ void
 maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 {
 	const struct remarks untimed = {0}; /* the nodes' lines have no place in the diagram */
-	const struct evidence evidence = {
-	    .explainer = &m->run.workload->checker.explain,
-	    .history = &m->run.history,
-	    .results = m->run.results,
-	    .check = &m->options.test.check,
-	    .refusals = m->run.workload->liveness.answers,
-	};
 	const struct screen none = {0};
 	struct trace trace = {0};
 	struct screen screen = {0};
@@ -218,7 +300,7 @@ maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 	maelstrom_run_trace(m, &trace);
 	explanation_begin(&e, &m->run.history, &trace);
 	maelstrom_report_add_caveats(&screen, m);
-	if ((has_failed = maelstrom_report_find(&e.finding, m, &evidence))) {
+	if ((has_failed = maelstrom_report_find(&e.finding, m))) {
 		explanation_finish(&e);
 		screen_add_explanation(&screen, &e, NULL);
 	}

@@ -5,8 +5,13 @@
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/screen/screen.h"
 
-/* Finds the crash of a node, or else the failure in the evidence. Returns false if there is neither. */
-bool maelstrom_report_find(struct finding *, const struct maelstrom_run *, const struct evidence *);
+/*
+ * Finds the crash of a node in a judged run, or else its failure, or else why it did not finish. Returns false if
+ * there is none of these.
+ */
+bool maelstrom_report_find(struct finding *, const struct maelstrom_run *);
+/* Returns what follows the verdict in a headline. It is empty unless only eddy's own rules find a failure. */
+const char *maelstrom_report_own_verdict(const struct maelstrom_run *);
 /* Adds what could not be read of a judged run, and Maelstrom's verdict if it is another one. */
 void maelstrom_report_add_caveats(struct screen *, const struct maelstrom_run *);
 /* Adds the command that simulates a failed run, with the name of the program that it would start. */

@@ -69,7 +69,10 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		    arena_printf(arena, "%-*s  %-*s", widths.who, row->who, *rest != '\0' ? widths.what : 0, row->what);
 	line = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
 	    row->shown != NULL ? arena_printf(arena, "%zu", row->shown->number) : "",
-	    row->time_ns >= 0 ? words_time(arena, row->time_ns) : "set-up", words_join(arena, text, "  ", rest));
+	    row->time_ns >= 0 ? words_time(arena, row->time_ns)
+	    : row->is_untimed ? ""
+			      : "set-up",
+	    words_join(arena, text, "  ", rest));
 	for (char *tab = line; (tab = strchr(tab, '\t')) != NULL;)
 		*tab = ' ';
 	text = words_join(arena, line, "\t", place);

@@ -331,7 +331,8 @@ history_end_log(struct history_reader *reader)
 static bool
 take_message(struct history_reader *reader, const char *line, const char *end, int64_t time)
 {
-	reader->log.is_maelstrom |= said_by(line, end, "maelstrom.net", "Starting Maelstrom network") != NULL;
+	reader->log.is_maelstrom |= said_by(line, end, "maelstrom.net", "Starting Maelstrom network") != NULL ||
+				    said_by(line, end, "maelstrom.db", "Setting up") != NULL;
 	if (quotes_a_node(line, end))
 		return true;
 	take_command(reader, line, end);

@@ -1,5 +1,6 @@
 /* Finds the file of a history, and completes what old versions of Maelstrom left out of it. */
 #include <errno.h>
+#include <libgen.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -166,6 +167,19 @@ load(struct history *history, FILE *file, struct buffer *error)
 	return good;
 }
 
+static void
+name_history_beside(struct buffer *error, const char *path)
+{
+	struct buffer folder = {0}, name = {0};
+
+	buffer_append_string(&folder, path);
+	find_file(&name, dirname(folder.bytes));
+	if (access(buffer_string(&name), F_OK) == 0)
+		buffer_printf(error, ". That is in %s", buffer_string(&name));
+	buffer_free(&folder);
+	buffer_free(&name);
+}
+
 bool
 history_load(struct history *history, const char *path, struct buffer *error)
 {
@@ -185,6 +199,8 @@ history_load(struct history *history, const char *path, struct buffer *error)
 		    error, "%s: %s", standard ? "standard input" : buffer_string(&name), buffer_string(&reason));
 	else if (!standard)
 		find_answers(history, buffer_string(&name));
+	if (!standard && strcmp(buffer_string(&reason), HISTORY_IS_RESULT) == 0)
+		name_history_beside(error, buffer_string(&name));
 	buffer_free(&name);
 	buffer_free(&reason);
 	return good;

@@ -309,7 +309,9 @@ history_take(struct history_reader *reader, const struct value *map)
 	}
 	if (history_op_end(reader, &pending))
 		return true;
-	if (reader->error->length == 0)
+	if (reader->error->length == 0 && value_get(map, "valid?") != NULL)
+		buffer_append_string(reader->error, HISTORY_IS_RESULT);
+	else if (reader->error->length == 0)
 		history_refuse(reader, "an operation must have :type, :process and :f", map);
 	return false;
 }

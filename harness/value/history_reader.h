@@ -5,7 +5,8 @@
 #include "history.h"
 #include "value_pool.h"
 
-#define SECOND_NS 1000000000
+#define SECOND_NS         1000000000
+#define HISTORY_IS_RESULT "this is the result of a run, and not its history"
 
 /* Begin with history_reader_start(). */
 struct history_reader {

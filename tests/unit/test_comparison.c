@@ -112,10 +112,10 @@ changes_are_noticed(void **state)
 #define ONLY_0 "{:valid? false :anomaly-types (:G0) :anomalies {" G0 "}}"
 #define BOTH   "{:valid? false :anomaly-types (:G0 :G1c) :anomalies {" G0 G1C "}}"
 
-/* Elle has timed out, and says that the component has no cycle of that kind. */
-#define TIMED_OUT(kind, cycles)                                                                              \
-	"{:valid? false :anomaly-types (:G0 :G1c :cycle-search-timeout) :anomalies {" G0 ":G1c [" cycles "]" \
-	":cycle-search-timeout [{:does-not-contain (" kind ")}]}}"
+/* Elle has timed out, names cycles of one kind, and says that the component has none of the absent kind. */
+#define TIMED_OUT(kind, absent, cycles)                                                                           \
+	"{:valid? false :anomaly-types (:G0 " kind " :cycle-search-timeout) :anomalies {" G0 kind " [" cycles "]" \
+	":cycle-search-timeout [{:does-not-contain (" absent ")}]}}"
 
 static void
 kinds_are_told_apart(void **state)
@@ -134,9 +134,10 @@ kinds_are_told_apart(void **state)
 	    {"{:valid? true :anomaly-types () :anomalies nil}", ONLY_0, DIFFERENCE_REAL},
 	    {ONLY_0, BOTH, DIFFERENCE_UNDECIDED},
 	    {BOTH, ONLY_0, DIFFERENCE_REAL},
-	    {TIMED_OUT(":G1c", "{:cycle [2]}"), ONLY_0, DIFFERENCE_UNDECIDED},
-	    {TIMED_OUT(":G1c", "{:cycle [2]} {:cycle [3]}"), ONLY_0, DIFFERENCE_REAL},
-	    {TIMED_OUT(":G2", "{:cycle [2]}"), ONLY_0, DIFFERENCE_REAL},
+	    {TIMED_OUT(":G2-item", ":G2-item", "{:cycle [2]}"), ONLY_0, DIFFERENCE_UNDECIDED},
+	    {TIMED_OUT(":G2-item", ":G2-item", "{:cycle [2]} {:cycle [3]}"), ONLY_0, DIFFERENCE_REAL},
+	    {TIMED_OUT(":G2-item", ":G1c", "{:cycle [2]}"), ONLY_0, DIFFERENCE_REAL},
+	    {TIMED_OUT(":G0-realtime", "", "{:cycle [2]}"), ONLY_0, DIFFERENCE_UNDECIDED}, /* G0 implies it */
 	    {"{:valid? false :anomaly-types (:G0) :anomalies {" G0 G1C "}}", BOTH, DIFFERENCE_REAL},
 	    {"{:G0 [{:cycle [3]}]}", "{" G0 "}", DIFFERENCE_EXAMPLE},
 	};

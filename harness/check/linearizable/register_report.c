@@ -1,5 +1,6 @@
 /* The search's result as Knossos' maps, and as lines for people. */
 #include "register_report.h"
+#include "harness/value/sentence.h"
 
 #include <string.h>
 
@@ -388,6 +389,25 @@ say_before(const struct register_report *r, struct value *lines)
 		say_op(r, lines, found[count], "");
 }
 
+/* Digits look alike with and without quotes. */
+static void
+say_spelling(const struct register_report *r, struct value *lines)
+{
+	const struct value *found = value_get(show_op(r, r->search->at, true), "value");
+
+	for (size_t i = 0; found != NULL && i < r->search->now.count; i++) {
+		const struct value *held = state_value(r, register_state(r->search, i));
+
+		if (held->type == VALUE_INT && value_is_string(found, check_text(r->arena, held))) {
+			say(r, lines,
+			    "  " SENTENCE(
+				"register-as-string number", "the number %s was written, and came back as a string"),
+			    found->text);
+			return;
+		}
+	}
+}
+
 const struct value *
 register_explain(const struct register_report *r, const struct value *key)
 {
@@ -413,5 +433,6 @@ register_explain(const struct register_report *r, const struct value *key)
 		say(r, lines, "  by then the %s %s, in one of the orders that explain all before", r->object->held,
 		    check_text(r->arena, state_value(r, register_state(r->search, 0))));
 	say_op(r, lines, r->search->at, "  (does not fit)");
+	say_spelling(r, lines);
 	return lines;
 }

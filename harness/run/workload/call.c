@@ -6,6 +6,7 @@
  */
 #include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "harness/cluster/client.h"
@@ -281,6 +282,16 @@ call_writes(struct call *call, const struct value *key, const struct value *valu
 	written_add(client_written(call->client), key, value);
 }
 
+/* Returns whether a value is a string with the digits of a number that was written. */
+static bool
+spells_written(struct call *call, const struct value *key, const struct value *value)
+{
+	const char *error = "";
+	const int64_t number = value->type == VALUE_STRING ? strtonum(value->text, INT64_MIN, INT64_MAX, &error) : 0;
+
+	return error == NULL && written_has(client_written(call->client), key, value_int(call->arena, number));
+}
+
 void
 call_has_read(struct call *call, const struct value *reply, const struct value *key, const struct value *value)
 {
@@ -302,6 +313,10 @@ call_has_read(struct call *call, const struct value *reply, const struct value *
 			"answered a read of key %s with %s, but %s was never written to it"),
 		    call_text(call, key), text, text);
 	}
+	if (spells_written(call, key, value))
+		breach.cause = arena_printf(call->arena,
+		    SENTENCE("number-as-string before number", "%s: the number %s was, and came back as a string"),
+		    breach.cause, value->text);
 	client_report(call->client, call->dest, reply, breach);
 }
 

@@ -47,7 +47,7 @@ def write_journal(run, folder, workers):
     lines = map(json.loads, (run / "messages.jsonl").read_text().splitlines())
     stripes = {}
     for number, line in enumerate(line for line in lines if line["type"] in ("send", "recv")):
-        who = line["message"]["src" if line["type"] == "send" else "dest"]
+        who = line.get("by") or line["message"]["src" if line["type"] == "send" else "dest"]  # a test may add "by"
         thread = workers.get(who, who) if who.startswith("c") else (who, line["type"])
         append_event(stripes.setdefault(thread, bytearray()), number, line)
     folder.mkdir()

@@ -63,12 +63,14 @@ setup_fails() {
 	unwrapped "$eddy" why run
 }
 disguise broadcast-plain -w broadcast --node-count 2 --time-limit 1
-check 'no answer to init' says 0 'n1 did not answer init It sent init_ok without in_reply_to' \
+check 'no answer to init' says 2 'n1 did not answer init It sent init_ok without in_reply_to' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; s/in_reply_to/reply/'
-check 'a wrong answer to topology' says 0 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \
+check 'no node has answered' says 2 'n1 did not answer init .* <<others-silent nodes=n0>>' \
+	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; /init_ok/d'
+check 'a wrong answer to topology' says 2 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \
 	setup_fails 'Malformed RPC response.' '/"src":"n1"/s/"topology_ok"/&,"more":1/'
 check 'a simulation is proposed' has_line 'eddy sim run'
-check 'no node is to blame' says 0 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
+check 'no node is to blame' says 2 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
 check 'but none of a program that is missing' lacks 'eddy sim'
 
 mkdir unborn
@@ -100,7 +102,7 @@ for day, time, level, thread, logger, text in zip(*[iter(parts)] * 6):
     print(json.dumps({"@timestamp": f"{day}T{time.replace(',', '.')}Z", "message": message, "logger_name": logger,
                       "thread_name": thread, "stack_trace": stack}))
 END
-check '--logging-json' says 0 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
+check '--logging-json' says 2 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
 
 # page PATH: prints what `eddy serve` answers.
 page() {
@@ -146,10 +148,46 @@ check 'another failure' says 1 'seed 1 fails in another way .* None of 2 seeds f
 check 'the same failure is shrunk' says 1 'This is another run.* fails in the same way .* was shrunk' \
 	sim --seeds 5 "$runs/broadcast-lost" --node broken:broadcast-once
 
+check 'as in a sweep' has_line 'scenario scenario-broadcast-[0-9]+; again'
+check 'a swarm takes the program and the workload' says 1 'broadcast-once on the workload broadcast: INVALID' \
+	sim "$runs/broadcast-lost" --node broken:broadcast-once --swarm --minimise=false
+check 'but draws its own flags' lacks 'This is another run|--rate 10 '
+
 needs_tracing
 mkdir -p work/store/echo && cp "$runs/odd.py" work && cp -R "$runs/echo-crash" "$runs/echo-print" work/store/echo
 check 'a crash, with the program beside the store' says 255 \
 	'same way .crash:exited.* <<crash-while-handling>> an echo' sim work/store/echo/echo-crash
+cat >mistaken.py <<'END'
+#!/usr/bin/env python3
+import json, sys
+added = []
+for count, line in enumerate(sys.stdin):
+    request, mode = json.loads(line), sys.argv[1]
+    body = {"type": request["body"]["type"] + "_ok", "in_reply_to": request["body"]["msg_id"]}
+    reply = {"src": request["dest"], "dest": request["src"], "body": body}
+    if mode == "quotes" and body["type"] == "read_ok":
+        body["messages"] = added
+    added += [str(request["body"]["message"])] if "message" in request["body"] else []
+    if mode == "exits" and count == 4:
+        sys.exit(3)
+    if count == 0 or mode != "mute":
+        print(json.dumps(body if mode == "bare" and count > 0 else reply), flush=True)
+END
+chmod +x mistaken.py
+mistaken() { sim echo ./mistaken.py --node-count 1 --time-limit 12 --minimise=false "$@"; }
+check 'malformed replies before a crash' says 255 \
+	'<<crash-exited status=3>>.* <<first-violation when=<<before-that>> node=n0 cause=.*malformed.* .3 times.>>' mistaken -- exits
+check 'a body without its envelope' says 1 'only a body' mistaken -- bare
+check 'a number that comes back as a string' says 1 '<<number-as-string number=0>>' \
+	sim broadcast ./mistaken.py --node-count 1 --time-limit 5 --minimise=false -- quotes
+mistaken -q --as-maelstrom --store own -- mute >/dev/null
+rm -rf run && "$runs/disguise.py" own/latest run -w echo --node-count 1 --bin node
+check 'time-outs alone keep the times of the history' says 1 '> 1 0.000 s .* no reply in 5.0 s' unwrapped "$eddy" why run
+sed '/"type":"send".*"type":"echo"/{p; s/^{/{"by":"n0",/; s/"id":/&100/; s/"type":"echo"/"type":"echo_ok"/;}' \
+	own/latest/messages.jsonl >changed && mv changed own/latest/messages.jsonl
+rm -rf run && "$runs/disguise.py" own/latest run -w echo --node-count 1 --bin node
+check "a reply with its request's src and dest" says 1 'n0 sent a message to itself .* must swap' unwrapped "$eddy" why run
+check 'is no request' lacks ' -> n0 echo_ok'
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
 "$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
 check "why proposes it for eddy's own run" says 0 'sim real/echo/2[^ ]* .simulates .*echo-wrong' unwrapped "$eddy" why real/latest
