@@ -46,6 +46,7 @@
 #include "harness/search/sweep/sweep_journal.h"
 #include "harness/tla/tla_command.h"
 #include "harness/value/json_blocks.h"
+#include "memory.h"
 
 /* ---- commands --------------------------------------------------------------------------- */
 
@@ -126,9 +127,14 @@ run_command(enum command command, int argc, char *argv[])
 {
 	struct options options;
 	struct buffer text = {0};
+	char way[] = "--as-maelstrom", **words = memory_alloc(((size_t)argc + 1) * sizeof(*words));
+	const int first = command != COMMAND_CHECK && home_is_maelstrom() ? 0 : 1;
 	int status = EXIT_ARGUMENTS;
 
-	switch (options_parse(&options, command, argc - 1, argv + 1, &text)) {
+	/* The name `maelstrom` stands for that flag. So the commands that repeat the run have it, too. */
+	memcpy(words, argv, ((size_t)argc + 1) * sizeof(*words));
+	words[0] = way;
+	switch (options_parse(&options, command, argc - first, words + first, &text)) {
 	case PARSE_OK:
 		options.test.called_maelstrom = home_is_maelstrom() && !options.sweep;
 		if (options.test.quiet)
@@ -143,6 +149,7 @@ run_command(enum command command, int argc, char *argv[])
 		fprintf(stderr, "eddy: %s\n", buffer_string(&text));
 	}
 	options_free(&options);
+	free(words);
 	buffer_free(&text);
 	return status;
 }

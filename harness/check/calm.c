@@ -20,6 +20,7 @@ calm_begin(const struct check_options *options)
 	    .ignored = FAULT_BIT(FAULT_DUPLICATE),
 	    .lasting = options->is_never_calm ? CALM_FOREIGN : 0,
 	    .disturbed = options->is_never_calm,
+	    .harmless_ns = options->harmless_ns,
 	    .settle_ns = (int64_t)(seconds * (double)S_NS),
 	};
 }
@@ -71,6 +72,12 @@ calm_note(struct calm *calm, const struct op *op)
 	calm->lasting = ends ? calm->lasting & ~bit : calm->lasting | bit;
 	calm->disturbed = true;
 	calm->changed = op->time;
+}
+
+bool
+calm_is_untouched(const struct calm *calm, int64_t time)
+{
+	return !calm->disturbed || (time >= 0 && time < calm->harmless_ns);
 }
 
 bool

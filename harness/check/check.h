@@ -58,7 +58,7 @@ struct check_options {
 	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
 	int64_t max_txn_length;      /* of the run */
 	struct reading reading;      /* only for `eddy check` */
-	/* The run is a lab's, or a scenario without `inspect all`. Its result must not change, so no newer rule
+	/* The run is a lab's, or a scenario with `inspect none`. Its result must not change, so no newer rule
 	 * applies. */
 	bool keeps_result;
 	/* What a right wall clock showed at time 0 of the history, in nanoseconds since 1970; 0: it is not known. */
@@ -66,8 +66,9 @@ struct check_options {
 	/* Of the run, for checkers that allow nodes some time (calm.h). */
 	int64_t latency_ms, node_count;
 	double recovery_s;
-	bool is_never_calm; /* a scheduler has delayed or dropped messages at will, and the history does not show where
-			     */
+	bool is_never_calm;  /* a scheduler has delayed or dropped messages at will, and the history does not show where
+			      */
+	int64_t harmless_ns; /* no fault had an effect before this time, whatever the history lists */
 	const char *const *nodes;    /* the names of the node_count nodes; NULL: only the history is known */
 	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
 	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */

@@ -161,14 +161,15 @@ with_evasions(struct arena *arena, const struct value *results, const struct his
     const struct workload *workload, const struct test_options *test, const struct check_options *check)
 {
 	struct test_options own = *test;
-	struct judging judging = {.needs_finals = judging_is_strict(&test->check)};
+	bool forbids = false;
 
 	if (workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history))) {
 		own.workload = workload;
-		judging = judging_of(&own);
-		results = evasion_judge_errors(arena, results, history, workload, check, judging.forbids_evasion);
+		forbids = test_forbids_evasion(&own);
+		results = evasion_judge_errors(arena, results, history, workload, check, forbids);
 	}
-	return evasion_judge_finals(arena, results, history, workload, SIZE_MAX, judging.needs_finals);
+	return evasion_judge_finals(
+	    arena, results, history, workload, SIZE_MAX, forbids || judging_is_strict(&test->check));
 }
 
 static const struct value *

@@ -2,6 +2,8 @@
 #include "check_review.h"
 
 #include "harness/check/unfinished_run.h"
+#include "harness/run/judge/followers.h"
+#include "harness/run/judge/no_reply.h"
 
 /* ---- flags ------------------------------------------------------------------------------------ */
 
@@ -48,19 +50,28 @@ add_part(struct arena *arena, struct judgement *judgement, const char *name, con
 	    check_with(arena, check_with(arena, results, name, part), "valid?", verdict_value(verdict));
 }
 
+/* The run has judged what is no part of a history: other replies, late ones, and a control run for followers. */
 static void
-add_what_only_the_run_saw(
-    struct arena *arena, struct judgement *judgement, const struct options *user, const struct check_run *run)
+take_workload_of_run(struct arena *arena, struct judgement *judgement, const struct check_run *run)
+{
+	const struct value *stored = value_get(run->stored, "workload"),
+			   *own = value_get(judgement->results, "workload");
+
+	if (result_is_failure(own) || verdict_of(own) == verdict_of(stored) ||
+	    (value_get(stored, CHECK_OVERLOOKED) == NULL && value_get(stored, NO_REPLY_KEY) == NULL &&
+		value_get(stored, FOLLOWERS_KEY) == NULL))
+		return;
+	judgement->results = check_with(arena, check_with(arena, judgement->results, "workload", stored), "valid?",
+	    verdict_value(verdict_of(run->stored)));
+}
+
+static void
+add_what_only_the_run_saw(struct arena *arena, struct judgement *judgement, const struct check_run *run)
 {
 	static const char *const parts[] = {"protocol", "liveness", NULL};
-	const struct value *results = run->stored, *workload = value_get(results, "workload");
 
-	/* The rules of a workload may have judged replies that are no part of a history. */
-	if (result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL && !check_has_flags(user) &&
-	    !result_is_failure(value_get(judgement->results, "workload")))
-		add_part(arena, judgement, "workload", workload);
 	for (const char *const *name = parts; *name != NULL; name++) {
-		const struct value *part = value_get(results, *name);
+		const struct value *part = value_get(run->stored, *name);
 
 		if (part == NULL || verdict_of(part) != VERDICT_INVALID)
 			continue;
@@ -114,8 +125,10 @@ check_review(struct arena *arena, struct judgement *judgement, const struct opti
 	if (was_valid && !check_run_is_judged_whole(run) && run->history->unfinished == NULL && run->flags != NULL &&
 	    !check_has_flags(user))
 		spare_as_the_run_was(arena, judgement, run);
+	if (run->is_whole && !run->is_of_maelstrom && !check_has_flags(user))
+		take_workload_of_run(arena, judgement, run);
 	if (!was_valid && run->is_whole)
-		add_what_only_the_run_saw(arena, judgement, user, run);
+		add_what_only_the_run_saw(arena, judgement, run);
 	if (strcmp(verdict_name(verdict_of(judgement->results)), run->verdict) == 0)
 		return;
 	if (run->is_of_maelstrom)

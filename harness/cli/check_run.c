@@ -157,6 +157,7 @@ draw_swarm(struct shell_words *words)
 
 	if (drawn) {
 		swarm.options.swarm = false;
+		swarm.options.strict_given = true;
 		text.length = 0;
 		options_replay(&swarm.options, given.test.seed, &text);
 		drawn = split(words, buffer_string(&text));

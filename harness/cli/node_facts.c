@@ -10,8 +10,8 @@
 #include "harness/run/workload/registry.h"
 #include "node.h"
 
-#define PLAY_FLAGS                                                                                                   \
-	"--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 --strict " \
+#define PLAY_FLAGS                                                                                          \
+	"--node-count 5 --concurrency 2n --rate 1 --latency 100 --time-limit 120 --max-writes-per-key 200 " \
 	"--opening 1"
 
 void

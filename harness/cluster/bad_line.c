@@ -68,8 +68,9 @@ bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, si
 	    [BAD_DEST] = {"dest", "sent-a-message-whose-dest-is-not-there", "sent a message whose dest ",
 		" does not exist: no node, service or client has that name"},
 	    [BAD_SELF] = {"src", "speaks-as", "sent a message to itself with src ", ": a reply must swap src and dest"},
-	    [BAD_LATE] = {"late-reply", "answered-too-late",
-		"answered too late: ", " has timed out and is gone: answer within 4 s, or not at all"},
+	    [BAD_LATE] = {"late-reply", "answered-too-late", "answered too late: ",
+		" has timed out and is gone: a client waits 5 s for a reply (10 s for init), and that includes "
+		"the time in the queue, so answer well before or not at all"},
 	    [BAD_EARLY] = {"early", NULL, "wrote to ",
 		" before that node had started: on a slow machine Maelstrom would ignore the sender from then on "
 		"(--strict-start makes this an error)"},

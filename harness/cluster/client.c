@@ -12,6 +12,7 @@
 
 #include "client.h"
 #include "encode.h"
+#include "harness/os/zeroed_array.h"
 #include "memory.h"
 
 struct client {
@@ -22,7 +23,7 @@ struct client {
 
 	/* The request under way. */
 	bool waiting;
-	int64_t msg_id;
+	int64_t msg_id, sent;
 	uint64_t timeout;
 	struct arena *arena;
 	answer_fn *answer;
@@ -40,6 +41,7 @@ clients_free(struct clients *clients)
 	written_free(&clients->written);
 	value_pool_free(&clients->replies);
 	arena_free(&clients->scratch);
+	free(clients->overdue);
 }
 
 struct client *
@@ -142,10 +144,53 @@ finish(struct client *client, enum answer answer, const struct value *body)
 	client->answer(client->arg, answer, body);
 }
 
+const struct overdue *
+client_overdue(const struct client *client)
+{
+	return (size_t)client->number < client->all->overdue_length ? client->all->overdue[client->number] : NULL;
+}
+
+/* A message that is on its way to the client may be the reply, which clients_note_reply() has missed then. */
 static void
 timed_out(void *arg)
 {
-	finish(arg, ANSWER_TIMEOUT, NULL);
+	static const struct value unread = {.type = VALUE_MAP};
+	struct client *client = arg;
+	struct clients *all = client->all;
+	struct overdue *overdue = arena_alloc(client->arena, sizeof(*overdue));
+
+	ZEROED_ARRAY_EXTEND(all->overdue, all->overdue_length, client->number);
+	*overdue = (struct overdue){.msg_id = client->msg_id,
+	    .sent = client->sent,
+	    .replied = client_now(client),
+	    .reply = client->endpoint != NULL && endpoint_has_mail(client->endpoint) ? &unread : NULL,
+	    .earlier = all->overdue[client->number]};
+	all->overdue[client->number] = overdue;
+	finish(client, ANSWER_TIMEOUT, NULL);
+}
+
+void
+clients_note_reply(struct clients *all, const char *client, const char *body, size_t length)
+{
+	const size_t number = all->overdue_length > 0 ? strtoul(client + 1, NULL, 10) : 0;
+	struct overdue *overdue = number < all->overdue_length ? all->overdue[number] : NULL;
+	const struct value *reply, *in_reply_to;
+	struct arena arena = {0};
+	const char *error;
+
+	if (overdue == NULL || all->late == NULL)
+		return;
+	reply = json_read(&arena, &body, body + length, &error);
+	in_reply_to = value_get(reply, "in_reply_to");
+	if (in_reply_to != NULL && in_reply_to->type == VALUE_INT) {
+		while (overdue->msg_id > in_reply_to->integer && overdue->earlier != NULL)
+			overdue = overdue->earlier;
+		if (overdue->msg_id == in_reply_to->integer && overdue->reply == NULL) {
+			overdue->reply = value_copy(all->late, reply);
+			overdue->replied = loop_now(all->loop);
+		}
+	}
+	arena_free(&arena);
 }
 
 /* Returns a keyword that shares the text of a string. */
@@ -276,6 +321,7 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	assert(!client->waiting && body->type == VALUE_MAP);
 	client->waiting = true;
 	client->msg_id = ++client->next_msg_id;
+	client->sent = client_now(client);
 	client->arena = arena;
 	client->answer = answer;
 	client->arg = arg;

@@ -9,7 +9,7 @@
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
 #include "harness/value/arena.h"
-#include "harness/value/value.h"
+#include "harness/value/history.h"
 #include "harness/value/value_pool.h"
 #include "protocol.h"
 #include "rpc.h"
@@ -31,11 +31,16 @@ struct clients {
 	int next;                  /* the number of the next client: they are called c0, c1, ... */
 	struct written written;    /* the values that any client has asked nodes to write */
 	struct value_pool
-	    replies;          /* if you set its arena, all replies live there, and share what they have in common */
-	int64_t now;          /* without a loop, the owner sets the time */
-	struct arena scratch; /* then the last reply is read into this first */
+	    replies;              /* if you set its arena, all replies live there, and share what they have in common */
+	int64_t now;              /* without a loop, the owner sets the time */
+	struct arena scratch;     /* then the last reply is read into this first */
+	struct overdue **overdue; /* by the number of a client: its last request that has timed out, or NULL */
+	size_t overdue_length;
+	struct arena *late; /* keeps the late replies; NULL: nobody notes them */
 };
 void clients_free(struct clients *);
+/* Call it with each message that a node sends to a client, even to a closed one. It notes replies that are late. */
+void clients_note_reply(struct clients *, const char *client, const char *body, size_t length);
 
 /* Adds a new client to the network. */
 struct client *client_open(struct clients *);
@@ -45,6 +50,8 @@ struct client *client_open(struct clients *);
 void client_close(struct client *);
 const char *client_id(const struct client *);
 int client_number(const struct client *); /* 7 for c7 */
+/* Returns its last request that has timed out, or NULL. That lives in the arena of client_request(). */
+const struct overdue *client_overdue(const struct client *);
 /* Returns memory that belongs to the client. The first call allocates `size` zeroed bytes in the arena. */
 void *client_memory(struct client *, struct arena *, size_t size);
 /* Returns the time on the loop's clock. */

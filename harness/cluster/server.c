@@ -372,6 +372,8 @@ server_output(struct server *server, const char *line, size_t length)
 	}
 	if (!check_source(server, line, length))
 		return;
+	if (server->events.reply != NULL && is_client(parsed->dest.bytes))
+		server->events.reply(server->events.arg, parsed->dest.bytes, parsed->body, parsed->length);
 	switch (net_send(server->net, parsed->src.bytes, parsed->dest.bytes, parsed->body, parsed->length)) {
 	case NET_OK:
 		return;
@@ -385,9 +387,7 @@ server_output(struct server *server, const char *line, size_t length)
 		refuse_address(server, line, length, BAD_DEST);
 		return;
 	case NET_CLOSED_CLIENT:
-		if (server->events.late != NULL)
-			server->events.late(server->events.arg, server, parsed->dest.bytes);
-		else if (!server->may_be_late)
+		if (server->events.late == NULL || !server->events.late(server->events.arg))
 			refuse_address(server, line, length, BAD_LATE);
 		return;
 	case NET_FLOODED:
@@ -575,12 +575,6 @@ server_fire_timer(struct server *server)
 	}
 	server_leave(server);
 	return fired > 0 ? skipped : -1;
-}
-
-void
-server_excuse_late_replies(struct server *server)
-{
-	server->may_be_late = true;
 }
 
 void

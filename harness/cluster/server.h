@@ -41,9 +41,6 @@ enum race_points { RACES_NONE, RACES_CALLS, RACES_LOCKS };
 #define WRITEBACK_S     30
 #define WRITEBACK_NEVER 0
 
-/* Values of --disk-model. The second one only keeps the results of older scenarios. */
-enum disk_model { DISK_ORDERED, DISK_LEGACY };
-
 /* Values of --machine-model. The second one, without TMPDIR and dozing, only keeps the results of older scenarios. */
 enum machine_model { MACHINE_STANDARD, MACHINE_LEGACY };
 
@@ -72,7 +69,6 @@ struct node_options {
 	bool power_fails;              /* they may lose what was not synced, when it is killed */
 	int64_t writeback_s;           /* but no change that is so old; or WRITEBACK_NEVER */
 	bool crashes;                  /* the run has the fault kill or disk, and the program is traced */
-	enum disk_model disk_model;
 	enum machine_model machine_model;
 	enum race_points races;
 	int64_t processors;  /* that a traced program is told of; see server_processors() */
@@ -129,11 +125,10 @@ struct server_events {
 	 */
 	void (*died)(void *arg, struct server *, const char *how);
 	void *arg;
-	/*
-	 * The node answered a client that has been closed in the meantime. Set it where faults may stall nodes. NULL:
-	 * such an answer is a violation.
-	 */
-	void (*late)(void *arg, struct server *, const char *client);
+	/* The node sends a client this body, which is JSON. May be NULL. */
+	void (*reply)(void *arg, const char *client, const char *body, size_t length);
+	/* That client has been closed in the meantime. Returns whether a fault excuses the node. NULL: none does. */
+	bool (*late)(void *arg);
 	/* A simulated node ended because its disk failed, which a fault made it do; treat it as killed. May be NULL. */
 	loop_fn *disk_failed;
 	void *disk_arg;
@@ -237,8 +232,6 @@ void server_disturb_clocks(struct server *, int64_t jump_ms, int64_t drift_ppm);
 #define SERVER_FIRST_SKIP_NS (3600 * S_NS)
 #define SERVER_SKIPS_MAX     100000 /* timers in one call */
 int64_t server_fire_timer(struct server *);
-/* From now on a reply to a client that has given up is no violation, even without events.late(). */
-void server_excuse_late_replies(struct server *);
 /* Notes an event that is no message in the digest of the network's state: see endpoint_note(). */
 void server_note(struct server *, uint64_t);
 /* Traced programs only: returns whether the node has ever had several threads. */

@@ -86,11 +86,10 @@ struct server {
 	struct net_trigger trigger;    /* of its latest turn */
 	int64_t turn_ns;               /* the time of that turn, on its monotonic clock */
 	bool log_stderr;
-	bool cut_off;     /* by server_cut_off() */
-	bool may_be_late; /* by server_excuse_late_replies() */
-	bool threaded;    /* a traced program has run several threads */
-	bool died;        /* events.died() has been called */
-	int entered;      /* calls of server_enter() without their server_leave() */
+	bool cut_off;  /* by server_cut_off() */
+	bool threaded; /* a traced program has run several threads */
+	bool died;     /* events.died() has been called */
+	int entered;   /* calls of server_enter() without their server_leave() */
 };
 
 /* Returns whether it has printed at most init_ok, and fewer lines than it has got: its answers may be in a buffer. */

@@ -198,14 +198,6 @@ set_timer(int64_t tick_ms)
 
 /* ---- the end of the process -------------------------------------------------------------- */
 
-static void (*before_crash)(void);
-
-void
-watchdog_before_crash(void (*handler)(void))
-{
-	before_crash = handler;
-}
-
 /*
  * The signal is raised again for its default action, which follows when the handler has returned. SA_RESETHAND would
  * not do: macOS ignores it for SIGILL and SIGTRAP.
@@ -213,8 +205,6 @@ watchdog_before_crash(void (*handler)(void))
 static void
 on_crash(int number)
 {
-	if (before_crash != NULL && !(number == SIGABRT && now.node != NULL && now.contradicted))
-		before_crash();
 	if (watched != NULL && number == SIGABRT && now.node != NULL && now.contradicted)
 		tell(" broke the invariant above", 0);
 	else if (watched != NULL)

@@ -31,8 +31,6 @@ enum watchdog_finding { WATCHDOG_NOTHING, WATCHDOG_NEVER_RETURNS, WATCHDOG_TIME_
  * if a node is to blame, which is of use in memory that is shared with a parent process.
  */
 void watchdog_report_to(volatile enum watchdog_finding *finding);
-/* Calls this first at a fatal signal, also after watchdog_end(). It must be safe in a signal handler. */
-void watchdog_before_crash(void (*handler)(void));
 
 /*
  * Starts to watch. Eddy exits with status 255 when the loop's time has not changed for `limit_ms` of processor time, or

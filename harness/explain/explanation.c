@@ -67,6 +67,7 @@ explanation_finish(struct explanation *e)
 		e->rows = arena_alloc(&e->arena, 0);
 		return;
 	}
+	finding_add_misdirected(&e->finding, &e->transcript);
 	finding_add_silent_nodes(&e->finding, &e->transcript);
 	e->trail = trail_follow(&e->transcript, &e->finding);
 	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, e->is_whole);

@@ -59,6 +59,8 @@ bool finding_of_unanswered_set_up(struct finding *, const char *node, const char
  * fault excuses it, or its node may merely be slow. A checker's finding about what nodes have answered stays.
  */
 void finding_prefer_unanswered(struct finding *, const struct evidence *);
+/* Adds a sentence and a witness if an operation has failed, and a reply on its way went to the wrong address. */
+void finding_add_misdirected(struct finding *, const struct transcript *);
 /* Adds what a replay has seen: the name of the request's handler, and the place of its node_defer(). "": unknown. */
 void finding_name_handler(struct finding *, const char *handler, const char *deferral);
 

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "finding_run.h"
-#include "harness/check/silence.h"
+#include "harness/explain/silence.h"
 #include "harness/value/op_error.h"
 #include "harness/value/sentence.h"
 #include "transcript.h"

@@ -185,6 +185,44 @@ finding_name_handler(struct finding *finding, const char *handler, const char *d
 		    runtime_words(finding, handler, deferral), at + strlen(old));
 }
 
+/* ---- a reply to the wrong address ------------------------------------------------------ */
+
+/* Returns whether a message has the id of the request that caused it, but goes elsewhere and answers nothing there. */
+static bool
+is_misdirected(const struct transcript *t, const struct trace_message *m)
+{
+	const struct trace_message *asked = trace_cause(t->trace, m);
+	const struct value *in_reply_to = value_get(m->body, "in_reply_to");
+
+	return asked != NULL && in_reply_to != NULL && m->dest != asked->src &&
+	       value_equal(in_reply_to, evidence_field(asked->body, "msg_id")) &&
+	       transcript_entry(t, asked)->reply == NULL && transcript_entry(t, m)->request == NULL;
+}
+
+void
+finding_add_misdirected(struct finding *finding, const struct transcript *t)
+{
+	const struct trace *trace = t->trace;
+	const struct op *op = finding->unanswered.way != UNANSWERED_NOT ? finding->ops[0] : finding->failed;
+	const struct trace_message *request = op != NULL ? t->rows[transcript_row_of(t, op)].message : NULL;
+
+	for (const struct trace_message *m = request;
+	     m != NULL && m < trace->messages + trace->message_count && m->sent_ns <= op->time; m++) {
+		const struct trace_message *asked = trace_cause(trace, m);
+
+		if (!is_misdirected(t, m) || !descends_from(t, asked, request))
+			continue;
+		finding_message(finding, m);
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena,
+			SENTENCE("misdirected-reply node asker request receiver row",
+			    "%s sent its reply for %s (row %zu) to %s (row %zu)."),
+			trace_name(trace, m->src), trace_name(trace, asked->src), transcript_entry(t, asked)->row,
+			trace_name(trace, m->dest), transcript_entry(t, m)->row));
+		return;
+	}
+}
+
 /* ---- in place of a consequence --------------------------------------------------------- */
 
 static bool

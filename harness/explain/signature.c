@@ -135,17 +135,21 @@ add_lost(struct signature *signature, const struct value *lost)
 		add_extent(signature, "lost", reads[i]);
 }
 
+/* Jepsen overlooks a value that is only left behind. That has a word of its own, so a loss does not shrink to it. */
 void
 signature_of_set(struct signature *signature)
 {
 	const struct value *lost = signature_errors(signature, "lost");
+	const struct value *behind = signature_errors(signature, "eddy/left-behind");
 
-	if (lost == NULL)
-		lost = signature_errors(signature, "eddy/left-behind");
-	if (lost != NULL)
+	if (lost != NULL) {
 		add_lost(signature, lost);
-	else if (signature_errors(signature, "eddy/duplicated") != NULL)
+	} else if (behind != NULL) {
+		add_lost(signature, behind);
+		signature_add(signature, "left-behind");
+	} else if (signature_errors(signature, "eddy/duplicated") != NULL) {
 		signature_add(signature, "duplicated");
+	}
 }
 
 /* ---- counters: impossible sums ------------------------------------------------------- */

@@ -46,6 +46,8 @@ unanswered_way_of(const struct op *op)
 {
 	if (!evidence_has_failed(op))
 		return UNANSWERED_NOT;
+	if (op->overdue != NULL && op->overdue->reply != NULL)
+		return unanswered_way_of_body(op->overdue->reply);
 	if (evidence_timed_out(op))
 		return UNANSWERED_TIMED_OUT;
 	if (op_error_is(op, "timeout"))

@@ -1,6 +1,7 @@
 /*
  * Requests of clients that a node has never answered. The client's time-out is no answer, and neither is the error that
- * our runtime sends at a request's deadline. An error whose code the program has chosen is one.
+ * our runtime sends at a request's deadline. An error whose code the program has chosen is one, and so is a reply
+ * that came after the time-out.
  */
 #ifndef UNANSWERED_H
 #define UNANSWERED_H

@@ -1,6 +1,6 @@
 /* Judges a run of Maelstrom as `eddy test --as-maelstrom` would, but without asking the nodes anything more. */
-#include "harness/check/silence.h"
 #include "harness/check/unfinished_run.h"
+#include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/run/judge/evasion.h"
 #include "harness/run/judge/judge.h"

@@ -176,6 +176,7 @@ make_test(struct maelstrom_run *m, const struct workload *workload, struct buffe
 		m->options.test.workload = workload;
 	}
 	m->options.test.as_maelstrom = true;
+	m->options.test.check.strict = false;
 	m->run.workload = m->options.test.workload;
 	if (history->lacks_finals && m->run.workload->checker.histories.needs_finals)
 		memcpy(history->ops, audit_mark_finals(&history->arena, history)->ops,

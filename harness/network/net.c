@@ -81,6 +81,8 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 {
 	const struct envelope envelope = packet_envelope(packet, dest);
 
+	if (what == HAPPENS_DROP && net->stats.dropped == 0)
+		net->stats.first_drop_ns = now;
 	count(&net->stats, what, packet->between_servers, envelope.length);
 	net->stats.to_services += what == HAPPENS_SEND && packet->between_servers && !dest->is_node;
 	if (what != HAPPENS_SEND && loop_is_traced(net->loop))
@@ -288,6 +290,12 @@ endpoint_resume(struct endpoint *dest)
 	dest->paused = false;
 	if (idle && dest->event == 0)
 		schedule(dest);
+}
+
+bool
+endpoint_has_mail(const struct endpoint *endpoint)
+{
+	return endpoint->bytes > 0;
 }
 
 void

@@ -78,6 +78,7 @@ struct net_count {
 struct net_stats {
 	struct net_count all, clients, servers; /* clients: messages to or from a client */
 	uint64_t dropped;                       /* by partitions and other faults */
+	int64_t first_drop_ns;                  /* when the first of them was, on the loop's clock */
 	uint64_t duplicated;                    /* copies made by faults; they count as received, but not as sent */
 	uint64_t untrue;                        /* made up for liars; they count as sent */
 	uint64_t to_services;                   /* of those that were sent */
@@ -126,6 +127,8 @@ bool net_has_node(const struct net *, const char *id);
 void endpoint_resume(struct endpoint *);
 /* Stops delivery until endpoint_resume(). Messages wait meanwhile, and do not count as received yet. */
 void endpoint_pause(struct endpoint *);
+/* Returns whether a message is on its way to the endpoint. */
+bool endpoint_has_mail(const struct endpoint *);
 /*
  * Drops all messages that were already due but still wait for this receiver, as when a process dies
  * with unread input. The message log calls what arrives later dropped, too, until endpoint_revive(). A receiver that

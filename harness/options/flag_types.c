@@ -646,14 +646,15 @@ write_writeback(const struct options *o, const struct flag *flag, struct buffer 
 
 const struct flag_type flag_writeback = {.parse = parse_writeback, .write = write_writeback};
 
+/* Its default depends on --as-maelstrom. */
 static void
-write_disk_model(const struct options *o, const struct flag *flag, struct buffer *line)
+write_strict(const struct options *o, const struct flag *flag, struct buffer *line)
 {
-	if (test_has_crashes(&o->test))
-		write_choice(o, flag, line);
+	if (o->strict_given || o->test.check.strict == o->test.as_maelstrom)
+		buffer_printf(line, " --%s%s", flag->name, o->test.check.strict ? "" : "=false");
 }
 
-const struct flag_type flag_disk_model = {.parse = parse_choice, .write = write_disk_model};
+const struct flag_type flag_strict = {.parse = parse_switch, .write = write_strict};
 
 static void
 write_machine_model(const struct options *o, const struct flag *flag, struct buffer *line)
@@ -686,15 +687,6 @@ write_processors(const struct options *o, const struct flag *flag, struct buffer
 }
 
 const struct flag_type flag_processors = {.parse = parse_processors, .write = write_processors};
-
-static void
-write_linking(const struct options *o, const struct flag *flag, struct buffer *line)
-{
-	if (o->test.cluster.node.simulator == NULL && o->in_c != NULL)
-		write_choice(o, flag, line);
-}
-
-const struct flag_type flag_linking = {.parse = parse_choice, .write = write_linking};
 
 static bool
 parse_date(struct parsing *p, const struct flag *flag, const char *value)

@@ -15,9 +15,7 @@
 static const char *const topologies[] = {"line", "grid", "tree2", "tree3", "tree4", "total"};
 static const char *const latency_dists[] = {"constant", "uniform", "exponential"};
 static const char *const race_points[] = {"none", "calls", "locks"};
-static const char *const disk_models[] = {"ordered", "legacy"};
 static const char *const machine_models[] = {"standard", "legacy"};
-static const char *const linkings[] = {"safe", "legacy"};
 
 const struct flag flags[] = {
     /* What is tested. */
@@ -50,10 +48,6 @@ const struct flag flags[] = {
     {"as-linked", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.as_linked),
 	.needs = NEEDS_PROCESS, .is_for_bin = true,
 	.help = "with --checked and --cooperative: repeat the run that the node has when it is linked in"},
-    {"linking", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_linking, .metavar = "RULE", .offset = AT(linking),
-	.given = AT(linking_given), CHOICES(linkings), .initial = "safe", .otherwise = "legacy in a scenario",
-	.help = "when the nodes of your C files share one process: safe (if that changes nothing), or legacy (repeats "
-		"the runs of earlier releases)"},
     {"node-files", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_text, .metavar = "FOLDER",
 	.offset = AT(test.cluster.node.node_files), .otherwise = "empty", .is_for_bin = true,
 	.help = "the directory of each node that `eddy sim` traces starts as a copy of this folder"},
@@ -67,29 +61,22 @@ const struct flag flags[] = {
 	.help = "look for races in the program of --bin, by switching its threads at random: none, calls (at system "
 		"calls) or locks (also at locks)"},
     {"processors", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_processors, .metavar = "N",
-	.offset = AT(test.cluster.node.processors), .given = AT(processors_given), .min = 1, .max = PROCESSORS_MAX,
-	.initial = TEXT_OF(PROCESSORS_DEFAULT), .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER,
-	.is_for_bin = true,
+	.offset = AT(test.cluster.node.processors), .min = 1, .max = PROCESSORS_MAX,
+	.initial = TEXT_OF(PROCESSORS_DEFAULT), .needs = NEEDS_TRACER, .is_for_bin = true,
 	.help = "the number of processors that the program of --bin sees, or legacy (repeats the runs of earlier "
 		"releases)"},
     {"machine-model", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_machine_model, .metavar = "MODEL",
-	.offset = AT(test.cluster.node.machine_model), .given = AT(machine_model_given), CHOICES(machine_models),
-	.initial = "standard", .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER, .is_for_bin = true,
+	.offset = AT(test.cluster.node.machine_model), CHOICES(machine_models), .initial = "standard",
+	.needs = NEEDS_TRACER, .is_for_bin = true,
 	.help = "the computer that the program of --bin sees: standard (each node has its own TMPDIR), or legacy "
 		"(repeats the runs of earlier releases)"},
     {"keep-unsynced", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.node.keep_unsynced),
 	.needs = NEEDS_TRACER, .is_for_bin = true,
 	.help = "the fault `disk` keeps writes that were not synced; shows whether a failure depends on their loss"},
     {"writeback", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_writeback, .metavar = "SECONDS",
-	.offset = AT(test.cluster.node.writeback_s), .given = AT(writeback_given), .min = 1, .max = 86400,
-	.initial = TEXT_OF(WRITEBACK_S), .otherwise = "never in a scenario",
+	.offset = AT(test.cluster.node.writeback_s), .min = 1, .max = 86400, .initial = TEXT_OF(WRITEBACK_S),
 	.needs = NEEDS_TRACER | NEEDS_POWER_FAILURES, .is_for_bin = true,
 	.help = "the fault `disk` loses no write that is so old; with `never`, only a sync saves it"},
-    {"disk-model", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_disk_model, .metavar = "MODEL",
-	.offset = AT(test.cluster.node.disk_model), .given = AT(disk_model_given), CHOICES(disk_models),
-	.initial = "ordered", .otherwise = "legacy in a scenario", .needs = NEEDS_TRACER, .is_for_bin = true,
-	.help = "what kills and power failures do to files: ordered (like ext4), or legacy (repeats the runs of "
-		"earlier releases)"},
     {"turn-limit", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_number, .metavar = "SECONDS",
 	.offset = AT(test.cluster.node.turn_limit_s), .min = 0.001, .max = SECONDS_MAX, .initial = "10",
 	.is_for_bin = true, .help = "how long the program of --bin may work on one message or timer"},
@@ -99,7 +86,7 @@ const struct flag flags[] = {
 	.otherwise = "random in test", .summary = {IN_RUN, "the seed of the run"},
 	.help = "the seed of all randomness"},
     {"date", IN_SIM, GROUP_NODES, ROLE_RUN, &flag_date, .metavar = "DATE", .offset = AT(test.cluster.node.date_s),
-	.otherwise = "the next midnight; " START_DATE_FIXED " for eddy's own nodes and in a scenario",
+	.otherwise = "the next midnight; " START_DATE_FIXED " for eddy's own nodes",
 	.help = "the date in UTC at which the clocks of the nodes start, such as 2031-05-17"},
     {"node-count", IN_ALL, GROUP_NODES, ROLE_RUN, &flag_node_count, .metavar = "NUM", .maelstrom = MAELSTROM_HAS,
 	.summary = {IN_RUN, "the number of nodes"},
@@ -144,7 +131,7 @@ const struct flag flags[] = {
 	CHOICES(latency_dists), .initial = "constant", .maelstrom = MAELSTROM_HAS,
 	.help = "distribution of the latency: constant, uniform or exponential"},
     {"transit", IN_SIM, GROUP_NETWORK, ROLE_RUN, &flag_integer, .metavar = "MICROS", .offset = AT(test.transit_us),
-	.given = AT(transit_given), .max = 1e6, .initial = TEXT_OF(NET_TRANSIT_US), .otherwise = "0 in a scenario",
+	.max = 1e6, .initial = TEXT_OF(NET_TRANSIT_US),
 	.help = "mean delay of every message on top of --latency, as between real processes"},
     {"ordered-links", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.ordered_links),
 	.help = "messages from one node to another arrive in order and only once, as over TCP; a loss resets the "
@@ -178,8 +165,8 @@ const struct flag flags[] = {
 	.help = "for broadcast: line, grid, tree, tree2, tree3, tree4 or total"},
     {"as-maelstrom", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.as_maelstrom),
 	.maelstrom = MAELSTROM_DOES_WITHOUT,
-	.help = "behave like Maelstrom: protocol errors, claims and refused requests do not fail a run, a node that "
-		"prints a bad line is ignored from then on, and messages wait for nodes that are down"},
+	.help = "judge as Maelstrom does: only its checkers fail a run, a node that prints a bad line is ignored from "
+		"then on, and messages wait for nodes that are down"},
     {"strict-start", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.strict_start),
 	.help = "start the last node late; a message to a node that has not started is a protocol error"},
     {"fresh-reads", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.fresh_reads),
@@ -193,9 +180,10 @@ const struct flag flags[] = {
 	.initial = "strict-serializable", .maelstrom = MAELSTROM_HAS, .summary = {IN_ALL, "for transactions"},
 	.help = "consistency models for transactions, or a workload's own, such as eventual, at-least-once or "
 		"monotonic-reads"},
-    {"strict", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.check.strict),
-	.otherwise = "on in swarms and labs", .summary = {IN_CHECK, "fail on wrong answers that Jepsen overlooks"},
-	.help = "fail on wrong answers that Jepsen's checker overlooks, instead of a warning"},
+    {"strict", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_strict, .offset = AT(test.check.strict), .given = AT(strict_given),
+	.otherwise = "on, except with --as-maelstrom and for a history that eddy did not record",
+	.summary = {IN_CHECK, "fail on wrong answers that Jepsen overlooks"},
+	.help = "fail on the broken promises that Jepsen's checker overlooks; with =false they are warnings"},
     {"fail-on", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_finding, .metavar = "KIND",
 	.offset = AT(test.check.choice.fail_on),
 	.help = "of the findings beyond Jepsen, fail only on this kind, and so explain it; implies --strict"},
@@ -365,6 +353,10 @@ const struct flag flags[] = {
     {"help", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .letter = 'h', .maelstrom = MAELSTROM_HAS,
 	.help = "print the flags that most people need"},
     {"help-all", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .help = "print all flags"},
+
+    /* Scenarios of format 2 have these. There is only one disk, and one rule for linking. */
+    {"disk-model", IN_SIM, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .metavar = "MODEL"},
+    {"linking", IN_SIM, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .metavar = "RULE"},
 
     /* elle-cli's flags for forms that eddy recognises by itself, and for plots and time-outs that it does not have. */
     {"format", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 'f', .metavar = "FORMAT"},

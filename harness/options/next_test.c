@@ -46,12 +46,18 @@ options_swarm_command(const struct options *o, struct buffer *line)
 	shell_words_quote_all(line, (const char *const *)rest);
 }
 
+static bool
+suits_eddys_way(const struct flag *flag)
+{
+	return defines_run(flag) && flag->type != &flag_strict && strcmp(flag->name, "as-maelstrom") != 0;
+}
+
 void
 options_strict_command(const struct options *o, const char *kind, struct buffer *line)
 {
-	char *const *rest = put_typed(o, o->command, defines_run, line);
+	char *const *rest = put_typed(o, o->command, suits_eddys_way, line);
 
-	buffer_printf(line, "%s --seed %" PRIu64 " --strict", o->swarm ? " --swarm" : "", o->test.seed);
+	buffer_printf(line, "%s --seed %" PRIu64, o->swarm ? " --swarm" : "", o->test.seed);
 	if (kind != NULL)
 		buffer_printf(line, " --fail-on %s", kind);
 	shell_words_quote_all(line, (const char *const *)rest);

@@ -16,7 +16,6 @@
 #include "harness/cluster/compile/node_source.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/os/home.h"
 #include "harness/run/adversary/injector.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/faults/lasting.h"
@@ -476,7 +475,7 @@ finish(struct parsing *p)
 		return flag_bad(p, "--record writes one run: leave out --seeds and --explore, and give a --seed");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
-	o->test.keeps_messages = o->test.as_maelstrom || home_is_maelstrom();
+	o->test.keeps_messages = o->test.as_maelstrom;
 	if (!finish_program(p) || !finish_date(p) || !finish_tracing(p) || !names_finish(p) || !finish_concurrency(p))
 		return false;
 	/* A short form may add clients. */
@@ -496,6 +495,8 @@ parse(struct options *o, enum command command, int argc, char *argv[], struct bu
 	models = o->test.check.consistency_models;
 	if (!take_words(&p, argc, argv, &help) && help == HELP_NONE)
 		return PARSE_BAD;
+	if (!o->strict_given)
+		o->test.check.strict = command != COMMAND_CHECK && !o->test.as_maelstrom;
 	if (help != HELP_NONE) {
 		text->length = 0;
 		flags_help(command, help, text);
@@ -558,7 +559,7 @@ options_build(struct options *o)
 	if (o->test.cluster.node.program == NULL && o->source == NULL)
 		return build_processes(o);
 	if (o->source != NULL || !c_program_is_source(o->in_c))
-		status = node_source_simulate(o->in_c, o->linking);
+		status = node_source_simulate(o->in_c);
 	return status != 0 ? status : checked_options_build(o);
 }
 

@@ -46,19 +46,17 @@ enum check_answer {
 struct options {
 	enum command command;
 	struct test_options test;
-	char **typed;             /* all words of the command line; NULL-terminated */
-	const char *const *given; /* the flags that define a run, as they were typed; NULL-terminated */
-	const char *node;         /* the value of --node, even if its nodes need processes; or NULL */
-	const char *in_c;         /* the word for c_program.h, if the program may be the user's own in C; or NULL */
-	enum node_linking linking;
+	char **typed;              /* all words of the command line; NULL-terminated */
+	const char *const *given;  /* the flags that define a run, as they were typed; NULL-terminated */
+	const char *node;          /* the value of --node, even if its nodes need processes; or NULL */
+	const char *in_c;          /* the word for c_program.h, if the program may be the user's own in C; or NULL */
 	const char *source;        /* the C file of --node, if it has yet to be compiled (node_source.h) */
 	const char *bin_source;    /* --bin as it was typed, if test.cluster.node.bin was built from it; or NULL */
 	bool race_detector;        /* it is built with one */
 	const char *junit;         /* the file for a report in JUnit's XML; NULL: none */
 	double workload_limit_s;   /* for each answer of a workload outside the tree */
 	const char **default_date; /* the date among `given`, if eddy has chosen it; otherwise NULL */
-	bool seed_given;
-	bool transit_given, writeback_given, disk_model_given, linking_given, processors_given, machine_model_given;
+	bool seed_given, strict_given;
 	int64_t test_count; /* run the test this many times, or until it is not valid */
 
 	/* Runs over many seeds. */
@@ -139,9 +137,10 @@ void options_identity(const struct options *, struct buffer *);
 /* Appends the beginning of a command that replays a scenario. `extra` has the words that will follow, or is NULL. */
 void options_scenario_command(const char *path, char *const *extra, struct buffer *);
 
-/* Append the test as it was typed, as a swarm of simulations, or with its seed and --strict. It must be no scenario. */
+/* Appends the test as it was typed, as a swarm of simulations. It must be no scenario. */
 void options_swarm_command(const struct options *, struct buffer *);
-/* That run fails only on this `kind` of finding, unless it is NULL. */
+/* The same with its seed, and judged in eddy's way. That run fails only on this `kind` of finding, unless it is NULL.
+ */
 void options_strict_command(const struct options *, const char *kind, struct buffer *);
 
 /* Does the work of test_repeat(). The test takes the place of the options' own, so it may be a changed copy. */

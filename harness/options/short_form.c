@@ -40,10 +40,8 @@ binding_record(const struct options *o, const char *node)
 static void
 add_flags(struct shell_words *words, const struct options *o, const char *node)
 {
-	if (binding_record(o, node) != NULL) {
+	if (binding_record(o, node) != NULL)
 		promise_add_checks(words, binding_record(o, node), o->test.nemesis.faults);
-		shell_words_add(words, "--strict");
-	}
 	if (!o->swarm && workload_refusal(words->arena, &o->test) != NULL)
 		shell_words_add_flag(words, "--concurrency", "2n");
 }

@@ -7,7 +7,7 @@ set -eu
 version=$(harness/make/version.sh)
 build=$1 name=eddy-$version
 shipped='.ci .clang-format .clang-tidy .devcontainer .dockerignore .editorconfig .gitattributes .github .gitignore
-	LICENSE Makefile README.md run.sh common docs examples harness nodes tests workloads'
+	CHANGELOG.md LICENSE Makefile README.md run.sh common docs examples harness nodes tests workloads'
 
 above=$(mktemp -d)
 trap 'rm -r "$above"' EXIT

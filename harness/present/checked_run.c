@@ -222,7 +222,7 @@ try_plain(struct comparison *c)
 	return c->plain_trial;
 }
 
-/* A linked node that crashes leaves no run to show. With --linking legacy it may share the state of libc, too. */
+/* A linked node that crashes leaves no run to show. */
 static enum checked_outcome
 compare_with_linked(struct comparison *c, enum checked_extent extent)
 {
@@ -232,8 +232,6 @@ compare_with_linked(struct comparison *c, enum checked_extent extent)
 
 	*limit_s = MIN(given_s, SUSPECT_TURN_S);
 	trial = try_run(&c->checked, extent);
-	if (trial == TRIAL_CUT && !c->plain->test.is_short && try_plain(c) == TRIAL_ENDED_EDDY)
-		trial = try_run(&c->checked, CHECK_ALL);
 	if (trial == TRIAL_HUNG && try_plain(c) == TRIAL_ENDED_EDDY)
 		return CHECKED_FAILS;
 	*limit_s = given_s;
@@ -351,9 +349,7 @@ extent_words(struct arena *arena, const struct options *o)
 		    tally->runs, tally->partly > 0 ? ", long runs only in part" : "");
 	if (checked == 0)
 		return "no run was checked for memory errors; `eddy sim --checked` shows why";
-	if (o->explore.wanted)
-		return "only one run before the search was checked for memory errors; --checked checks all";
-	return "only the beginning of this long run was checked for memory errors; --checked checks all";
+	return "only one run before the search was checked for memory errors; --checked checks all";
 }
 
 int

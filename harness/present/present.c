@@ -6,6 +6,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
+#include "harness/explain/silence.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/summary.h"
 #include "harness/run/budget.h"
@@ -178,6 +179,26 @@ print_whole(struct shown_run *shown, bool is_last)
 	}
 }
 
+/* If a valid run warns of a request without a reply, this prints its row and its handler. */
+static void
+print_unanswered(struct shown_run *shown)
+{
+	static const enum screen_kind kinds[] = {SCREEN_TITLE, SCREEN_SEEN, SCREEN_WITNESS, SCREEN_SOURCE};
+	const struct run *run = &shown->run;
+	const struct test_options *test = &shown->options->test;
+	struct screen whole = {0}, brief = {0};
+
+	if (run_exit_status(run) != 0 || test->quiet || test->transcript || test->called_maelstrom ||
+	    value_get(value_get(run->results, "workload"), SILENCE_KEY) == NULL)
+		return;
+	report_explain_unsuccessful(run, test, &(struct report_context){.shows_source = shown->has_source}, &whole);
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+		screen_add(&brief, kinds[i], screen_text(&shown->arena, &whole, kinds[i]));
+	screen_print_apart(&brief);
+	screen_free(&whole);
+	screen_free(&brief);
+}
+
 /* Appends the verdict and the finding of `screen` as one line, unless the run has not failed. */
 static void
 write_gist(struct buffer *to, struct shown_run *shown)
@@ -205,6 +226,7 @@ print_report(struct shown_run *shown, bool defers)
 	} else if (!shown->is_explained && (shown->run.store_path.length > 0 || budget_time_left() < AMPLE_TIME_S)) {
 		explain_whole(shown, false);
 	}
+	print_unanswered(shown);
 	fputs(words_take(&shown->arena, &gist), stdout);
 	report_print_verdict(&shown->run, &shown->options->test);
 	if (shown_run_is_drawn(shown))
@@ -303,6 +325,7 @@ print_whole_screen(struct shown_run *shown)
 	} else if (shown->has_run && run_exit_status(&shown->run) == 0) {
 		explain_whole(shown, shown->has_source);
 		print_whole(shown, false);
+		print_unanswered(shown);
 		present_passed_run(shown);
 	} else if (shown->has_run && !print_in_haste(shown)) {
 		print_report(shown, false);

@@ -32,7 +32,7 @@ next_command(struct arena *arena, const struct shown_run *shown, bool has_doubts
 	return words_take(arena, &text);
 }
 
-/* The next command has --strict, which explains a broken promise. Notes and other warnings must be named. */
+/* The next command judges in eddy's way, which explains a broken promise. Notes and other warnings must be named. */
 static const char *
 explain_commands(struct arena *arena, const struct shown_run *shown)
 {

@@ -30,10 +30,11 @@ blames_nodes(const struct run *run)
 	return run_exit_status(run) != 0 && run->signal == 0 && !run->workload_failed;
 }
 
+/* Maelstrom's verdict is that of the original run, since shrinking may leave a failure that only eddy sees. */
 void
 present_set_heading(struct shown_run *shown, const struct run *run)
 {
-	const char *overlooked = results_overlooked(&shown->arena, run->results);
+	const char *overlooked = results_overlooked(&shown->arena, (shown->has_run ? &shown->run : run)->results);
 
 	shown->heading =
 	    (struct heading){.status = run_exit_status(run), .spins = run->mishap.ending.kind == ENDING_SPINS};

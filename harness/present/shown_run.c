@@ -9,7 +9,6 @@
 #include "harness/os/trouble.h"
 #include "harness/run/judge/failure.h"
 #include "harness/scenario/scenario.h"
-#include "second_start.h"
 
 #define BEYOND_CRASH_S 10 /* how much longer than a crashed run its checked run in real time may be */
 
@@ -128,9 +127,7 @@ shown_run_do_checked(struct shown_run *shown, enum checked_extent extent)
 		check_in_real_time(shown);
 		return;
 	}
-	outcome = shown_run_check(shown, second_start_has_begun() ? CHECK_ALL : extent);
-	if (outcome == CHECKED_PARTLY && shown->origin == SHOWN_SINGLE && named->test.cluster.node.program != NULL)
-		second_start_prepare();
+	outcome = shown_run_check(shown, extent);
 	shown_run_do(shown);
 	if (outcome == CHECKED_FAILS && run_exit_status(&shown->run) == 0) /* only the named program can pass */
 		shown->options = named;

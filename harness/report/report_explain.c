@@ -326,13 +326,10 @@ store_replay(const struct run *run, const struct test_options *options, const ch
 		value_put_string(&arena, map, "command", value_string(&arena, r->command));
 	if (test_has_power_failures(options))
 		value_put_string(&arena, map, "writeback", value_int(&arena, options->cluster.node.writeback_s));
-	if (test_has_crashes(options) && options->cluster.node.disk_model == DISK_ORDERED)
-		value_put_string(&arena, map, "disk-model", value_string(&arena, "ordered"));
 	if (options->cluster.node.processors != PROCESSORS_LEGACY)
 		value_put_int(&arena, map, "processors", options->cluster.node.processors);
 	if (options->cluster.node.machine_model == MACHINE_STANDARD)
 		value_put_string(&arena, map, "machine-model", value_string(&arena, "standard"));
-	value_put_string(&arena, map, "linking", value_string(&arena, "safe")); /* unless the command says otherwise */
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
 	if (run_exit_status(run) == 0) /* a failure has its source lines already */
 		stored_run_note_own(map, directory);
@@ -402,13 +399,13 @@ write_pages(
 
 /* Returns what a screen says of the machine's stalls, or NULL. Beside a wrong answer they only concern a late reply. */
 static const char *
-stalls_beside(struct arena *arena, const struct run *run)
+stalls_beside(struct arena *arena, const struct run *run, const struct test_options *options)
 {
 	const char *words = machine_stalls_words(arena, run->stalls);
 
 	if (words == NULL || run->stalls.only_progress)
 		return words;
-	if (run->judging.only_checkers && !run->crashed && failure_has_late_reply(run))
+	if (options->as_maelstrom && !run->crashed && failure_has_late_reply(run))
 		return arena_printf(arena, "A node answered too late, and was ignored from then on. %s", words);
 	return NULL;
 }
@@ -424,7 +421,7 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 	if (failed && e->finding.title == NULL)
 		e->finding.title = report_verdict(&e->arena, run);
 	report_finish(e, options);
-	e->caveat = words_join(&e->arena, e->caveat, "\n", stalls_beside(&e->arena, run));
+	e->caveat = words_join(&e->arena, e->caveat, "\n", stalls_beside(&e->arena, run, options));
 	if (failed)
 		e->caveat = words_join(&e->arena, e->caveat, "\n", run->warnings.lines);
 	screen_add_all(screen, context->footer);

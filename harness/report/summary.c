@@ -301,7 +301,7 @@ summary_print(const struct summary *s)
 	const bool is_overlooked = s->results != NULL && results_overlooked(&arena, s->results) != NULL;
 
 	screen_print_verdict(s->subject, s->has_doubts ? SCREEN_DOUBTFUL : SCREEN_GOOD, "VALID",
-	    is_overlooked   ? ", but not with --strict"
+	    is_overlooked   ? " for Maelstrom, but not for eddy"
 	    : s->has_doubts ? ", with warnings"
 			    : "",
 	    stdout);

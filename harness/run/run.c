@@ -13,6 +13,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "budget.h"
 #include "controlled_scheduler.h"
@@ -23,11 +24,13 @@
 #include "harness/cluster/process/placement.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/cluster/watchdog.h"
+#include "harness/explain/silence.h"
 #include "harness/os/trouble.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/generator/generator.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/judge/inspection.h"
+#include "harness/run/judge/reminders.h"
 #include "harness/run/judge/storm_probe.h"
 #include "harness/run/judge/storm_result.h"
 #include "harness/run/store/jepsen_log.h"
@@ -46,7 +49,6 @@
 struct test {
 	struct run *run;
 	const struct test_options *options;
-	struct judging judging;
 	struct loop *loop;
 	struct net *net;
 	struct store *store;
@@ -60,6 +62,7 @@ struct test {
 	struct state_log states;
 	struct cluster_options cluster_options;
 	struct inspection inspection;
+	struct reminders reminders;
 	size_t restarts, faults_counted; /* see work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
 	const char *why_cut;   /* how a budget has cut it short */
@@ -170,7 +173,7 @@ on_breach(void *arg, struct server *server, const struct breach *breach)
 
 	if (test->probing)
 		return;
-	if (test->judging.only_checkers && breach->cuts_off) {
+	if (test->options->as_maelstrom && breach->cuts_off) {
 		server_cut_off(server);
 		told.cause = arena_printf(&test->run->history.arena,
 		    "%s. From here on its messages are ignored, as in Maelstrom", breach->cause);
@@ -264,16 +267,48 @@ on_notice(void *arg, struct protocol_entry *entry)
 		    entry->cause);
 }
 
-/*
- * Counts late replies. Maelstrom would ignore the node from here on, but few nodes can tell that they were paused or
- * killed.
- */
 static void
-on_late(void *arg, struct server *server, const char *client)
+on_reply(void *arg, const char *client, const char *body, size_t length)
 {
-	(void)server;
-	(void)client;
-	((struct test *)arg)->run->late++;
+	struct test *test = arg;
+
+	if (test->aside == NULL && !test->probing)
+		clients_note_reply(&test->clients, client, body, length);
+}
+
+/*
+ * Returns when a fault first had an effect, or INT64_MAX. A partition has none until it drops a message. A scheduler
+ * may delay any message.
+ */
+static int64_t
+first_fault(const struct test *test)
+{
+	const unsigned dropping = FAULT_BIT(FAULT_PARTITION) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DROP);
+	const struct fault_list *done = &generator_nemesis(test->generator)->done;
+	const struct net_stats *stats = net_stats(test->net);
+	int64_t first = stats->dropped > 0 ? stats->first_drop_ns - test->run->remarks.origin : INT64_MAX;
+
+	for (size_t i = 0; i < done->count; i++)
+		if (fault_event_hits(&done->events[i]) && (FAULT_BIT(done->events[i].kind) & dropping) == 0)
+			first = MIN(first, done->events[i].time);
+	return test->options->scheduler != NULL ? 0 : first;
+}
+
+/*
+ * Counts the late replies that a fault excuses. Maelstrom would ignore the node from here on, but few nodes can tell
+ * that they were paused or killed.
+ */
+static bool
+on_late(void *arg)
+{
+	struct test *test = arg;
+	const struct fault_list *done = test->generator != NULL ? &generator_nemesis(test->generator)->done : NULL;
+	bool has_stalled = test->options->cluster.node.races != RACES_NONE;
+
+	for (size_t i = 0; done != NULL && !has_stalled && i < done->count; i++)
+		has_stalled = faults[done->events[i].kind].stalls && fault_event_hits(&done->events[i]);
+	test->run->late += has_stalled;
+	return has_stalled;
 }
 
 static bool
@@ -311,7 +346,7 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 	const struct claimant by = {
 	    .node = server_id(server), .incarnation = server_incarnation(server), .time = elapsed(test)};
 
-	if (is_liar(test, server) || test->judging.only_checkers || test->probing)
+	if (is_liar(test, server) || test->options->as_maelstrom || test->probing)
 		return;
 	loop_trace(test->loop, "claim   %s  %.*s", server_id(server), (int)length, text);
 	keep_remark(test, REMARK_CLAIM, server, text, length);
@@ -665,6 +700,7 @@ check_test(struct test *test)
 	if (run->results != NULL)
 		return;
 	run->final_from = generator_progress(test->generator)->final_from;
+	run->first_fault_ns = first_fault(test);
 	judge_run(run, test->options, generator_liveness(test->generator, &run->history.arena));
 }
 
@@ -684,10 +720,26 @@ prepare_inspection(struct test *test)
 static void
 inspect_strictly(struct test *test)
 {
-	if (!test->judging.is_strict || !prepare_inspection(test) || judge_has_failure(test->run))
+	if (!judging_is_strict(&test->options->check) || !prepare_inspection(test) || judge_has_failure(test->run))
 		return;
 	inspection_begin(&test->inspection, test->generator, &test->run->history);
 	run_loop(test);
+}
+
+/* The test is judged first, so that its figures leave out what follows. */
+static void
+await_replies(struct test *test)
+{
+	struct run *run = test->run;
+
+	if (!judging_is_strict(&test->options->check) || test->generator == NULL || test->ended || test->abandoned ||
+	    interrupt_of_run() != 0 || first_fault(test) != INT64_MAX || !silence_has_timeouts(&run->history))
+		return;
+	run->net = *net_stats(test->net);
+	check_test(test);
+	if ((!judge_has_failure(run) || test->options->check.choice.fail_on != NULL) &&
+	    reminders_begin(&test->reminders, &test->clients, &run->history, test->options, run->remarks.origin))
+		run_loop(test);
 }
 
 static void
@@ -822,7 +874,8 @@ run_phases(struct test *test)
 	    .server = {.breach = on_breach,
 		.died = on_died,
 		.arg = test,
-		.late = judge_may_stall(o) && !test->judging.only_checkers ? on_late : NULL,
+		.late = o->as_maelstrom ? NULL : on_late,
+		.reply = on_reply,
 		.state = takes_remarks(test) ? on_state : NULL,
 		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
 		.mark = test->store != NULL ? on_mark : NULL,
@@ -831,7 +884,7 @@ run_phases(struct test *test)
 		.claim = on_claim,
 		.leak = on_leak,
 		.aftermath = on_aftermath,
-		.tolerates_races = test->judging.only_checkers},
+		.tolerates_races = o->as_maelstrom},
 	};
 	bool real = !loop_is_virtual(test->loop);
 
@@ -851,6 +904,7 @@ run_phases(struct test *test)
 	run_loop(test);
 	note_service_request(test);
 	inspect_strictly(test);
+	await_replies(test);
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
 	test->run->net = *net_stats(test->net);
@@ -875,6 +929,7 @@ run_phases(struct test *test)
 		inspect_off_record(test);
 	test->full_disk = find_full_disk(&o->cluster.node);
 	cluster_stop(test->cluster);
+	reminders_end(&test->reminders);
 	jepsen_log_teardown(test->log);
 	if (real)
 		interrupt_end(test->loop);
@@ -919,7 +974,7 @@ judge(struct test *test)
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		check_test(test);
-		judge_further(run, test->options, &test->inspection);
+		judge_further(run, test->options, &test->inspection, &test->reminders);
 		if (test->warning != NULL)
 			judge_warn(run, test->warning);
 		if (run->in_flight != NULL)
@@ -995,14 +1050,14 @@ run_test(struct run *run, const struct test_options *options)
 		net_order_links(test.net, options->link_trial);
 	if (options->keeps_messages)
 		net_keep_for_down_nodes(test.net);
-	test.judging = run->judging = judging_of(options);
-	test.clients = (struct clients){.loop = test.loop, .net = test.net, .protocol = &run->protocol};
+	test.clients = (struct clients){
+	    .loop = test.loop, .net = test.net, .protocol = &run->protocol, .late = &run->history.arena};
 	if (options->workload->client.replies_grow)
 		test.clients.replies.arena = &run->history.arena;
 	run->protocol = (struct protocol){.arena = &run->history.arena,
 	    .notice = on_notice,
 	    .arg = &test,
-	    .lenient = test.judging.only_checkers,
+	    .lenient = options->as_maelstrom,
 	    .choice = options->check.choice};
 	loop_trace_to(test.loop, options->trace ? stdout : NULL);
 	net_log(test.net, options->log_net_send, options->log_net_recv);

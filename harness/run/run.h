@@ -38,7 +38,6 @@ struct run {
 	struct net_stats net;
 	const struct value *results;     /* in the history's arena; NULL if the run crashed or was interrupted */
 	const struct workload *workload; /* whose checker has judged it; NULL: none has */
-	struct judging judging;
 	enum verdict verdict;
 	bool crashed;         /* Maelstrom would exit with status 255 here, without results */
 	bool workload_failed; /* it has crashed since the workload broke down: no node is to blame */
@@ -56,6 +55,7 @@ struct run {
 	const char *in_flight;          /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
+	int64_t first_fault_ns; /* when a fault first had an effect, on the history's clock; INT64_MAX: none had */
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */
 	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct disk_use disks;        /* in the end */

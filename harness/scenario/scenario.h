@@ -3,7 +3,7 @@
  * and change, and `eddy sim --replay` runs again:
  *
  *	# a comment
- *	format 2
+ *	format 3
  *	run -w broadcast --node broken:broadcast-once --node-count 3 --seed 7
  *	end 2.100000000
  *	op 0.150000000 0 broadcast 5
@@ -18,12 +18,10 @@
  * listed by ascending time.
  *
  * format	the number of the file's format. A file without this line has the first
- *	format; its nodes start as with --strict-start.
- * run	the flags of `eddy sim`, 'quoted' as for a shell. Only `format` may come
- *	before it. With --explore among them the operations are those of a search.
- *	Without --transit messages take no time beside their latency. Without
- *	--date the clocks start on 1 January 2020, whatever the program. Without
- *	--processors the program of its --bin has one, or two with --races.
+ *	format. Formats 1 and 2 have other defaults (scenario_upgrade.c).
+ * run	the flags of `eddy sim`, 'quoted' as for a shell, with the same defaults. Only
+ *	`format` may come before it. With --explore among them the operations are those
+ *	of a search.
  * op	an operation: its time, the number of its worker, its f, its value, and a
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.
@@ -36,9 +34,9 @@
  *	--liveness every node must do every kind of operation, also if some are
  *	listed for that phase, and if no `final` is listed the workload does its own
  *	final operations. Without this line only what is listed happens.
- * inspect	with the word `all`: the rules of the workload apply (harness/run/workload/rules.h),
- *	and the run ends with their inspection. Without that word only transactions are
- *	inspected, and only for keys that stay empty.
+ * inspect	with the word `all`, which is the default: the rules of the workload apply
+ *	(harness/run/workload/rules.h), and the run ends with their inspection. With
+ *	`none` they do not.
  * fault	an event of the nemesis. A start has its kind, how its nodes were
  *	chosen (- if unknown), and a map: from each node to a vector of the fault's
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
@@ -60,7 +58,7 @@
 
 struct screen;
 
-#define SCENARIO_FORMAT 2 /* the number that is written */
+#define SCENARIO_FORMAT 3 /* the number that is written */
 
 /* Larger scenarios are refused. */
 #define SCENARIO_SIZE_MAX   ((size_t)64 << 20) /* bytes */
@@ -78,6 +76,7 @@ struct scenario {
 	char **words;
 	const char *comment; /* on the first line, where the minimiser records the failure; NULL: there is none */
 	int format;          /* 0: it does not say */
+	bool had_other_disk; /* it may have been recorded with the disk of an early release, which is gone */
 };
 
 /*

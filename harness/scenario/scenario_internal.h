@@ -37,6 +37,14 @@ bool line_later_time(struct scenario_reader *, int64_t *last, int64_t *ns);
 /* Refuses further words. */
 bool line_is_at_end(struct scenario_reader *);
 
+/* ---- scenario_upgrade.c -------------------------------------------------------- */
+
+/*
+ * Call it for format 1 or 2, once the `run` line is parsed. It gives the defaults of these formats to all that the
+ * flags leave open. If --bin replaces a linked node, the scenario has no machine that it could keep for that program.
+ */
+void scenario_upgrade(struct scenario *, bool replaces_linked_node);
+
 /* ---- scenario_fault.c ---------------------------------------------------------- */
 
 /* Reads the rest of a `fault` line, and adds the fault to the scenario. */

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "harness/options/flags.h"
-#include "harness/options/start_date.h"
 #include "harness/os/file_read.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/workload/workload.h"
@@ -70,6 +69,7 @@ add_extra(struct scenario_reader *r, int *count)
 	for (int i = 0; i < added; i++)
 		place[i] = arena_copy(&scenario->arena, r->extra[i], strlen(r->extra[i]));
 	*count += added;
+	scenario->words[*count] = NULL;
 	return true;
 }
 
@@ -80,26 +80,19 @@ read_run(struct scenario_reader *r)
 	bool names_bin;
 	int count;
 
-	/* The first word is the default for the date, since a scenario must give the same run on every day. */
 	scenario->words = memory_zero((SHELL_WORDS_MAX + 1) * sizeof(*scenario->words));
-	scenario->words[0] = arena_printf(&scenario->arena, "--date=" START_DATE_FIXED);
 	count = shell_words_split(
-	    &scenario->arena, r->cursor, (size_t)(r->end - r->cursor), scenario->words + 1, SHELL_WORDS_MAX - 1);
+	    &scenario->arena, r->cursor, (size_t)(r->end - r->cursor), scenario->words, SHELL_WORDS_MAX);
 	if (count < 0)
 		return line_bad(r, "an unclosed quote, or more than %d words", SHELL_WORDS_MAX);
-	count++;
 	r->cursor = r->end;
 	names_bin = flag_is_among("bin", (const char *const *)scenario->words, IN_SIM);
 	if (!add_extra(r, &count) || !parse_words(r, count))
 		return false;
-
-	/* A scenario of a linked node has no machine that it could keep for the program that replaces the node. */
-	if (!names_bin && r->extra != NULL && flag_is_among("bin", (const char *const *)r->extra, IN_SIM))
-		return true;
-	if (!scenario->options.processors_given)
-		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
-	if (!scenario->options.machine_model_given)
-		scenario->options.test.cluster.node.machine_model = MACHINE_LEGACY;
+	scenario->format = (int)r->format;
+	if (scenario->format < SCENARIO_FORMAT)
+		scenario_upgrade(scenario,
+		    !names_bin && r->extra != NULL && flag_is_among("bin", (const char *const *)r->extra, IN_SIM));
 	return true;
 }
 
@@ -205,10 +198,14 @@ read_end(struct scenario_reader *r)
 	return line_is_at_end(r);
 }
 
+/* Without a word, it is from a release that inspected only where the checker is blind. */
 static bool
 read_inspect(struct scenario_reader *r)
 {
-	r->scenario->inspects = take_word(r, "all") ? INSPECTS_ALL : INSPECTS_MISSING;
+	const bool inspects =
+	    take_word(r, "all") || (!take_word(r, "none") && test_checker_is_blind(&r->scenario->options.test));
+
+	r->scenario->inspects = inspects ? INSPECTS_ALL : INSPECTS_NOTHING;
 	return line_is_at_end(r);
 }
 
@@ -308,12 +305,6 @@ finish(struct scenario *scenario)
 	options->test.nemesis.list = &scenario->faults;
 	options->test.schedule.inspects = scenario->inspects;
 	options->test.is_short = true;
-	if (!options->transit_given)
-		options->test.transit_us = 0;
-	if (!options->writeback_given)
-		options->test.cluster.node.writeback_s = WRITEBACK_NEVER;
-	if (!options->disk_model_given)
-		options->test.cluster.node.disk_model = DISK_LEGACY;
 	if (scenario->choices.count == 0)
 		return;
 	scenario->scheduler = (struct controlled_scheduler){choices_follow, &scenario->choices};
@@ -326,7 +317,6 @@ scenario_parse(struct scenario *scenario, const char *text, size_t length, char 
 	struct scenario_reader r = {.scenario = scenario, .error = error, .extra = extra};
 
 	scenario->operations.end = -1;
-	scenario->inspects = INSPECTS_NOTHING;
 	if (!read_lines(&r, text, length))
 		return false;
 	if (length > 2 && memcmp(text, "# ", 2) == 0) {
@@ -336,12 +326,6 @@ scenario_parse(struct scenario *scenario, const char *text, size_t length, char 
 		comment[strcspn(comment, "\r\n")] = '\0';
 		scenario->comment = comment;
 	}
-	scenario->format = (int)r.format;
-	if (r.format < 2) /* choices of the first format rely on the order in which its nodes started */
-		scenario->options.test.cluster.strict_start = true;
-	if (!scenario->options.linking_given &&
-	    (extra == NULL || !flag_is_among("node", (const char *const *)extra, IN_SIM)))
-		scenario->options.linking = LINKING_LEGACY;
 	finish(scenario);
 	return true;
 }

@@ -152,30 +152,11 @@ scenario_write_run(struct buffer *text, const struct options *options)
 	struct options written = *options;
 	struct buffer command = {0};
 
-	/* In a scenario the default is 0. Any other value is written, and that one is left out like a default. */
-	written.transit_given = options->test.transit_us != 0;
-	if (!written.transit_given)
-		written.test.transit_us = NET_TRANSIT_US;
-	/* The same goes for --writeback, whose default in a scenario is never. */
-	written.writeback_given = options->test.cluster.node.writeback_s != WRITEBACK_NEVER;
-	if (!written.writeback_given)
-		written.test.cluster.node.writeback_s = WRITEBACK_S;
-	/* And for --disk-model, --linking, --machine-model and --processors, with legacy. */
-	written.disk_model_given = options->test.cluster.node.disk_model != DISK_LEGACY;
-	written.test.cluster.node.disk_model = DISK_ORDERED;
-	written.linking_given = options->linking != LINKING_LEGACY;
-	written.linking = LINKING_SAFE;
-	written.machine_model_given = options->test.cluster.node.machine_model != MACHINE_LEGACY;
-	written.test.cluster.node.machine_model = MACHINE_STANDARD;
-	written.processors_given = options->test.cluster.node.processors != PROCESSORS_LEGACY;
-	if (!written.processors_given)
-		written.test.cluster.node.processors = PROCESSORS_DEFAULT;
 	written.test.transcript = false;
 	options_replay(&written, options->test.seed, &command);
 	buffer_printf(text, "format %d\nrun%s\n", SCENARIO_FORMAT, buffer_string(&command) + strlen("sim"));
-	if (options->test.schedule.inspects != INSPECTS_NOTHING)
-		buffer_append_string(
-		    text, options->test.schedule.inspects == INSPECTS_ALL ? "inspect all\n" : "inspect\n");
+	if (options->test.schedule.inspects == INSPECTS_NOTHING)
+		buffer_append_string(text, "inspect none\n");
 	buffer_free(&command);
 }
 

@@ -105,13 +105,11 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 	/* The command leaves out defaults. Earlier releases had other ones, and their stores lack these keys. */
 	if (value_get(replay, "writeback") == NULL)
 		scenario->options.test.cluster.node.writeback_s = WRITEBACK_NEVER;
-	if (value_get(replay, "disk-model") == NULL)
-		scenario->options.test.cluster.node.disk_model = DISK_LEGACY;
 	if (value_get(replay, "processors") == NULL)
 		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
 	if (value_get(replay, "machine-model") == NULL)
 		scenario->options.test.cluster.node.machine_model = MACHINE_LEGACY;
-	if (value_get(replay, "linking") == NULL)
-		scenario->options.linking = LINKING_LEGACY;
+	if (!scenario->options.swarm)
+		scenario->options.test.check.strict &= scenario->options.strict_given;
 	return true;
 }

@@ -62,6 +62,13 @@ focus_of_finding(const struct run *run, const struct test_options *test, const s
 	return focus;
 }
 
+/* Returns whether the user has named the failure to keep. Two of the warnings only count requests without a reply. */
+static bool
+is_other_chosen(const char *kind)
+{
+	return kind != NULL && strcmp(kind, RANKS_UNANSWERED) != 0 && strcmp(kind, RANKS_GIVEN_UP) != 0;
+}
+
 struct unanswered_focus
 unanswered_focus_of(const struct run *run, const struct test_options *test)
 {
@@ -71,7 +78,7 @@ unanswered_focus_of(const struct run *run, const struct test_options *test)
 
 	if (run_exit_status(run) == 0 || run->signal != 0 || run->cut != CUT_NONE || run->workload_failed)
 		return focus;
-	if (test->check.choice.fail_on != NULL && !run->crashed) /* the user has said which failure is to be kept */
+	if (is_other_chosen(test->check.choice.fail_on) && !run->crashed)
 		return focus;
 	report_find(&e, NULL, run, test);
 	if (needs_messages(run, test, &e.finding)) {

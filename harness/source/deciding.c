@@ -143,7 +143,19 @@ add_accesses(struct choosing *c, struct deciding_point point)
 	c->adds_witnesses = false;
 }
 
-/* A timer may have been meant to answer a deferred request. */
+/* Returns the next message that reaches the receiver of this one, or NULL. */
+static const struct trace_message *
+next_arrival(const struct trace *trace, const struct trace_message *m)
+{
+	for (size_t place = m->ended + 1; place < trace->event_count; place++)
+		if (trace->events[place].what == TRACE_RECEIVE &&
+		    trace->messages[trace->events[place].message].dest == m->dest)
+			return &trace->messages[trace->events[place].message];
+	return NULL;
+}
+
+/* A timer may have been meant to answer a deferred request. In a whole run, a further request may be what prevents it.
+ */
 static void
 add_open_request(struct choosing *c, const struct finding_unanswered *u)
 {
@@ -152,12 +164,18 @@ add_open_request(struct choosing *c, const struct finding_unanswered *u)
 	    .printed = c->e->finding.printed,
 	    .weight = WEIGHT_EXACT,
 	    .is_open = true};
+	const struct trace_message *next = next_arrival(c->t->trace, u->request);
 
 	insert(c, arrival);
-	if (u->cited != NULL)
+	if (u->cited != NULL) {
 		add_row(c, transcript_entry(c->t, u->cited)->row, WEIGHT_TRAIL);
-	else if (u->way == UNANSWERED_DEFERRED && !is_passed_on(c->t->trace, u->request))
-		add(c, POINT_TIMER, u->request, WEIGHT_TRAIL);
+	} else if (u->way == UNANSWERED_DEFERRED && !is_passed_on(c->t->trace, u->request)) {
+		if (next != NULL && trace_is_client(c->t->trace, next->src) && next->ended_ns <= u->end_ns &&
+		    c->e->slice.left_out == 0)
+			add(c, POINT_ARRIVAL, next, WEIGHT_TRAIL);
+		else
+			add(c, POINT_TIMER, u->request, WEIGHT_TRAIL);
+	}
 }
 
 static void
@@ -168,6 +186,8 @@ add_exact(struct choosing *c)
 	const struct trace_message *repeated = most_repeated(c->e);
 	const bool is_race = finding->printed != NULL && finding->fact != NULL && strcmp(finding->fact, "race") == 0;
 
+	for (size_t i = 0; i < finding->message_count && finding->moment_count == 0; i++)
+		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
 	if (finding->unanswered.request != NULL) {
 		add_open_request(c, &finding->unanswered);
 		return;
@@ -186,8 +206,6 @@ add_exact(struct choosing *c)
 		else if (node >= 0)
 			insert(c, point);
 	}
-	for (size_t i = 0; i < finding->message_count && finding->moment_count == 0; i++)
-		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
 	if (unanswered != NULL && (repeated == NULL || !is_passed_on(c->t->trace, unanswered)))
 		add(c, POINT_ARRIVAL, unanswered, WEIGHT_EXACT);
 	if (repeated != NULL)

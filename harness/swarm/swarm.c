@@ -547,7 +547,6 @@ static void
 draw_flags(struct drawing *d, const struct options *o, const struct node_about *promise)
 {
 	add_number(d, "--liveness", SWARM_LIVENESS_S);
-	shell_words_add(&d->words, "--strict");
 	shell_words_add_flag(&d->words, "--adversary", tactic_names[d->style->tactic]);
 	draw_dimensions(d, o, dimensions, DIMENSIONS);
 	if (server_is_traced(&o->test.cluster.node))

@@ -19,6 +19,13 @@ enum op_type { OP_INVOKE, OP_OK, OP_FAIL, OP_INFO };
 /* Other processes that are not numbers get numbers below this one. Their names stay in `extra` under :process. */
 #define PROCESS_OTHER (-1)
 
+/* A request that its client has given up. The times are those of the run's loop. */
+struct overdue {
+	int64_t msg_id, sent, replied;
+	const struct value *reply; /* the body of the reply that came after all; NULL: none has so far */
+	struct overdue *earlier;   /* of the same client */
+};
+
 struct op {
 	int64_t index;   /* its place in the history */
 	int64_t time;    /* nanoseconds since the start of the test, or -1 if unknown */
@@ -31,7 +38,8 @@ struct op {
 	const struct value *value;     /* never NULL */
 	const struct value *error;     /* NULL: none */
 	const struct value *exception; /* a map as Clojure's (datafy Throwable) gives it; NULL: none */
-	const struct value *refused;   /* the last request that got an error; only in a run of our own */
+	const struct value *refused;   /* the last request that got an error or no reply; only in a run of our own */
+	const struct overdue *overdue; /* if it has timed out; the same */
 	const void *notes;             /* what else the workload's client saw, or NULL; never from a file */
 	const char *node;              /* the node that it asked; NULL: unknown */
 	const struct value *extra;     /* a map of all other keys, which may be of any type; NULL: none */

@@ -1,6 +1,6 @@
 /* The warning about time-outs that no fault explains, and its place among other warnings. */
 #include "check_help.h"
-#include "harness/check/silence.h"
+#include "harness/explain/silence.h"
 
 #define ANSWER(time, process, f)      OP(time, process, invoke, f, "nil") OP(time, process, ok, f, "nil")
 #define TIMEOUT(from, to, process, f) OP(from, process, invoke, f, "nil") OP(to, process, info, f, "nil")

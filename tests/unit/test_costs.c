@@ -12,6 +12,7 @@ struct costed {
 	struct trace trace;
 	struct transcript transcript;
 	const struct costs *costs;
+	uint64_t server_bytes;
 };
 
 /* What the runs of a test have had, so that it cannot pass for lack of it. */
@@ -26,6 +27,7 @@ cost(struct costed *c, const char *flags, int seed, bool forgets_causes)
 	struct evidence evidence = {.history = &c->run.history};
 	struct buffer error = {0};
 	struct line line;
+	struct run plain;
 	char text[512];
 
 	snprintf(text, sizeof(text), "%s --rate 30 --time-limit 3 --nemesis-interval 0.5 --seed %d -q", flags, seed);
@@ -37,10 +39,16 @@ cost(struct costed *c, const char *flags, int seed, bool forgets_causes)
 	assert_true(trace_read(&c->trace, line.options.test.messages, &error));
 	for (size_t i = 0; forgets_causes && i < c->trace.message_count; i++)
 		c->trace.messages[i].cause = TRACE_UNKNOWN;
+	evidence.results = c->run.results;
 	evidence.explainer = &line.options.test.workload->checker.explain;
 	c->transcript = transcript_make(&c->trace.arena, &c->run.history, &c->trace);
 	c->costs = costs_make(&c->trace.arena, &c->transcript, &evidence);
 	fclose(line.options.test.messages);
+	line.options.test.messages = NULL;
+	line.options.test.schedule.inspects = INSPECTS_NOTHING; /* its messages do not count */
+	run_test(&plain, &line.options.test);
+	c->server_bytes = plain.net.server_bytes;
+	run_free(&plain);
 	options_free(&line.options);
 }
 
@@ -71,7 +79,7 @@ check_messages(const struct costed *c)
 	}
 	assert_int_equal(messages, value_get(result(&c->run, "net", "servers"), "send-count")->integer);
 	assert_int_equal(messages, all->messages);
-	assert_int_equal(bytes, c->run.net.server_bytes);
+	assert_int_equal(bytes, c->server_bytes);
 	assert_int_equal(bytes, all->bytes);
 	seen.doubled += c->run.net.duplicated;
 }

@@ -24,13 +24,13 @@ static const struct {
 	const struct flag_type *type;
 	const char *value;
 } samples[] = {
+    {&flag_ignored, "legacy"},
     {&flag_text, "'two words'"},
     {&flag_workload, "g-set"},
     {&flag_program, "echo"},
     {&flag_bin, "./other"},
     {&flag_variable, "A=1 --env 'B=2 3'"},
     {&flag_writeback, "never"},
-    {&flag_disk_model, "legacy"},
     {&flag_processors, "2"},
     {&flag_processors, "legacy"},
     {&flag_seed, "18446744073709551615"},
@@ -156,7 +156,7 @@ static void
 add_values(struct shell_words *values, const struct flag *flag)
 {
 	if (flag->metavar == NULL)
-		shell_words_add(values, "");
+		shell_words_add(values, flag->type == &flag_strict ? "--strict=false" : "");
 	if (flag->max > 0) {
 		shell_words_add(values, arena_printf(&arena, "%g", flag->min));
 		shell_words_add(values, flag->type == &flag_number ? "1/3" : arena_printf(&arena, "%g", flag->min + 1));
@@ -178,8 +178,6 @@ assert_round_trip(const struct flag *flag)
 	struct parsed without, with, again;
 	bool has_effect = false;
 
-	if (flag->type == &flag_linking)
-		base = "-w echo --node node.c --date 2030-01-01";
 	add_values(&values, flag);
 	parse(&without, base);
 	for (int i = 0; i < values.count; i++) {
@@ -233,9 +231,9 @@ static void
 the_order_stays(void **state)
 {
 	static const char line[] =
-	    " -w echo --workload-limit 1 --bin x --race-detector --node-files f --env A=1 --races calls --writeback 30"
+	    " -w echo --workload-limit 1 --bin x --race-detector --node-files f --env A=1 --races calls --writeback 9"
 	    " --turn-limit 1 --seed 1 --date 2030-01-01 --node-count 3 --concurrency 6 --rate 1 --time-limit 1"
-	    " --init-timeout 10 --recovery 1 --liveness 1 --core one --latency 1 --latency-dist uniform --transit 200"
+	    " --init-timeout 10 --recovery 1 --liveness 1 --core one --latency 1 --latency-dist uniform --transit 1"
 	    " --ordered-links --clients chain --opening 1"
 	    " --nemesis partition,disk --partitions one --liars 1 --adversary echo"
 	    " --nemesis-interval 1 --topology line --as-maelstrom --strict-start --fresh-reads --availability total"

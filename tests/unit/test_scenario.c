@@ -33,7 +33,7 @@ static const struct {
     {RUN "run -w echo --node echo\n", "line 2: a second 'run' line"},
     {RUN "frobnicate\n",
 	"line 2: 'frobnicate' is not one of format, run, end, op, final, conclude, inspect, fault, choice"},
-    {"format 99\n" RUN, "line 1: expected a format from 0 to 2, not '99'"},
+    {"format 99\n" RUN, "line 1: expected a format from 0 to 3, not '99'"},
     {RUN "format 2\n", "line 2: 'format' must come before 'run', and only once"},
     {RUN "end\n", "line 2: a time is missing"},
     {RUN "end soon\n", "line 2: 'soon' is not a time in seconds"},
@@ -119,11 +119,45 @@ test_exit_status_of_malformed_files(void **state)
 
 /* ---- taken -------------------------------------------------------------------------- */
 
+/* Checks what a text is when it is written again, and that this stays as it is. */
+static void
+assert_upgrade(const char *text, const char *expected)
+{
+	const char *const texts[] = {text, expected};
+
+	for (int i = 0; i < 2; i++) {
+		struct scenario scenario = {0};
+		struct buffer error = {0}, again = {0};
+
+		if (!parses(&scenario, texts[i], &error))
+			fail_msg("%s", buffer_string(&error));
+		scenario_write(&again, &scenario);
+		assert_string_equal(buffer_string(&again), expected);
+		scenario_free(&scenario);
+		buffer_free(&again);
+	}
+}
+
+static void
+test_older_formats_keep_their_defaults(void **state)
+{
+	(void)state;
+	assert_upgrade("run -w echo --node echo --node-count 1\n",
+	    "format 3\nrun -w echo --node echo --seed 1 --node-count 1 --transit 0 --strict-start --strict=false\n"
+	    "inspect none\n");
+	assert_upgrade("format 2\nrun -w echo --bin x --node-count 1 --nemesis disk\n",
+	    "format 3\nrun -w echo --bin x --processors legacy --machine-model legacy --writeback never --seed 1 "
+	    "--date 2020-01-01 --node-count 1 --transit 0 --nemesis disk --strict=false\ninspect none\n");
+	assert_upgrade("format 2\nrun -w echo --bin x --node-count 1 --date 2030-01-01 --transit 200 --processors 4 "
+		       "--machine-model standard --disk-model ordered --linking safe --strict\ninspect all\n",
+	    "format 3\nrun -w echo --bin x --seed 1 --date 2030-01-01 --node-count 1 --strict\n");
+}
+
 static void
 test_what_is_read_is_written(void **state)
 {
 	static const char text[] =
-	    "format 2\nrun -w lin-kv --node lin-kv --seed 7 --node-count 3 --concurrency 6 --time-limit 5 --nemesis "
+	    "format 3\nrun -w lin-kv --node lin-kv --seed 7 --node-count 3 --concurrency 6 --time-limit 5 --nemesis "
 	    "partition,kill "
 	    "-- --data-dir 'a b'\n"
 	    "end 2.100000000\n"
@@ -338,6 +372,7 @@ main(void)
 	    cmocka_unit_test(test_malformed_scenarios),
 	    cmocka_unit_test(test_exit_status_of_malformed_files),
 	    cmocka_unit_test(test_what_is_read_is_written),
+	    cmocka_unit_test(test_older_formats_keep_their_defaults),
 	    cmocka_unit_test(test_flags_beside_it),
 	    cmocka_unit_test(test_another_node),
 	    cmocka_unit_test(test_words),

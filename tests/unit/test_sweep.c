@@ -267,7 +267,7 @@ test_a_crash_is_a_failing_seed(void **state)
 		one, sizeof(one)),
 	    EXIT_CRASH);
 	assert_shows(one, "The run was ended by signal 6 (Aborted).\nfirst failing seed ");
-	assert_shows(one, "sim -w echo --node echo --seed ");
+	assert_shows(one, "sim echo --seed ");
 	assert_shows(one, ": not valid\n");
 	assert_int_equal(
 	    sweep_alone("-w echo --node echo --time-limit 2 -q --minimise-budget 0 --seeds 1..500 --jobs 3", &aborting,
@@ -401,17 +401,17 @@ assert_ends(const char *flags, int status, FILE *stream, const char *why)
 	assert_int_equal(access(path, R_OK), -1);
 }
 
-/* If the workload refuses the options, a single run crashes, and a sweep or search does not start. */
+/* If the workload refuses the options, no run starts. */
 static void
 test_refused_options(void **state)
 {
 	static const char why[] = "lin-kv cannot run a key with 6 workers";
 
 	(void)state;
-	assert_ends("", EXIT_CRASH, stdout, why);
-	assert_ends("--minimise", EXIT_CRASH, stderr, why);
-	assert_ends("--seeds 1..3", EXIT_CRASH, stderr, why);
-	assert_ends("--explore", EXIT_CRASH, stderr, why);
+	assert_ends("", EXIT_ARGUMENTS, stderr, why);
+	assert_ends("--minimise", EXIT_ARGUMENTS, stderr, why);
+	assert_ends("--seeds 1..3", EXIT_ARGUMENTS, stderr, why);
+	assert_ends("--explore", EXIT_ARGUMENTS, stderr, why);
 	assert_ends("--swarm --seeds 1..3", EXIT_ARGUMENTS, stderr, why);
 }
 

@@ -24,7 +24,7 @@ kafka_begin(void *arg, struct arena *arena, const struct test_options *options)
 	key_pool_init(&state->keys, arena, options->key_count, options->max_writes_per_key);
 	state->keys.scrambles = has_client_pattern(options, CLIENT_PATTERN_SCRAMBLE);
 	state->audits = (options->schedule.patterns & CLIENT_PATTERN_BIT(CLIENT_PATTERN_AUDIT)) != 0 &&
-			judging_of(options).is_strict && judging_of(options).has_all_rules;
+			judging_is_strict(&options->check) && test_has_rules(options);
 	state->finals = arena_zero(arena, (size_t)options->concurrency * sizeof(*state->finals));
 }
 

@@ -79,7 +79,7 @@ run_explore(const struct options *options, struct screen *shown)
 	int status;
 
 	if (run_refused(options))
-		return EXIT_CRASH;
+		return EXIT_ARGUMENTS;
 	explored = memory_zero(sizeof(*explored));
 	explore(explored, options);
 	print_effort(explored);

@@ -1,15 +1,62 @@
 /* `eddy sim --replay`: runs a scenario, or searches if it has --explore. */
+#include <err.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "harness/exit.h"
+#include "harness/options/flags.h"
 #include "harness/os/file_read.h"
 #include "harness/os/status_line.h"
 #include "harness/present/present.h"
 #include "harness/run/budget.h"
+#include "harness/run/child/in_child.h"
 #include "harness/run/judge/failure.h"
 #include "harness/shrink/cause/observation.h"
 #include "harness/vtime/withheld.h"
 #include "wanted.h"
+
+#define FURTHER_SEEDS 20
+
+static int
+fails_as_recorded(void *arg)
+{
+	const struct scenario *scenario = arg;
+	struct test_options test = scenario->options.test;
+	char failure[FAILURE_MAX], earlier[FAILURE_MAX];
+	struct run run;
+
+	test_silence(&test, TEST_NEEDS_VERDICT);
+	run_test(&run, &test);
+	failure_of_run(failure, &run);
+	failure_of_last_words(earlier, &run);
+	return failure_is_as_recorded(failure, scenario->comment, scenario->format < 2) ||
+	       failure_is_as_recorded(earlier, scenario->comment, false);
+}
+
+/* The seed decides what a kill takes from the files. Today's disk draws that in another way. */
+static void
+find_seed_for_disk(const char *path, struct scenario *scenario)
+{
+	uint64_t *seed = &scenario->options.test.seed;
+	const uint64_t recorded = *seed;
+	int tried = 0;
+
+	if (!scenario->had_other_disk || !test_has_crashes(&scenario->options.test) || scenario->comment == NULL ||
+	    !failure_is_signature(scenario->comment) || strcmp(scenario->comment, "valid") == 0)
+		return;
+	while (tried <= FURTHER_SEEDS && in_child_run(fails_as_recorded, scenario, true) == 0)
+		*seed = recorded + (uint64_t)++tried;
+	if (tried > FURTHER_SEEDS) {
+		*seed = recorded;
+		warnx("%s was recorded with the disk of an earlier release. Neither its seed nor the next %d show its "
+		      "failure now",
+		    path, FURTHER_SEEDS);
+	} else if (tried > 0) {
+		warnx("%s was recorded with the disk of an earlier release. Its failure now takes --seed %" PRIu64,
+		    path, *seed);
+	}
+	scenario->options.last_seed = *seed;
+}
 
 /* A scenario fixes operations and faults, but not what nodes make of them. So a failure may be gone by mere chance. */
 static void
@@ -74,6 +121,8 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	options_warn_of_unused(options, extra);
 	if (options->test.quiet)
 		status_mute();
+	if (extra == NULL || !flag_is_among("seed", (const char *const *)extra, IN_SIM))
+		find_seed_for_disk(path, scenario);
 	checked_run_begin(options);
 	checked_run_choose(&scenario->options, CHECK_ALL);
 	withheld_begin(&options->test.cluster.node, NULL);

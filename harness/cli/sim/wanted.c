@@ -70,7 +70,7 @@ run_single(const struct options *options, struct screen *shown)
 		single.recording = tmpfile();
 
 	budget_guard_begin();
-	shown_run_do_checked(&single, CHECK_BRIEFLY);
+	shown_run_do_checked(&single, CHECK_ALL);
 	budget_guard_end();
 	present_run(&single, shown);
 
@@ -136,8 +136,8 @@ run_kind(const struct options *options, struct screen *shown)
 		return run_search(options, shown);
 	if (options->swarm)
 		return run_swarm(options, shown);
-	if ((options->sweep || options->minimise) && run_refused(options))
-		return EXIT_CRASH;
+	if (!options->test.called_maelstrom && run_refused(options)) /* Maelstrom finds that out later, and crashes */
+		return EXIT_ARGUMENTS;
 	return run_seeds(options, shown);
 }
 

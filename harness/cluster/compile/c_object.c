@@ -98,15 +98,15 @@ c_object_calls(const struct c_object *o, const char *const *functions)
  * underscores are the compiler's, but for those of compound literals.
  */
 int
-c_object_variables(const struct c_object *o, const char *path, struct c_list *names)
+c_object_variables(const struct c_object *o, struct c_list *names)
 {
 	struct arena *arena = o->program->arena;
 	const char *command = arena_printf(arena,
 	    "object=%s; { nm -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
-	    "-e 's/^(__|[.])compound_?literal[^ |]*/" C_OBJECT_LITERAL "/' "
+	    "-e 's/^(__|[.])compound_?literal[^ |]*/(literals)/' "
 	    "-e '/^(__|[.])| ___|[.]rel[.]ro/d' -e 's/.*,__(data|bss|common)[)].* _//p' "
 	    "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
-	    quoted(o, path));
+	    quoted(o, o->path));
 	char *lines;
 	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs sed"}, command,
 	    "has symbols that cannot be listed", arena, &lines);
@@ -234,7 +234,7 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 	const char *parts = "";
 	int status = 0;
 
-	o->path = o->first = arena_printf(p->arena, "%s/0.o", o->folder);
+	o->path = arena_printf(p->arena, "%s/0.o", o->folder);
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];

@@ -13,7 +13,6 @@ struct c_object {
 
 	/* c_object_compile() sets the rest. */
 	const char *path;
-	const char *first; /* the object of the first source alone */
 	struct c_list exports, imports;
 	bool has_main;
 	const char *entry; /* "main", or the name of its struct program */
@@ -30,9 +29,8 @@ const char *c_object_compiler(const struct c_program *);
 int c_object_compile(struct c_object *, const char *flags);
 /* Returns the first of these functions that the object imports, or NULL. The list ends with NULL. */
 const char *c_object_calls(const struct c_object *, const char *const *functions);
-/* Lists the variables that are not const in `path` or `first`. All compound literals have this one name. */
-#define C_OBJECT_LITERAL "(literals)"
-int c_object_variables(const struct c_object *, const char *path, struct c_list *names);
+/* Lists the variables that are not const. All compound literals have the one name "(literals)". */
+int c_object_variables(const struct c_object *, struct c_list *names);
 
 /* Hides all names but the entry, since eddy or libc might have them, too. The entry may get another name. */
 int c_object_hide(struct c_object *);

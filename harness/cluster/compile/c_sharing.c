@@ -117,7 +117,7 @@ c_sharing_examine(struct c_sharing *s, const struct c_object *o)
 		s->facts |= C_HAS_MAIN | C_NEEDS_PROCESS | C_NEEDS_TRACER;
 		return 0;
 	}
-	if ((status = c_object_variables(o, o->path, &variables)) != 0)
+	if ((status = c_object_variables(o, &variables)) != 0)
 		return status;
 	if ((unsafe = unsafe_imports(o)).count > 0) {
 		s->facts |= C_NEEDS_PROCESS | C_NEEDS_TRACER | (c_object_calls(o, clocks) != NULL ? C_READS_CLOCK : 0);

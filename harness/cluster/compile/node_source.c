@@ -35,7 +35,6 @@ struct build {
 	const char *word;
 	const char *output; /* NULL: a temporary simulator */
 	bool quiet;
-	enum node_linking linking;
 
 	struct c_program program;
 	struct c_object object;
@@ -258,26 +257,6 @@ leave_if_newer(struct build *b)
 	return 0;
 }
 
-/* Only the named variables in the first file of a source count there. */
-static int
-link_as_legacy(struct build *b)
-{
-	struct c_list variables = {0};
-	int status = 0;
-
-	if (b->linking != LINKING_LEGACY || b->sharing.reason == NULL)
-		return 0;
-	if (c_program_is_source(b->word))
-		status = c_object_variables(&b->object, b->object.first, &variables);
-	if (status != 0 || variables.count > (size_t)c_list_has(&variables, C_OBJECT_LITERAL))
-		return status;
-	warnx("warning: %s is linked as when this run was recorded, although it %s. So the verdict may be wrong. With "
-	      "--linking safe, each node gets a process",
-	    b->word, b->sharing.reason);
-	b->sharing = (struct c_sharing){.facts = C_IS_COMPILED};
-	return 0;
-}
-
 /* The algorithms of the library make claims, too. */
 static bool
 may_claim(struct build *b)
@@ -349,7 +328,7 @@ node_source_build(const char *word, enum node_product product, const char *outpu
  * runs as it is.
  */
 static int
-follow_origin(const char *binary, enum node_linking linking, step_fn *const *steps)
+follow_origin(const char *binary, step_fn *const *steps)
 {
 	struct arena arena = {0};
 	struct c_origin origin;
@@ -358,7 +337,7 @@ follow_origin(const char *binary, enum node_linking linking, step_fn *const *ste
 
 	if (c_program_facts(binary) == 0 && c_origin_read(&origin, &arena, binary) &&
 	    (change = c_origin_change(&origin, &arena)) == NULL)
-		status = take_steps(&(struct build){.word = binary, .quiet = true, .linking = linking}, steps);
+		status = take_steps(&(struct build){.word = binary, .quiet = true}, steps);
 	if (change != NULL)
 		warnx("warning: %s since %s was built. So eddy has only that binary, and cannot check it for errors in "
 		      "C. Build it again",
@@ -374,15 +353,15 @@ follow_origin(const char *binary, enum node_linking linking, step_fn *const *ste
 int
 node_source_examine(const char *binary)
 {
-	return follow_origin(binary, LINKING_SAFE, (step_fn *const[]){compile, set_facts, NULL});
+	return follow_origin(binary, (step_fn *const[]){compile, set_facts, NULL});
 }
 
 /* This eddy has the node linked in, but may only use that copy if the binary's sources prove it safe. */
 static int
-simulate_binary(const char *binary, enum node_linking linking)
+simulate_binary(const char *binary)
 {
-	static step_fn *const steps[] = {compile, link_as_legacy, set_facts, leave_unless_linked, leave_if_newer, NULL};
-	const int status = follow_origin(binary, linking, steps);
+	static step_fn *const steps[] = {compile, set_facts, leave_unless_linked, leave_if_newer, NULL};
+	const int status = follow_origin(binary, steps);
 
 	if (status != 0 || (c_program_facts(binary) & C_IS_COMPILED) != 0)
 		return status;
@@ -393,15 +372,15 @@ simulate_binary(const char *binary, enum node_linking linking)
 }
 
 int
-node_source_simulate(const char *word, enum node_linking linking)
+node_source_simulate(const char *word)
 {
-	static step_fn *const of_source[] = {leave_unless_node, compile, link_as_legacy, set_facts, leave_unless_linked,
-	    hide_names, link_simulator, NULL};
+	static step_fn *const of_source[] = {
+	    leave_unless_node, compile, set_facts, leave_unless_linked, hide_names, link_simulator, NULL};
 
 	if (!c_program_is_source(word))
-		return simulate_binary(word, linking);
+		return simulate_binary(word);
 	if (node_source_path != NULL)
 		return tool_fail(
 		    EXIT_ARGUMENTS, "this eddy was built for --node %s, not for %s", node_source_path, word);
-	return take_steps(&(struct build){.word = word, .linking = linking}, of_source);
+	return take_steps(&(struct build){.word = word}, of_source);
 }

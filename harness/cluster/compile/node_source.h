@@ -19,9 +19,6 @@ enum node_product {
 	NODE_SIMULATOR,     /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as here */
 };
 
-/* Values of --linking. The second one only keeps the runs of older scenarios. */
-enum node_linking { LINKING_SAFE, LINKING_LEGACY };
-
 /* Returns whether programs in C get a checked build unasked. They do unless this variable is "off". */
 #define NODE_SOURCE_CHECKED_VARIABLE "EDDY_CHECKED"
 bool node_source_is_checked(void);
@@ -36,7 +33,7 @@ int node_source_examine(const char *binary);
  * the same command line: a temporary simulator, or this one again if the nodes need processes. For the binary of a node
  * that is linked in already, that only happens in the second case.
  */
-int node_source_simulate(const char *word, enum node_linking);
+int node_source_simulate(const char *word);
 /* Call it first in main(): a temporary simulator removes its own files, and finds those of the eddy that made it. */
 void node_source_begin(void);
 

@@ -149,14 +149,16 @@ add_requests(struct arena *arena, struct costs *costs)
 
 /* ---- all of it --------------------------------------------------------------------------- */
 
-/* The results do not count the inspection either. */
+/* What follows the test does not count, as in the results: the inspection, the wait before it, and reminders. */
 static size_t
-find_end(const struct transcript *t)
+find_end(const struct transcript *t, const struct value *results)
 {
-	for (const struct transcript_row *row = t->rows + 1; row <= t->rows + t->count; row++)
+	const size_t sent = (size_t)evidence_number(value_get(value_get(results, "net"), "all"), "send-count");
+
+	for (const struct transcript_row *row = t->rows + 1; sent == 0 && row <= t->rows + t->count; row++)
 		if (row->message != NULL && row->op != NULL && value_get(row->op->extra, CHECK_QUESTION_KEY) != NULL)
 			return row->message->sent;
-	return t->trace->event_count;
+	return sent > 0 && sent < t->trace->message_count ? t->trace->messages[sent].sent : t->trace->event_count;
 }
 
 static void
@@ -179,7 +181,7 @@ costs_make(struct arena *arena, const struct transcript *t, const struct evidenc
 	struct counting counting = {.arena = arena, .t = t};
 
 	costs->transcript = t;
-	costs->end = find_end(t);
+	costs->end = find_end(t, evidence->results);
 	costs->places = arena_zero(arena, t->trace->message_count * sizeof(*costs->places));
 	find_attempts(arena, costs);
 	cost_count_messages(&counting, costs);

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "glomers.h"
-#include "harness/check/silence.h"
 #include "harness/cli/cases/case_judge.h"
 #include "harness/explain/finding_run.h"
+#include "harness/explain/silence.h"
 #include "harness/lab/folder.h"
 #include "harness/report/last_failure.h"
 #include "harness/report/stored_run.h"

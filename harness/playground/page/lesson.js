@@ -7,8 +7,6 @@
 
 /** In a comment, only a command with a prompt is complete. */
 const SIM_COMMAND = /^(?:\t\$ build\/bin\/)?eddy sim (.*)/;
-/** A command line has these by default, but a scenario does not. */
-const COMMAND_DEFAULTS = "format 2\nrun --transit 200\ninspect all\n";
 
 /**
  * Returns the scenario of a command. Its flags follow those of the file that it replays, and its arguments for the node
@@ -19,7 +17,7 @@ function scenarioOfCommand(command) {
   const words = ` ${SIM_COMMAND.exec(command)?.[1]}`.replace(/ (2>&1|\|).*| (-q|--trace|--transcript)\b/g, "");
   const [replay = "", file] = / --replay (\S+)/.exec(words) ?? [];
   const [flags, args] = words.replace(replay, "").split(" -- ");
-  return (file ? textOfFile(file) : COMMAND_DEFAULTS).replace(/^run\b.*/m, (line) => {
+  return (file ? textOfFile(file) : "format 3\nrun\n").replace(/^run\b.*/m, (line) => {
     const [oldFlags, oldArgs] = line.split(" -- ");
     return [oldFlags + flags, args ?? oldArgs].filter(Boolean).join(" -- ");
   });

@@ -157,7 +157,7 @@ class Playground {
     if (tutorial !== undefined)
       return this.open(choiceNamed(this.tutorial.runs, tutorial), { time: AFTER_THE_END, tutorial });
     const facts = choiceNamed(this.nodes, node);
-    if (lesson === undefined) return this.open(`format 2\nrun ${facts.play}\n`, { node });
+    if (lesson === undefined) return this.open(`format 3\nrun ${facts.play}\n`, { node });
     const run = choiceNamed(new Lesson(facts).runs, lesson);
     return this.open(run, { time: storyOf(run).length > 0 ? 0 : AFTER_THE_END, node, lesson });
   }

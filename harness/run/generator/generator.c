@@ -365,7 +365,6 @@ on_injected(void *arg, const struct fault_event *ordered)
 	generator_wake_at(g, fault_due(g));
 }
 
-/* Unlike --nemesis, a single kill or pause excuses late replies only from its time on: it must not change the past. */
 static void
 on_fault(void *arg, const struct fault_event *event)
 {
@@ -376,9 +375,6 @@ on_fault(void *arg, const struct fault_event *event)
 	timed.time = generator_elapsed(g); /* a fault that was due after the time limit may have waited for --core */
 	if (o->schedule.recorder != NULL)
 		o->schedule.recorder->fault(o->schedule.recorder->arg, &timed, o->cluster.nodes);
-	if (event->single != NULL && faults[event->kind].stalls && !g->judging.only_checkers)
-		for (int node = 0; node < o->cluster.node_count; node++)
-			server_excuse_late_replies(cluster_server(g->nemesis.world.cluster, node));
 }
 
 static void
@@ -416,7 +412,6 @@ generator_start(struct clients *clients, struct cluster *cluster, const struct t
 	g->loop = clients->loop;
 	g->net = clients->net;
 	g->options = options;
-	g->judging = judging_of(options);
 	g->history = history;
 	g->done = done;
 	g->arg = arg;

@@ -39,12 +39,8 @@ struct recorder {
 	void *arg;
 };
 
-/* Which of the workload's rules (rules.h) a test applies. Labs have figures instead, and a scenario says it. */
-enum inspects {
-	INSPECTS_ALL,
-	INSPECTS_MISSING, /* only that no key stays empty, and only where the checker is blind to that */
-	INSPECTS_NOTHING,
-};
+/* Whether a test applies the workload's rules (rules.h). Labs have figures instead, and a scenario may say no. */
+enum inspects { INSPECTS_ALL, INSPECTS_NOTHING };
 
 /* When clients do operations. */
 struct schedule {

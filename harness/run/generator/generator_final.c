@@ -69,7 +69,7 @@ conclude(struct generator *g, struct worker *worker)
 void
 final_learn(struct generator *g, struct worker *worker, const struct op *op)
 {
-	if (op->type != OP_OK && g->judging.forbids_evasion && ++worker->final_failures < FINAL_READS_FAILURES)
+	if (op->type != OP_OK && test_forbids_evasion(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
 		worker->final_due = op->time + RETRY_NS;
 }
 
@@ -82,7 +82,8 @@ is_cut_off(struct generator *g, int64_t when)
 
 	if (when < g->final_cutoff)
 		return false;
-	if (when == NEVER || o->workload->generator.final.progressed == NULL || !g->judging.extends_finals)
+	if (when == NEVER || o->workload->generator.final.progressed == NULL || o->as_maelstrom ||
+	    o->schedule.inspects != INSPECTS_ALL)
 		return true;
 	if (list_has_finals(g))
 		return false;

@@ -39,7 +39,6 @@ struct lasting_progress {
 };
 
 struct generator {
-	struct judging judging;
 	struct clients *clients;
 	struct loop *loop;
 	struct net *net;

@@ -5,8 +5,11 @@
 #include <string.h>
 
 #include "common/toolkit/array.h"
+#include "followers.h"
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
+#include "harness/explain/words.h"
+#include "harness/network/fault_kinds.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
@@ -28,7 +31,7 @@
 struct group {
 	const char *node, *f;     /* the node is "" for all of them */
 	const struct op *success; /* NULL: there was none */
-	int64_t last;             /* the index of the last one */
+	const struct op *last;
 };
 
 struct groups {
@@ -55,10 +58,13 @@ struct refusals {
 	int64_t startup_ns;      /* how long a cluster may need to start */
 	int64_t timeout_ns;      /* an outage that is reported this late is a time-out */
 	struct groups kinds;     /* each with its first success */
-	size_t open, operations; /* under way, and completed */
+	int64_t harmless_ns;     /* as in check_options */
+	size_t open, operations; /* in flight, and completed */
+	size_t judged;           /* of those: the ones before the first fault, and the refusals after it */
 	size_t count, occasions;
 	size_t given_up;        /* operations that got an outage after a second or more, once the cluster had started */
 	int64_t first_given_up; /* its index */
+	bool has_faults;        /* a fault came before the first refusal */
 	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
 };
 
@@ -121,14 +127,44 @@ count_refusal(struct refusals *refusals, const struct op *op)
 	refusals->occasions++;
 }
 
+/* Judges a completion before the first fault. */
+static void
+judge_untouched(
+    struct refusals *refusals, const struct workload *workload, const struct op *invocation, const struct op *op)
+{
+	struct group *kind = group_of(&refusals->kinds, "", op->f);
+
+	refusals->judged++;
+	if (op->type == OP_OK && kind->success == NULL)
+		kind->success = op;
+	if (refusals->given_up == 0)
+		refusals->first_given_up = op->index;
+	refusals->given_up += error_of(op) != NULL && is_outage(op) && kind->success != NULL &&
+			      kind->success < invocation && op->time - invocation->time >= OUTAGE_NS;
+	if (error_of(op) != NULL && !is_allowed(workload, op, refusals->open > 0 || invocation + 1 < op) &&
+	    !is_excused(refusals, invocation, op))
+		count_refusal(refusals, op);
+}
+
+/* No fault but a lie can make a valid request look unknown or malformed. */
+static bool
+is_inexplicable(const struct op *op)
+{
+	return error_of(op) != NULL && (has_code(op, ERROR_NOT_SUPPORTED) || has_code(op, ERROR_MALFORMED_REQUEST));
+}
+
 static void
 count_refusals(struct refusals *refusals, const struct history *history, const struct workload *workload)
 {
-	for (const struct op *op = history->ops; op < history->ops + history->count && !calm_is_disturbed_by(op);
-	     op++) {
-		const struct op *invocation = op_partner(history, op);
-		struct group *kind;
+	bool has_faults = false;
 
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const struct op *invocation = op_partner(history, op);
+
+		has_faults |= calm_is_disturbed_by(op);
+		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
+		    refusals->harmless_ns <= op->time)
+			return;
 		if (!op_is_client(op) || invocation == NULL)
 			continue;
 		if (op->type == OP_INVOKE) {
@@ -137,16 +173,13 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		}
 		refusals->open--;
 		refusals->operations++;
-		kind = group_of(&refusals->kinds, "", op->f);
-		if (op->type == OP_OK && kind->success == NULL)
-			kind->success = op;
-		if (refusals->given_up == 0)
-			refusals->first_given_up = op->index;
-		refusals->given_up += error_of(op) != NULL && is_outage(op) && kind->success != NULL &&
-				      kind->success < invocation && op->time - invocation->time >= OUTAGE_NS;
-		if (error_of(op) != NULL && !is_allowed(workload, op, refusals->open > 0 || invocation + 1 < op) &&
-		    !is_excused(refusals, invocation, op))
+		if (!has_faults || (op->time >= 0 && op->time < refusals->harmless_ns)) {
+			judge_untouched(refusals, workload, invocation, op);
+		} else if (is_inexplicable(op) && !is_allowed(workload, op, true)) {
+			refusals->judged++;
+			refusals->has_faults |= refusals->count == 0;
 			count_refusal(refusals, op);
+		}
 	}
 }
 
@@ -174,12 +207,12 @@ tell(struct arena *arena, const struct refusals *refusals)
 		excerpt_edn(&request, op->value, REQUEST_SHOWN);
 	}
 	text = arena_printf(arena,
-	    SENTENCE("evasion-refused node request error count total",
-		"%s refused %s with the error %s, although there was no fault. %zu of %zu operations got an error that "
-		"this "
-		"workload does not allow"),
-	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op), refusals->count,
-	    refusals->operations);
+	    SENTENCE("evasion-refused node request error excuse count total",
+		"%s refused %s with the error %s, %s. %zu of %zu operations got an error that this workload does not "
+		"allow"),
+	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op),
+	    refusals->has_faults ? "which no fault explains" : "although there was no fault", refusals->count,
+	    refusals->has_faults ? refusals->operations : refusals->judged);
 	buffer_free(&request);
 	return text;
 }
@@ -215,7 +248,9 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
     const struct workload *workload, const struct check_options *options, bool decides)
 {
 	const struct value *result = value_get(results, "workload");
-	struct refusals refusals = {.startup_ns = calm_begin(options).settle_ns, .timeout_ns = OUTAGE_NS};
+	struct refusals refusals = {
+	    .startup_ns = calm_begin(options).settle_ns, .timeout_ns = OUTAGE_NS, .harmless_ns = options->harmless_ns};
+	bool is_systematic;
 
 	/* A node that has waited for more than a round trip may have met a slow message. */
 	if (options->latency_ms > 0 && options->latency_ms < OUTAGE_NS / MS_NS / 2 - LATE_MS)
@@ -228,11 +263,15 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 		    arena_printf(arena,
 			SENTENCE("evasion-gave-up count total",
 			    "nodes gave up %zu of %zu operations after a second or more, although there was no fault"),
-			refusals.given_up, refusals.operations));
+			refusals.given_up, refusals.judged));
 	if (refusals.count == 0)
 		return check_with_workload(arena, results, result);
-	if (decides && refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.operations &&
-	    verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result))
+	is_systematic = refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.judged &&
+			verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result);
+	if (is_systematic && !workload->maelstrom_lacks)
+		result = check_beside_jepsen(arena, result, result,
+		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals.count, "valid request")));
+	if (is_systematic && decides)
 		return check_with_workload(arena, results, with_error(arena, result, &refusals));
 	return check_with_workload(
 	    arena, results, with_warning(arena, result, RANKS_REFUSED, refusals.first->index, tell(arena, &refusals)));
@@ -250,8 +289,8 @@ evasion_unchecked(struct arena *arena, const struct value *results, const char *
 	result = ranks_name_warning(
 	    arena, result, RANKS_UNCHECKED, why, ranks_witness(arena, failed, "The last try is marked"));
 	if (!decides)
-		result =
-		    check_warn_of(arena, result, RANKS_UNCHECKED, arena_printf(arena, "%s. Jepsen ignores that", why));
+		result = check_warn_of(arena, check_beside_jepsen(arena, result, result, why), RANKS_UNCHECKED,
+		    arena_printf(arena, "%s. Jepsen ignores that", why));
 	else
 		result = check_with(arena, check_with(arena, result, "valid?", verdict_value(VERDICT_UNKNOWN)), "error",
 		    value_string(arena, why));
@@ -268,10 +307,21 @@ is_answered(const struct op *op, const struct workload *workload)
 	return op->type == OP_OK;
 }
 
+/* Returns whether the node is a follower, and another node has shown the final state in its place. */
+static bool
+is_stood_in_for(const struct group *group, const struct groups *groups, const struct workload *workload)
+{
+	for (size_t i = 0; workload != NULL && followers_refuse(workload, group->last) && i < groups->count; i++)
+		if (groups->items[i].success != NULL && strcmp(groups->items[i].f, group->f) == 0)
+			return true;
+	return false;
+}
+
 const struct value *
 evasion_judge_finals(struct arena *arena, const struct value *results, const struct history *history,
     const struct workload *workload, size_t final_from, bool decides)
 {
+	const bool has_followers = value_get(value_get(results, "workload"), FOLLOWERS_KEY) != NULL;
 	struct groups groups = {0};
 	const char *why = NULL;
 	int64_t failed = 0;
@@ -284,15 +334,15 @@ evasion_judge_finals(struct arena *arena, const struct value *results, const str
 		if (!is_final || !op_is_client(op) || op->type == OP_INVOKE || stats_may_fail(op->f))
 			continue;
 		group = group_of(&groups, op->node, op->f);
-		group->last = op->index;
+		group->last = op;
 		if (is_answered(op, workload))
 			group->success = op;
 	}
 	for (size_t i = 0; why == NULL && i < groups.count; i++) {
 		const struct group *group = &groups.items[i];
 
-		failed = group->last;
-		if (group->success == NULL)
+		failed = group->last->index;
+		if (group->success == NULL && !(has_followers && is_stood_in_for(group, &groups, workload)))
 			why = arena_printf(arena, "no final %s succeeded%s%s, so the final state could not be checked",
 			    group->f, group->node[0] != '\0' ? " at " : "", group->node);
 	}

@@ -16,7 +16,7 @@ struct workload;
 #define EVASION_ERROR "refused-request" /* the name of the error */
 
 /*
- * Looks for errors that the workload does not allow (`allowed_errors`), before the first fault. Any of them gets a
+ * Looks for errors that the workload does not allow (`allowed_errors`), and that no fault explains. Any of them gets a
  * warning that shows the request. They make the verdict invalid if they are systematic: they come on five separate
  * occasions, and hit one operation in a hundred.
  */
@@ -25,7 +25,8 @@ const struct value *evasion_judge_errors(struct arena *, const struct value *res
 
 /*
  * Makes the verdict unknown if a node has failed all its final operations of some kind. Final operations are those with
- * :final? true, and all from the place `final_from` on. The workload is NULL for a model.
+ * :final? true, and all from the place `final_from` on. The workload is NULL for a model. If the
+ * results say that the program has followers (followers.h), another node may stand in for one.
  */
 const struct value *evasion_judge_finals(struct arena *, const struct value *results, const struct history *,
     const struct workload *, size_t final_from, bool decides);

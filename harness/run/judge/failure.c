@@ -449,7 +449,7 @@ is_progress_error(const struct run *run, const char *kind)
 	const bool has_caught_up = value_get(value_get(run->results, "workload"), "eddy/late") != NULL;
 
 	return has_word("always-refused", kind, length) || (own != NULL && has_word(own, kind, length)) ||
-	       (has_caught_up && has_word("lost-at-some below-at-some below-at-all", kind, length));
+	       (has_caught_up && has_word("lost-at-some left-behind below-at-some below-at-all", kind, length));
 }
 
 static bool

@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "followers.h"
 #include "harness/check/calm.h"
 #include "harness/run/generator/generator_internal.h"
 #include "judge.h"
@@ -21,28 +22,25 @@
 /* Simulated time is cheap, so nodes that back off for long get so many times the settling time. */
 #define SIMULATED_PATIENCE 6
 
-/* The faults after which the line `inspect` of a scenario has no effect. */
-#define DESTRUCTIVE                                                                                      \
-	(FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DISK) | FAULT_BIT(FAULT_CLOCK) | FAULT_BIT(FAULT_LIE) | \
-	    FAULT_BIT(FAULT_TIMER))
-
 /* ---- whether there is one ------------------------------------------------------------------ */
 
 static bool
-had_fault(const struct nemesis *nemesis, unsigned kinds)
+had_liar(const struct nemesis *nemesis)
 {
 	for (size_t i = 0; i < nemesis->done.count; i++)
-		if (nemesis->done.events[i].start && (FAULT_BIT(nemesis->done.events[i].kind) & kinds) != 0)
+		if (nemesis->done.events[i].start && nemesis->done.events[i].kind == FAULT_LIE)
 			return true;
 	return false;
 }
 
-/* It is of no use to ask a liar. */
+/* It is of no use to ask a liar. Under the name `maelstrom` a test takes no longer than it does there. */
 static bool
 may_ask(const struct generator *g)
 {
-	return g->judging.inspects && g->progress.phase == PHASE_DONE &&
-	       !had_fault(&g->nemesis, g->judging.has_all_rules ? FAULT_BIT(FAULT_LIE) : DESTRUCTIVE);
+	const struct test_options *o = g->options;
+
+	return test_has_rules(o) && o->scheduler == NULL && (judging_is_strict(&o->check) || !o->called_maelstrom) &&
+	       g->progress.phase == PHASE_DONE && !had_liar(&g->nemesis);
 }
 
 /* ---- rounds -------------------------------------------------------------------------------- */
@@ -83,7 +81,7 @@ review(struct inspection *in, const struct generator *g)
 {
 	review_free(&in->review);
 	review_begin(&in->review, g->history, &in->options, in->from);
-	in->review.only_missing = in->only_missing;
+	in->review.only_missing = in->has_failed;
 	review_final_state(&in->review, &g->options->workload->rules);
 	note_progress(in, g);
 	in->asked = in->review.question_count;
@@ -106,12 +104,11 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 	in->options.nodes = o->cluster.nodes;
 	in->has_failed = has_failed;
 	in->least_wrong = in->least_open = 0;
-	in->only_missing = has_failed || !g->judging.has_all_rules;
 	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
 	in->recovery_began = g->progress.final_from != SIZE_MAX ? g->recovery_began : in->due;
 	in->from = MIN(g->progress.final_from, g->history->count);
-	if (test_checker_is_blind(o) && is_simulated && !in->only_missing) {
+	if (test_checker_is_blind(o) && is_simulated && !in->has_failed) {
 		in->due = MAX(in->due, in->recovery_began + recovery_ns(g));
 		in->from = g->history->count;
 	}
@@ -129,15 +126,15 @@ note_delay(struct inspection *in, const struct generator *g)
 	const int64_t delay = in->due - MAX(in->recovery_began, in->review.written);
 
 	if (error == NULL) {
-		if (in->caught_up == 0 && in->silent == NULL && (!in->only_missing || in->review.question_count == 0))
+		if (in->caught_up == 0 && in->silent == NULL && (!in->has_failed || in->review.question_count == 0))
 			in->caught_up = generator_elapsed(g);
 		return;
 	}
-	if (in->late == NULL || in->only_missing)
+	if (in->late == NULL || in->has_failed)
 		in->caught_up = 0;
 	if (in->late == NULL && delay >= calm_begin(&in->options).settle_ns)
 		in->late = value_copy(&g->history->arena, error->example);
-	if (in->doubt == DOUBT_NONE && delay >= recovery_ns(g) && g->judging.has_all_rules)
+	if (in->doubt == DOUBT_NONE && delay >= recovery_ns(g))
 		in->doubt = DOUBT_OPEN;
 }
 
@@ -197,7 +194,7 @@ extend_deadline(struct inspection *in)
 {
 	const int64_t deadline = in->progressed + in->patience_ns;
 
-	if (!in->options.keeps_result && deadline - in->deadline > in->patience_ns / PAUSE_MAX_PART)
+	if (deadline - in->deadline > in->patience_ns / PAUSE_MAX_PART)
 		in->deadline = deadline;
 }
 
@@ -279,6 +276,7 @@ inspection_learn(struct generator *g, const struct worker *worker, const struct 
 	if (op->type == OP_OK)
 		return;
 	in->silent = op->node;
+	in->has_asked_follower = followers_refuse(g->options->workload, op);
 	in->unanswered = g->history->ops[g->history->count - 1].index; /* only the recorded copy has one */
 	if (op->type != OP_FAIL || op->timed_out || in->review.error_count == 0 || in->due < in->deadline)
 		in->next[worker->node] = in->asked;

@@ -6,7 +6,7 @@
  * A node that is right only now and then must not pass as a slow one. So if an error has outlasted the recovery and
  * then goes away, the inspection begins anew, until the nodes have answered everything without a relapse.
  *
- * The checker judges the test alone, as under Maelstrom. With --strict the inspection of a test that has passed is a
+ * The checker judges the test alone, as under Maelstrom. In eddy's way the inspection of a test that has passed is a
  * part of the run, and can fail it. Any other one is off the record: it changes no history, log of messages, figure or
  * hash. If the test has failed, the inspection only finds out whether what was missing is lost or late.
  */
@@ -31,17 +31,17 @@ struct inspection {
 		INSPECTION_UNANSWERED, /* the node `silent` has failed to answer the last round */
 	} outcome;
 	const char *silent;
-	int64_t unanswered;  /* the index of that question */
-	int64_t patience_ns; /* the time that nodes have to put an error right */
+	int64_t unanswered;      /* the index of that question */
+	bool has_asked_follower; /* it was refused as by a follower (followers.h) */
+	int64_t patience_ns;     /* the time that nodes have to put an error right */
 	int64_t recovery_began;
 	const struct value *late; /* the example of the first error that has outlasted the settling time, or NULL */
 	int64_t caught_up;        /* when that error, or the one that has failed the test, was gone */
 
 	/* The rounds. */
 	struct check_options options;
-	size_t from;       /* for each review */
-	bool only_missing; /* the same */
-	bool has_failed;   /* whether the checker has found a fault already */
+	size_t from;     /* for each review */
+	bool has_failed; /* whether the checker has found a fault already */
 	int rounds;
 	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
 	int64_t deadline;      /* a round from then on that gets no further is the last one */

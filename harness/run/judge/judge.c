@@ -3,7 +3,8 @@
 
 #include "evasion.h"
 #include "failure.h"
-#include "harness/check/silence.h"
+#include "followers.h"
+#include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/network/loop.h"
 #include "harness/run/faults/fault.h"
@@ -14,8 +15,8 @@
 #include "judge.h"
 #include "no_reply.h"
 
-bool
-judge_may_stall(const struct test_options *options)
+static bool
+may_stall(const struct test_options *options)
 {
 	return faults_stall(options->nemesis.faults) || options->cluster.node.races != RACES_NONE;
 }
@@ -25,7 +26,7 @@ protocol_part(struct run *run, const struct test_options *options)
 {
 	struct value *map = protocol_result(&run->protocol);
 
-	if (judge_may_stall(options) && !run->judging.only_checkers)
+	if (run->late > 0 || (may_stall(options) && !options->as_maelstrom))
 		value_put_int(&run->history.arena, map, "late-replies", (int64_t)run->late);
 	return map;
 }
@@ -86,7 +87,7 @@ judge(const struct run *run, const struct test_options *test, const struct value
 {
 	enum verdict verdict = run->protocol.errors > 0 ? VERDICT_INVALID : VERDICT_VALID;
 
-	if (!run->judging.ignores_stats)
+	if (!test->is_short)
 		return verdict_worse(verdict, verdict_of(results));
 	if (!results_lack_transactions(results) && !lacks_operations(run, test, results))
 		verdict = verdict_worse(verdict, verdict_under(results, "workload"));
@@ -109,15 +110,25 @@ judge_options(const struct test_options *test)
 	return options;
 }
 
+/* The same, with what only the run knows. */
+static struct check_options
+options_of_run(const struct run *run, const struct test_options *test)
+{
+	struct check_options options = judge_options(test);
+
+	options.nodes = test->cluster.nodes;
+	options.harmless_ns = run->first_fault_ns;
+	return options;
+}
+
 void
 judge_run(struct run *run, const struct test_options *test, const struct value *liveness)
 {
 	struct arena *arena = &run->history.arena;
-	struct check_options options = judge_options(test);
+	struct check_options options = options_of_run(run, test);
 	struct value *all = value_collection(arena, VALUE_MAP);
 	const struct value *results;
 
-	options.nodes = test->cluster.nodes;
 	options.net = &run->net;
 	if (server_is_simulated(&test->cluster.node) && !options.keeps_result)
 		options.date_ns = server_epoch_ms(&test->cluster.node) * MS_NS + run->remarks.origin;
@@ -130,12 +141,8 @@ judge_run(struct run *run, const struct test_options *test, const struct value *
 		    arena, results, check_with(arena, value_get(results, "workload"), CHECK_OVERLOOKED, NULL));
 	if (!options.is_never_calm)
 		results = evasion_judge_errors(
-		    arena, results, &run->history, run->workload, &options, run->judging.forbids_evasion);
-	results = evasion_judge_finals(arena, results, &run->history, run->workload,
-	    workload_has_final(run->workload) ? run->final_from : SIZE_MAX, run->judging.needs_finals);
+		    arena, results, &run->history, run->workload, &options, test_forbids_evasion(test));
 	run->verdict = judge(run, test, results);
-	if (liveness != NULL)
-		run->verdict = verdict_worse(run->verdict, verdict_of(liveness));
 	for (size_t i = 0; i + 1 < results->count; i += 2)
 		if (!value_is_keyword(results->items[i], "valid?"))
 			value_put(arena, all, results->items[i], results->items[i + 1]);
@@ -202,7 +209,7 @@ check_again(struct run *run, const struct inspection *in)
 	struct ranked overlooked;
 	const char *what;
 
-	if (run->judging.is_strict && run->store_path.length > 0)
+	if (judging_is_strict(&options) && run->store_path.length > 0)
 		options.directory = buffer_string(&run->store_path);
 	result = value_get(
 	    check_one(arena, in->review.history, &options, checker->check, checker->explain.meanings), "workload");
@@ -234,10 +241,10 @@ apply_rules(struct run *run, const struct test_options *test, struct inspection 
 		review_free(review);
 		review_begin(review, history, &options, history->count);
 	}
-	run->kept_end = run->judging.has_all_rules && in->outcome == INSPECTION_FINISHED && review->error_count == 0;
-	if (run->workload->rules.answers.apply != NULL && run->judging.has_all_rules)
+	run->kept_end = in->outcome == INSPECTION_FINISHED && review->error_count == 0;
+	if (run->workload->rules.answers.apply != NULL)
 		run->workload->rules.answers.apply(review);
-	run->kept_answers = run->judging.has_all_rules && review->error_count == 0;
+	run->kept_answers = review->error_count == 0;
 	replace_workload_result(run, review_result(review, &run->history.arena, value_get(run->results, "workload")));
 	review_free(review);
 }
@@ -323,14 +330,14 @@ note_lateness(struct run *run, const struct inspection *in)
 }
 
 static void
-note_unchecked(struct run *run, const struct inspection *in)
+note_unchecked(struct run *run, const struct test_options *test, const struct inspection *in)
 {
 	struct arena *arena = &run->history.arena;
 	const char *why = arena_printf(arena,
 	    "%s failed to answer its last read, %lld s after the test, so its final state could not be checked",
 	    in->silent, (long long)(in->patience_ns / S_NS));
-	const struct value *results =
-	    evasion_unchecked(arena, run->results, why, in->unanswered, run->judging.needs_inspection);
+	const struct value *results = evasion_unchecked(arena, run->results, why, in->unanswered,
+	    judging_is_strict(&test->check) || (test_forbids_evasion(test) && test_checker_is_blind(test)));
 
 	run->verdict = verdict_of(results);
 	run->results = results;
@@ -348,20 +355,36 @@ update_protocol(struct run *run, const struct test_options *test)
 	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
 }
 
-/* Then the silence of that node needs no other explanation. */
-static bool
-ignores_a_node(const struct run *run)
+bool
+judge_ignores_a_node(const struct run *run)
 {
-	for (size_t i = 0; run->judging.only_checkers && i < run->protocol.entry_count; i++)
+	for (size_t i = 0; run->protocol.lenient && i < run->protocol.entry_count; i++)
 		if (run->protocol.entries[i].cuts_off)
 			return true;
 	return false;
 }
 
+/* A violation that Maelstrom's way excuses would fail the run in eddy's. */
+static void
+note_excused(struct run *run)
+{
+	struct arena *arena = &run->history.arena;
+
+	for (size_t i = 0; run->protocol.lenient && i < run->protocol.entry_count; i++) {
+		const struct protocol_entry *entry = &run->protocol.entries[i];
+		const struct value *result = value_get(run->results, "workload");
+
+		if (entry->excused)
+			replace_workload_result(run, check_beside_jepsen(arena, result, result,
+							 arena_printf(arena, "%s %.*s", entry->node,
+							     (int)strcspn(entry->cause, ":"), entry->cause)));
+	}
+}
+
 static void
 note_silence(struct run *run, const struct test_options *test)
 {
-	const struct check_options options = judge_options(test);
+	const struct check_options options = options_of_run(run, test);
 	struct arena *arena = &run->history.arena;
 	const struct op *first;
 	const char *silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &first);
@@ -390,29 +413,77 @@ note_unfinished(struct run *run, const struct inspection *in)
 	    ranks_witness(&run->history.arena, (int64_t)run->history.count - 1, "The last operation is marked"));
 }
 
+/* ---- recovery and final reads ------------------------------------------------------------------ */
+
+static const struct value *
+with_finals(struct run *run, const struct test_options *test)
+{
+	return evasion_judge_finals(&run->history.arena, run->results, &run->history, run->workload,
+	    workload_has_final(run->workload) ? run->final_from : SIZE_MAX,
+	    test_forbids_evasion(test) || judging_is_strict(&test->check));
+}
+
+/* Asks whether the program has followers only if that would change the verdict. */
+static void
+note_followers(struct run *run, const struct test_options *test, const struct inspection *in)
+{
+	struct arena *arena = &run->history.arena;
+	const struct value *before = run->results, *liveness = value_get(before, "liveness");
+	const bool lacks_finals = with_finals(run, test) != before;
+	const bool has_asked_follower = in->outcome == INSPECTION_UNANSWERED && in->has_asked_follower;
+	const bool only_followers =
+	    value_get(liveness, "only-followers?") != NULL && value_get(liveness, "errors") == NULL;
+
+	replace_workload_result(run, check_with(arena, value_get(before, "workload"), FOLLOWERS_KEY, &value_true));
+	if (!(only_followers || has_asked_follower || (lacks_finals && with_finals(run, test) == run->results)) ||
+	    !followers_exist(run, test))
+		run->results = before;
+	else if (only_followers)
+		run->results =
+		    check_with(arena, run->results, "liveness", check_with(arena, liveness, "valid?", &value_true));
+}
+
+static void
+judge_recovery(struct run *run, const struct test_options *test, const struct inspection *in)
+{
+	const struct value *results;
+
+	note_followers(run, test, in);
+	results = with_finals(run, test);
+	if (results != run->results)
+		run->verdict = verdict_worse(run->verdict, verdict_under(results, "workload"));
+	run->verdict = verdict_worse(run->verdict, verdict_under(results, "liveness"));
+	run->results = check_with(&run->history.arena, results, "valid?", verdict_value(run->verdict));
+}
+
+/* ---- the whole --------------------------------------------------------------------------------- */
+
 void
-judge_further(struct run *run, const struct test_options *test, struct inspection *in)
+judge_further(
+    struct run *run, const struct test_options *test, struct inspection *in, const struct reminders *reminders)
 {
 	const char *chosen = test->check.choice.fail_on;
-	const struct check_options options = judge_options(test);
+	const struct check_options options = options_of_run(run, test);
 	const bool was_behind =
 	    in->doubt != DOUBT_NONE || (in->has_failed && in->rounds > 0 && run->workload->generator.final.limit_s > 0);
 	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && was_behind && in->review.error_count == 0;
 
+	judge_recovery(run, test, in);
 	/* No delay explains an answer that was never true. */
 	if (has_caught_up && (in->late != NULL || judge_has_failure(run)) && gravest_answer(run, test) != GRAVITY_WRONG)
 		note_lateness(run, in);
 	update_protocol(run, test);
 	if (in->rounds > 0 && !workload_has_final(run->workload))
 		check_again(run, in);
-	if (run->judging.has_rules && !judge_has_failure(run))
+	if (test_has_rules(test) && !judge_has_failure(run))
 		apply_rules(run, test, in);
 	if ((run->verdict == VERDICT_VALID || (run->verdict == VERDICT_UNKNOWN && chosen != NULL)) &&
-	    !ignores_a_node(run))
+	    !judge_ignores_a_node(run))
 		note_silence(run, test);
 	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNANSWERED &&
-	    (run->judging.is_strict || !ignores_a_node(run)))
-		note_unchecked(run, in);
+	    (judging_is_strict(&options) || !judge_ignores_a_node(run)) &&
+	    !(in->has_asked_follower && value_get(value_get(run->results, "workload"), FOLLOWERS_KEY) != NULL))
+		note_unchecked(run, test, in);
 	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNFINISHED)
 		note_unfinished(run, in);
 	if (run->verdict == VERDICT_VALID && !judge_has_failure(run))
@@ -420,7 +491,8 @@ judge_further(struct run *run, const struct test_options *test, struct inspectio
 	if (run->verdict != VERDICT_INVALID)
 		replace_workload_result(
 		    run, rules_fail_on_warning(&run->history.arena, value_get(run->results, "workload"), chosen));
-	replace_workload_result(run, no_reply_judge(run, &options));
+	replace_workload_result(run, no_reply_judge(run, test, &options, reminders));
+	note_excused(run);
 }
 
 void

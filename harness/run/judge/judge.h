@@ -5,9 +5,8 @@
 #include "harness/run/run.h"
 
 struct inspection;
+struct reminders;
 
-/* Returns whether nodes may be held up through no fault of their own, so that their replies come late. */
-bool judge_may_stall(const struct test_options *);
 /* Returns what checkers must know of a test. */
 struct check_options judge_options(const struct test_options *);
 /*
@@ -19,11 +18,13 @@ void judge_run(struct run *, const struct test_options *, const struct value *li
 void judge_claims(struct run *);
 /* Returns whether judge_run() has found something so grave that the rules (rules.h) do not apply. */
 bool judge_has_failure(const struct run *);
+/* Returns whether a node was ignored, as in Maelstrom. Then its silence needs no other explanation. */
+bool judge_ignores_a_node(const struct run *);
 /*
- * Adds to the results of judge_run() what Jepsen does not look for: the errors that the workload's rules find
- * (rules.h), and a warning if a valid run has time-outs that no fault explains.
+ * Completes the results of judge_run() once the nodes have ended. It adds what Jepsen does not look for: the errors
+ * that the workload's rules find (rules.h), missing final reads, and requests without a reply.
  */
-void judge_further(struct run *, const struct test_options *, struct inspection *);
+void judge_further(struct run *, const struct test_options *, struct inspection *, const struct reminders *);
 /* The same for a run that was ended for another reason: `part` has it, with the verdict, and is put under the key. */
 void judge_ended(struct run *, const char *key, const struct value *part);
 /* Adds a warning to the results, where results_warning() finds it. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "followers.h"
 #include "harness/network/loop.h"
 #include "harness/run/workload/workload.h"
 #include "memory.h"
@@ -178,6 +179,8 @@ liveness_learn(struct liveness *l, struct arena *arena, int node, const struct o
 	cell->tries++;
 	l->last_time = op->time;
 	cell->answered = in_words(arena, op);
+	cell->is_follower = followers_refuse(workload, op);
+	cell->has_failed = !cell->is_follower && !liveness_is_answer(workload, op);
 	if (liveness_is_answer(workload, op))
 		cell->proven = true;
 	else if (op->type != OP_FAIL || !is_named(op, workload->liveness.collisions))
@@ -222,6 +225,43 @@ unproven(const struct liveness *l, struct arena *arena)
 	return all;
 }
 
+static bool
+is_served(const struct liveness *l, int kind)
+{
+	for (int i = kind; i < l->options->cluster.node_count * l->kinds; i += l->kinds)
+		if (!l->cells[i].excused && l->cells[i].proven)
+			return true;
+	return false;
+}
+
+/* Returns whether the node lacks nothing, or only because it refuses like a follower. */
+static bool
+is_proven_or_follower(const struct liveness *l, int node)
+{
+	bool lacks = false, refuses = false;
+
+	for (int kind = 0; kind < l->kinds; kind++) {
+		const struct liveness_cell *cell = &l->cells[node * l->kinds + kind];
+
+		if (is_proven(l, cell))
+			continue;
+		if (cell->has_failed || !is_served(l, kind))
+			return false;
+		lacks = true;
+		refuses |= cell->is_follower;
+	}
+	return refuses || !lacks;
+}
+
+static bool
+lacks_only_followers(const struct liveness *l)
+{
+	for (int node = 0; node < l->options->cluster.node_count; node++)
+		if (!is_proven_or_follower(l, node))
+			return false;
+	return !liveness_is_proven(l) && l->encores == 0;
+}
+
 const struct value *
 liveness_result(const struct liveness *l, struct arena *arena)
 {
@@ -240,5 +280,7 @@ liveness_result(const struct liveness *l, struct arena *arena)
 	value_put_int(arena, map, "probes", (int64_t)l->probes);
 	value_put_int(arena, map, "failures", (int64_t)l->failures);
 	value_put_keyword(arena, map, "unproven", unproven(l, arena));
+	if (lacks_only_followers(l))
+		value_put_keyword(arena, map, "only-followers?", &value_true);
 	return map;
 }

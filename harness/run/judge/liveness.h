@@ -14,6 +14,8 @@
 struct liveness_cell {
 	bool excused;         /* nothing is asked of its node */
 	bool proven;          /* it has succeeded since the node's last failure */
+	bool is_follower;     /* the last attempt was refused as by a follower (followers.h) */
+	bool has_failed;      /* it has failed in another way */
 	uint64_t tries;       /* completed attempts */
 	const char *answered; /* how the last attempt ended; NULL: there was none */
 };
@@ -67,7 +69,8 @@ void liveness_learn(struct liveness *, struct arena *, int node, const struct op
 /*
  * Returns {:valid? :milliseconds :probes :failures :unproven [{:node :f :tries :answered}]}, or NULL if there was no
  * such phase. If faults lasted, it also has :core, the promised size, and :until, the time of its last completion, and
- * each unproven node has its :core of nodes.
+ * each unproven node has its :core of nodes. It has :only-followers? if some node does each kind of operation, and all
+ * others refuse like followers.
  */
 const struct value *liveness_result(const struct liveness *, struct arena *);
 

@@ -1,56 +1,194 @@
 /* The result keeps the signature, since only the judge has the options that say which faults excuse a request. */
 #include "no_reply.h"
 
+#include "common/node_limits.h"
 #include "failure.h"
 #include "harness/explain/finding.h"
+#include "harness/explain/silence.h"
 #include "harness/explain/unanswered.h"
-#include "harness/run/workload/rules.h"
+#include "harness/run/workload/workload.h"
+#include "judge.h"
+#include "liveness.h"
+#include "reminders.h"
 
-#define SIGNATURE_KEY "eddy/no-reply"
+#define STOPPED_MIN 5 /* requests without a reply that prove a stop if there were no reminders */
+/*
+ * Our runtime gives a request up at its deadline, and then sends no reply of the program. So the deadline proves that
+ * the program would never have replied only if this many messages in a row would have fitted before it.
+ */
+#define DEADLINE_HOPS 100
 
-static void
-add_word(struct arena *arena, struct value *words, const struct op *op)
-{
-	const struct value *word = value_printf(arena, "%s:%s",
-	    unanswered_way_of(op) == UNANSWERED_FORGOTTEN ? NO_REPLY_FORGOTTEN_SIGNATURE : NO_REPLY_SIGNATURE, op->f);
-
-	if (evidence_occurrences(words, word) == 0)
-		value_push(arena, words, word);
-}
+/* The requests that fail a run. */
+struct lost {
+	const struct run *run;
+	const struct test_options *test;
+	const struct check_options *options;
+	struct arena *arena;
+	int64_t wait_ns;
+	const struct op *first; /* the one that was invoked first; NULL: there is none */
+	struct value *words;    /* of the signature */
+};
 
 static const struct value *
-name_request(struct arena *arena, const struct value *result, const struct op *op)
+word_for(struct arena *arena, const struct op *op)
 {
-	return ranks_name_warning(arena, result, RANKS_NO_REPLY,
-	    arena_printf(arena, "%s did not reply to %s in time", evidence_node(op), words_article(arena, op->f)),
-	    ranks_witness(arena, op->index, "The first such request is marked"));
+	return value_printf(arena, "%s:%s",
+	    unanswered_way_of(op) == UNANSWERED_FORGOTTEN ? NO_REPLY_FORGOTTEN_SIGNATURE : NO_REPLY_SIGNATURE, op->f);
+}
+
+static void
+add(struct lost *lost, const struct op *op)
+{
+	const struct value *word = word_for(lost->arena, op);
+
+	if (lost->first == NULL || op->pair < lost->first->pair)
+		lost->first = op;
+	if (evidence_occurrences(lost->words, word) == 0)
+		value_push(lost->arena, lost->words, word);
+}
+
+/* ---- while no fault has happened ------------------------------------------------------- */
+
+static int64_t
+time_asked(const struct lost *lost, const struct op *op)
+{
+	return op_partner(&lost->run->history, op)->time;
+}
+
+/* Returns whether a completion lacks a reply that neither a fault nor the latency can have kept back. */
+static bool
+is_unexcused(const struct lost *lost, const struct op *op)
+{
+	const enum unanswered_way way = op->pair >= 0 ? unanswered_way_of(op) : UNANSWERED_NOT;
+
+	if (way == UNANSWERED_NOT || op->time >= lost->run->first_fault_ns)
+		return false;
+	return way != UNANSWERED_DEFERRED || lost->options->latency_ms * DEADLINE_HOPS < NODE_DEADLINE_MS;
+}
+
+/* A cluster may need the settling time to start. A node that has served a client has started. */
+static bool
+has_started(const struct lost *lost, const struct op *op)
+{
+	const struct history *h = &lost->run->history;
+
+	if (time_asked(lost, op) >= calm_begin(lost->options).settle_ns)
+		return true;
+	for (const struct op *other = h->ops; other < op_partner(h, op); other++)
+		if (op_is_client(other) && liveness_is_answer(lost->test->workload, other) &&
+		    strcmp(other->node, op->node) == 0)
+			return true;
+	return false;
+}
+
+/* Returns whether one such request is enough. */
+static bool
+is_enough(const struct lost *lost, const struct op *op)
+{
+	const int64_t end = lost->run->duration_ns - lost->run->remarks.origin;
+	const enum unanswered_way way = unanswered_way_of(op);
+
+	if (way == UNANSWERED_FORGOTTEN)
+		return true;
+	return server_is_simulated(&lost->test->cluster.node) &&
+	       !workload_allows(lost->test->workload, ERROR_CRASH, op->f, true) &&
+	       (way == UNANSWERED_DEFERRED || end - time_asked(lost, op) >= lost->wait_ns);
+}
+
+/* Without reminders, the requests that clients have sent anyway must show it. */
+static bool
+has_stopped(const struct lost *lost, const struct silence_tail *tail, const struct reminders *reminders)
+{
+	const enum reminded reminded = reminders_outcome(reminders, tail->last);
+	const struct op *last = tail->first;
+	size_t count = 0;
+
+	if (!is_unexcused(lost, tail->first) || reminded == REMINDED_AND_ANSWERED)
+		return false;
+	for (const struct op *op = tail->first; reminded == REMINDED_NEVER && op <= tail->last; op++) {
+		if (is_unexcused(lost, op) && strcmp(op->node, last->node) == 0 && strcmp(op->f, last->f) == 0) {
+			last = op;
+			count++;
+		}
+	}
+	return reminded == REMINDED_IN_VAIN ||
+	       (count >= STOPPED_MIN && last->time - time_asked(lost, tail->first) >= lost->wait_ns);
+}
+
+static void
+find_proven(struct lost *lost, const struct reminders *reminders)
+{
+	const struct history *h = &lost->run->history;
+
+	lost->wait_ns = silence_wait_ns(h, lost->options);
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op->error != NULL && is_unexcused(lost, op) && is_enough(lost, op) && has_started(lost, op))
+			add(lost, op);
+	for (const struct silence_tail *tail = silence_tails(lost->arena, h); tail->count > 0; tail++)
+		if (has_stopped(lost, tail, reminders))
+			add(lost, tail->first);
+}
+
+/* ---- the result ------------------------------------------------------------------------ */
+
+static const struct value *
+name_request(struct arena *arena, const struct value *result, const struct op *op, const char *title)
+{
+	return ranks_name_warning(
+	    arena, result, RANKS_NO_REPLY, title, ranks_witness(arena, op->index, "The first such request is marked"));
+}
+
+/* The signature begins with the request that is explained. */
+static const struct value *
+signature_of(const struct lost *lost)
+{
+	struct value *words = value_collection(lost->arena, VALUE_VECTOR);
+
+	value_push(lost->arena, words, word_for(lost->arena, lost->first));
+	for (size_t i = 0; i < lost->words->count; i++)
+		if (!value_equal(lost->words->items[i], words->items[0]))
+			value_push(lost->arena, words, lost->words->items[i]);
+	return words;
 }
 
 const struct value *
-no_reply_judge(struct run *run, const struct check_options *options)
+no_reply_judge(struct run *run, const struct test_options *test, const struct check_options *options,
+    const struct reminders *reminders)
 {
 	struct arena *arena = &run->history.arena;
-	const struct value *result = value_get(run->results, "workload");
+	const struct value *before = value_get(run->results, "workload"), *result;
+	const bool is_chosen = options->choice.fail_on != NULL && strcmp(options->choice.fail_on, RANKS_NO_REPLY) == 0;
 	struct unanswered_walk walk = unanswered_begin(&run->history, run->results, options);
-	const struct op *op;
-	struct value *words;
+	struct lost lost = {run, test, options, arena, .words = value_collection(arena, VALUE_VECTOR)};
+	char failure[FAILURE_MAX];
+	const char *title;
 
-	if (options->choice.fail_on == NULL || strcmp(options->choice.fail_on, RANKS_NO_REPLY) != 0 ||
-	    (op = unanswered_first(walk)) == NULL)
+	failure_of_run(failure, run);
+	for (const struct op *op; is_chosen && (op = unanswered_next(&walk)) != NULL;)
+		add(&lost, op);
+	if (failure[0] == '\0' && !judge_ignores_a_node(run) && (options->choice.fail_on == NULL || is_chosen))
+		find_proven(&lost, reminders);
+	if (lost.first == NULL)
+		return before;
+	title = arena_printf(
+	    arena, "%s never replied to %s", evidence_node(lost.first), words_article(arena, lost.first->f));
+	result =
+	    is_chosen || test->workload->maelstrom_lacks ? before : check_beside_jepsen(arena, before, before, title);
+	if (!judging_fails(options, RANKS_NO_REPLY))
 		return result;
-	result = name_request(arena, result, op);
-	if (verdict_of(result) != VERDICT_INVALID) /* the error takes the place of the warning */
-		result = name_request(arena, rules_fail_on_warning(arena, result, RANKS_NO_REPLY), op);
-	for (words = value_collection(arena, VALUE_VECTOR); op != NULL; op = unanswered_next(&walk))
-		add_word(arena, words, op);
+	before = value_get(result, CHECK_OVERLOOKED);
+	result = name_request(arena, result, lost.first, title);
+	if (!result_is_failure(result)) /* the error takes the place of the warning */
+		result = name_request(arena, rules_fail_on_warning(arena, result, RANKS_NO_REPLY), lost.first, title);
 	run->verdict = VERDICT_INVALID;
-	return check_with(arena, result, SIGNATURE_KEY, words);
+	result = check_with(arena, result, CHECK_OVERLOOKED, is_chosen ? NULL : before);
+	return check_with(arena, result, NO_REPLY_KEY, signature_of(&lost));
 }
 
 const struct value *
 no_reply_signature(const struct run *run)
 {
-	return evidence_field(value_get(run->results, "workload"), SIGNATURE_KEY);
+	return evidence_field(value_get(run->results, "workload"), NO_REPLY_KEY);
 }
 
 bool

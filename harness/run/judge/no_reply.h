@@ -1,18 +1,28 @@
 /*
- * --fail-on no-reply: a single request without a reply fails the run (harness/explain/unanswered.h). Jepsen's checkers
- * only object to many of them, so eddy sets this flag to shrink such a run.
+ * Requests without a reply (harness/explain/unanswered.h) that fail a run. While no fault has happened, these are:
+ *
+ * - the last requests of a kind to a node that has stopped answering them for good;
+ * - a request that its handler has dropped, once its node has begun to serve;
+ * - in a simulation, any such request if the workload allows no time-out.
+ *
+ * With --fail-on no-reply any request that no fault excuses is enough. eddy sets that flag to shrink a run.
  */
 #ifndef NO_REPLY_H
 #define NO_REPLY_H
 
 #include "harness/run/run.h"
 
+struct reminders;
+
+#define NO_REPLY_KEY "eddy/no-reply" /* in the workload's result: the words of the signature */
+
 /* The kinds of error in a signature. Behind a colon follows the kind of operation. */
 #define NO_REPLY_SIGNATURE           "workload:" RANKS_NO_REPLY
 #define NO_REPLY_FORGOTTEN_SIGNATURE "workload:" RANKS_NO_REPLY "-from-handler"
 
-/* Returns the workload's result of a run that has been judged. If the options ask for it, that has this failure. */
-const struct value *no_reply_judge(struct run *, const struct check_options *);
+/* Returns the workload's result of a run that has been judged, with this finding if the run has no other failure. */
+const struct value *no_reply_judge(
+    struct run *, const struct test_options *, const struct check_options *, const struct reminders *);
 /* Returns the words of the signature of a run that has failed in this way, as strings. Any other run gets nil. */
 const struct value *no_reply_signature(const struct run *);
 /* Returns whether a signature is that of such a run. */

@@ -383,6 +383,7 @@ static void
 time_out(struct call *call)
 {
 	call->op.timed_out = true;
+	call->op.overdue = client_overdue(call->client);
 	if (call->workload->client.catches_errors)
 		finish_error(call, false, value_keyword(call->arena, "net-timeout"));
 	else
@@ -403,7 +404,7 @@ answered(void *arg, enum answer answer, const struct value *body)
 {
 	struct call *call = arg;
 
-	if (answer == ANSWER_ERROR)
+	if (answer != ANSWER_REPLY)
 		call->op.refused = call->request;
 	if (answer == ANSWER_REPLY)
 		reply_answered(call, body);

@@ -46,6 +46,17 @@ workload_default(void)
 	return *w;
 }
 
+bool
+workload_allows(const struct workload *workload, enum error code, const char *f, bool overlaps)
+{
+	for (const struct allowed_error *allowed = workload->checker.allowed_errors;
+	     allowed != NULL && allowed->code != 0; allowed++)
+		if (allowed->code == code && (allowed->f == NULL || strcmp(allowed->f, f) == 0) &&
+		    (overlaps || !allowed->if_busy))
+			return true;
+	return false;
+}
+
 const char *
 workload_refusal(struct arena *arena, const struct test_options *options)
 {

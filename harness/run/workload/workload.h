@@ -389,6 +389,8 @@ const struct workload *workload_find(const char *name);
 const struct workload *workload_default(void);
 /* Returns why the workload refuses these options (see `refuse`), in the arena, or NULL if it accepts them. */
 const char *workload_refusal(struct arena *, const struct test_options *);
+/* Returns whether `allowed_errors` has this code for a kind of operation, which may overlap another operation. */
+bool workload_allows(const struct workload *, enum error, const char *f, bool overlaps);
 /* Returns how the workload has broken down (see `failure`), or NULL if it works. */
 const char *workload_failure(const struct workload *);
 
@@ -404,6 +406,25 @@ static inline bool
 test_checker_is_blind(const struct test_options *test)
 {
 	return test->workload->rules.checker_is_blind != NULL && test->workload->rules.checker_is_blind(&test->check);
+}
+
+/*
+ * Returns whether refusals and missing final reads count (evasion.h). For a workload that Maelstrom lacks there is no
+ * verdict of Maelstrom's to follow.
+ */
+static inline bool
+test_forbids_evasion(const struct test_options *test)
+{
+	return !test->as_maelstrom || test->workload->maelstrom_lacks;
+}
+
+/* Returns whether the test applies the rules of its workload (rules.h). */
+static inline bool
+test_has_rules(const struct test_options *test)
+{
+	const struct workload_rules *rules = &test->workload->rules;
+
+	return test->schedule.inspects == INSPECTS_ALL && (rules->answers.apply != NULL || rules->end.apply != NULL);
 }
 
 /* ---- call.c ---------------------------------------------------------------- */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "harness/check/silence.h"
+#include "harness/explain/silence.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"

@@ -286,8 +286,6 @@ sys_write(struct thread *t)
 	}
 	if (pieces.name != 0)
 		return unix_sockets_address(t, copy, pieces.name, pieces.name_length);
-	if (has_offset(t) && (t->args[5] & (RWF_DSYNC | RWF_SYNC)) != 0 && files_refuse_synced_writes(t))
-		return thread_answer(t, -EOPNOTSUPP);
 	if (has_offset(t) && (int64_t)t->args[3] != -1)
 		return sys_change(t);
 	if (t->hold.done == 0 && (pieces.length <= PIPE_BUF || !transfer_blocks(t, copy) || !is_stream(copy)))

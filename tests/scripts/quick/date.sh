@@ -57,6 +57,8 @@ check 'a scenario is written' expect 1 on 2031-05-16 sim $node --scenario dated 
 check 'and keeps its date' expect 1 on 2040-01-01 sim --replay dated -q
 check 'unless a flag overrides it' "$eddy" sim --replay dated --date 2031-05-17
 sed 's/ --date [^ ]*//' dated >undated
-check 'a scenario without a date starts in 2020' on 2040-01-01 sim --replay undated -- after 1577836800
+check 'a scenario without a date starts at the next midnight' on 2040-01-01 sim --replay undated -- after $in_2031
+sed 's/ --date [^ ]*//; s/^format 3/format 2/' dated >undated
+check 'but in 2020 if it has format 2' on 2040-01-01 sim --replay undated -- after 1577836800
 check 'and no later' expect 1 on 2040-01-01 sim --replay undated -q -- after 1577836900
 finish

@@ -32,14 +32,14 @@ prints() {
 # ---- one of ours ------------------------------------------------------------
 
 plain=txn-rw-register-plain
-check 'a node names its workload' means kafka-plain '-w kafka --node kafka-plain --strict'
+check 'a node names its workload' means kafka-plain '-w kafka --node kafka-plain'
 check 'so does --node without -w' means '--node broadcast' broadcast
-check 'a node gets its own model' means $plain "-w txn-rw-register --node $plain --strict -c read-atomic"
-check 'a typed flag comes first' means "-c serializable $plain --strict=false" "-w txn-rw-register --node $plain -c serializable"
+check 'a node gets its own model' means $plain "-w txn-rw-register --node $plain -c read-atomic"
+check 'a typed flag comes first' means "-c serializable $plain --strict=false" "-w txn-rw-register --node $plain -c serializable --strict=false"
 check 'a fault may weaken the promise' means 'txn-list-append-spanner --nemesis clock' \
-	'-w txn-list-append --node txn-list-append-spanner --nemesis clock --strict -c serializable'
+	'-w txn-list-append --node txn-list-append-spanner --nemesis clock -c serializable'
 check 'enough clients, and a disk for kills' means 'lin-kv --nemesis kill -- --lease' \
-	'-w lin-kv --node lin-kv --concurrency 2n --strict --nemesis kill -- --data-dir disk --lease'
+	'-w lin-kv --node lin-kv --concurrency 2n --nemesis kill -- --data-dir disk --lease'
 check 'a swarm draws the same' means 'kafka --swarm --seed 3' '-w kafka --node kafka --swarm --seed 3'
 check "Maelstrom's default workload gets nothing" means '--node lin-kv --concurrency 2n' '-w lin-kv --node lin-kv --concurrency 2n'
 check 'a bare word beside --node and -w is an argument' says 255 kafka sim -w echo --node echo kafka
@@ -84,7 +84,7 @@ rm echo && mkdir echo
 check 'nor is a folder' says 255 'cannot start ./echo' "$eddy" test echo echo
 check 'alone, its name means our node' says 0 "is no program, so this tests eddy's own node" sim echo
 rmdir echo
-check 'a missing workload is named' says 255 'eddy sim WORKLOAD PROGRAM$' sim --node broken:echo-wrong
+check 'a missing workload is named' says 254 'eddy sim WORKLOAD PROGRAM$' sim --node broken:echo-wrong
 check 'a scenario that is only an argument' says 255 'write --replay failing$' sim failing -w echo --node echo
 
 # ---- eddy list --------------------------------------------------------------

@@ -241,7 +241,7 @@ symbol_rules() {
 
 strict_rule() {
 	grep -r -n -E --include='*.[ch]' '(->|\.)strict($|[^_ ]| [^=])' harness workloads |
-		grep -v -e '^harness/check/judging.c:' -e '^harness/options/flags.c:'
+		grep -v -e '^harness/check/judging.c:' -e '^harness/options/' -e '^harness/scenario/'
 }
 
 # ---- all of them --------------------------------------------------------------
@@ -261,7 +261,7 @@ part_rules() {
 	check 'lower layers of symbols' silent layer_symbol_rules "$lower_layers"
 	check 'only hosts of nodes include node.h' silent node_h_rule
 	check 'the list of old files' silent old_files_rule
-	check 'only judging.h reads --strict' silent strict_rule
+	check 'only judging.h acts on --strict' silent strict_rule
 	check 'workloads' silent workload_rules
 	check 'no clock, chance, output or state in the core' silent symbol_rules
 	check 'every check belongs to CI or to the soak' silent suite_rule

@@ -221,7 +221,7 @@ files_begin_write(struct thread *t, struct file_write *w)
 	    stat(place.path, &before) == -1 || !S_ISREG(before.st_mode))
 		return false;
 	w->length_before = (size_t)before.st_size;
-	return files_may_change(t, "before it writes", &place) && files_of(t)->model->sees_changes;
+	return files_may_change(t, "before it writes", &place) && files_of(t)->sees_changes;
 }
 
 void
@@ -302,10 +302,7 @@ files_change(struct thread *t)
 bool
 sys_change(struct thread *t)
 {
-	const struct files *files = files_of(t);
-
-	if (!files_change(t) && files->attic != NULL && files->model->change != NULL)
-		files->model->change(t);
+	files_change(t);
 	return true;
 }
 #endif

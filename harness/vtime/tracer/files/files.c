@@ -10,9 +10,6 @@
 #if TRACER
 #define LOSSES_TOLD 6 /* the transcript names so many losses of a power failure, and the node's log all */
 
-static const struct disk_operations *const models[] = {[DISK_ORDERED] = &disk_ordered, [DISK_LEGACY] = &disk_legacy};
-static const struct disk_operations no_model; /* of a node that never crashes */
-
 static int nodes; /* that have files; 0: the run is over */
 
 bool
@@ -21,8 +18,7 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 	const struct simulated_node *node = &guest->node;
 	struct files *files = memory_alloc(sizeof(*files));
 
-	*files = (struct files){.directory = directory};
-	files->model = node->options->crashes ? models[node->options->disk_model] : &no_model;
+	*files = (struct files){.directory = directory, .sees_changes = node->options->crashes};
 	guest->lasting = files;
 	guest->server.changes.are_seen = true;
 	nodes++;
@@ -32,8 +28,7 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 		return true;
 	if ((files->attic = workdir_new(error)) == NULL)
 		return false;
-	files->state = files->model->begin(directory, files->attic, node->seed, node->index);
-	files->power = files->model->sees_changes ? files->state : NULL;
+	files->power = power_new(directory, files->attic, node->seed, node->index);
 	return true;
 }
 
@@ -44,7 +39,7 @@ files_write_back(struct guest *guest)
 	const int64_t writeback_s = guest->node.options->writeback_s;
 
 	if (files->attic != NULL && writeback_s != WRITEBACK_NEVER)
-		files->model->advance(files->state, loop_now(guest->server.loop), writeback_s * S_NS);
+		power_advance(files->power, loop_now(guest->server.loop), writeback_s * S_NS);
 }
 
 void
@@ -61,7 +56,7 @@ files_end(struct guest *guest)
 	for (int i = 0; i < FILES_OUTSIDE_MAX; i++)
 		free(files->outside[i]);
 	if (files->attic != NULL) {
-		files->model->end(files->state);
+		power_free(files->power);
 		rmdir(files->attic);
 	}
 	free(files->attic);
@@ -74,15 +69,9 @@ files_end(struct guest *guest)
 /* ---- kills --------------------------------------------------------------- */
 
 bool
-files_refuse_synced_writes(const struct thread *t)
-{
-	return files_of(t)->model->refuses_synced_writes;
-}
-
-bool
 files_are_watched(const struct thread *t)
 {
-	return files_of(t)->model->sees_changes || t->machine->guest->server.changes.left > 0;
+	return files_of(t)->sees_changes || t->machine->guest->server.changes.left > 0;
 }
 
 void
@@ -175,18 +164,15 @@ fail_power(struct guest *guest, const struct files *files, struct buffer *summar
 	bool has_lost;
 
 	files_write_back(guest);
-	files->model->fail(files->state, &losses);
-	if (files->model->warning != NULL)
-		guest_warn(guest, "disk-model", "%s", files->model->warning);
-	else
-		warn_of_exempt(guest, files);
+	power_fail(files->power, &losses);
+	warn_of_exempt(guest, files);
 	tell_losses(guest, &losses, summary);
 	has_lost = losses.length > 0;
 	buffer_free(&losses);
 	return has_lost;
 }
 
-/* The history of a node without files, or of an older scenario, gets no aftermath. */
+/* The history of a node without files gets no aftermath. */
 void
 files_lose(struct guest *guest)
 {
@@ -199,7 +185,7 @@ files_lose(struct guest *guest)
 	buffer_printf(&text, "%s %s", server->id, power_fails ? "loses power" : "dies");
 	if (files->moment.length > 0)
 		buffer_printf(&text, " %s", buffer_string(&files->moment));
-	if (power_fails && fail_power(guest, files, &text) && files->model->sees_changes)
+	if (power_fails && fail_power(guest, files, &text))
 		has_files = true; /* a write through a mapping needs no call */
 	if ((power_fails || files->moment.length > 0) && has_files && server->events.aftermath != NULL)
 		server->events.aftermath(server->events.arg, as_one_line(&text));

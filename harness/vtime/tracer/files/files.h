@@ -24,8 +24,6 @@ void files_end(struct guest *);
 const char *files_directory(const struct guest *);
 /* To be called when a thread reads from a descriptor, with its fstat(2). */
 void files_read(const struct thread *, const struct stat *);
-/* Returns whether the model of the disk has no writes with RWF_SYNC or RWF_DSYNC. */
-bool files_refuse_synced_writes(const struct thread *);
 sys_fn sys_open, sys_rename;
 
 /* ---- file_changes.c, file_syncs.c: any of these may end the turn or the node ------- */

@@ -20,12 +20,11 @@ struct file_sync {
 /* What a node has of files in one run, through all its incarnations. */
 struct files {
 	const char *directory;
-	const struct disk_operations *model;
-	char *attic;                      /* NULL: the power never fails */
-	void *state;                      /* of the model, or then NULL */
-	struct power *power;              /* the same, if the model sees all changes; otherwise NULL */
-	struct file_sync sync;            /* that is under way */
-	struct buffer moment;             /* "before it writes log", if a kill would interrupt a call now */
+	bool sees_changes;     /* the node may crash, so a kill may come before each call that changes a file */
+	char *attic;           /* NULL: the power never fails */
+	struct power *power;   /* the same */
+	struct file_sync sync; /* that is under way */
+	struct buffer moment;  /* "before it writes log", if a kill would interrupt a call now */
 	char *outside[FILES_OUTSIDE_MAX]; /* paths that it has written; NULL: a free place */
 };
 
@@ -35,21 +34,6 @@ struct file_place {
 	char name[PATH_MAX]; /* absolute, and without symbolic links */
 	bool is_inside;      /* the node's directory */
 };
-
-/* What a --disk-model does, as power.h describes it. Its functions are called only if the power can fail. */
-struct disk_operations {
-	bool sees_changes;          /* a kill may come before each call that changes a file */
-	bool refuses_synced_writes; /* pwritev2(2) with RWF_SYNC or RWF_DSYNC */
-	const char *warning;        /* at a power failure; NULL: eddy warns of the files outside the directory */
-	void *(*begin)(const char *directory, const char *attic, uint64_t seed, int index);
-	void (*advance)(void *state, int64_t now, int64_t writeback);
-	void (*change)(struct thread *); /* may make a call that files_change() has left; NULL: it needs none */
-	void (*sync)(const struct files *, const struct file_place *); /* finishes `sync`; only a file has a place */
-	void (*fail)(void *state, struct buffer *losses);
-	void (*end)(void *state);
-};
-
-extern const struct disk_operations disk_ordered, disk_legacy;
 
 static inline struct files *
 files_of(const struct thread *t)

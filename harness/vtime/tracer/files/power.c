@@ -410,9 +410,8 @@ end_period(struct power *power)
 }
 
 void
-power_advance(void *state, int64_t now, int64_t writeback)
+power_advance(struct power *power, int64_t now, int64_t writeback)
 {
-	struct power *power = state;
 	const int64_t period = now / (writeback / 2);
 
 	if (period == power->period + 1)
@@ -491,10 +490,8 @@ forget_all(struct power *power)
 }
 
 void
-power_fail(void *state, struct buffer *losses)
+power_fail(struct power *power, struct buffer *losses)
 {
-	struct power *power = state;
-
 	power->losses = losses;
 	commit(power, draw_cut(power));
 	file_names_unlock(&power->names);
@@ -505,7 +502,7 @@ power_fail(void *state, struct buffer *losses)
 	power->losses = NULL;
 }
 
-void *
+struct power *
 power_new(const char *directory, const char *attic, uint64_t seed, int index)
 {
 	struct power *power = memory_alloc(sizeof(*power));
@@ -517,10 +514,8 @@ power_new(const char *directory, const char *attic, uint64_t seed, int index)
 }
 
 void
-power_free(void *state)
+power_free(struct power *power)
 {
-	struct power *power = state;
-
 	if (power == NULL)
 		return;
 	forget_all(power);

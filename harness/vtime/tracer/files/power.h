@@ -17,15 +17,15 @@
 struct power;
 
 /* Starts to follow a directory, which is durable. `attic` is an empty one on its file system. Both are borrowed. */
-void *power_new(const char *directory, const char *attic, uint64_t seed, int index);
-void power_free(void *power); /* NULL is allowed */
+struct power *power_new(const char *directory, const char *attic, uint64_t seed, int index);
+void power_free(struct power *); /* NULL is allowed */
 
 /*
  * Lets time pass, and writes old changes back. Call it before the node runs and before a failure. Time is divided into
  * periods of half of `writeback`, and a change is durable when the period after its own ends. So a change that is as
  * old as `writeback` is never lost, and one of half that age always can be. Without these calls only syncs count.
  */
-void power_advance(void *power, int64_t now, int64_t writeback);
+void power_advance(struct power *, int64_t now, int64_t writeback);
 
 /* Call these around a change in the directory. The arguments are those of file_names_prepare(). */
 struct name_change *power_begin_change(struct power *, enum name_action, const char *path, const char *from);
@@ -55,6 +55,6 @@ void power_sync_mapped(struct power *, ino_t, struct power_target, struct file_r
 void power_sync_all(struct power *);
 
 /* Lets the power fail, after all processes of the node have ended. Appends a clause and a NUL for each loss. */
-void power_fail(void *power, struct buffer *losses);
+void power_fail(struct power *, struct buffer *losses);
 
 #endif

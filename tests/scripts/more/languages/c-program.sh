@@ -44,9 +44,8 @@ check '--checked says that it cannot check it' says 0 'checked has no effect' si
 # ---- linking ----------------------------------------------------------------------
 
 check 'nodes have their own pids' says 0 'since it uses getpid' "$eddy" sim unique-ids pid.c
-check 'an earlier scenario keeps its run' says 1 '<<id-repeated>>' "$eddy" sim pid.scenario --minimise-budget 0
-check 'with a warning' has_line 'linked as when this run was recorded.* --linking safe'
-check 'whose advice works' says 0 '^Valid' "$eddy" sim pid.scenario --linking safe
+check 'also in a scenario that an earlier release has linked' says 0 '^Valid' "$eddy" sim pid.scenario
+check 'which says that its failure is gone' has_line "was recorded as 'workload:duplicated'"
 sed 's/getpid()/0/' pid.c >fixed.c
 check 'a linked node fails' expect 1 "$eddy" sim unique-ids fixed.c --scenario new
 cp pid.c fixed.c

@@ -54,13 +54,16 @@ check 'the checks can be turned off' says 0 '^Valid' env EDDY_CHECKED=off "$eddy
 write_node 'if (*requests == 6000) node_peer(n, 7);'
 check 'a crash behind the beginning of a long run' says 255 'node\.c:6: node_peer' \
 	simulate --rate 1000 --concurrency 5 --time-limit 7 --minimise-budget 0
-long_run() { simulate --rate 1000 --concurrency 5 --time-limit 7 --minimise-budget 0; }
+long_run() { simulate --rate 1000 --concurrency 5 --time-limit 7 --minimise-budget 0 "$@"; }
+write_node 'if (*requests == 6000) json_decref(json_pack("i", m->msg_id));'
+check 'a single run that would pass is checked to its end' says 255 "$named" long_run
 write_node 'if (*requests == 6000) echo = json_pack("i", m->msg_id);'
 check 'so is the error behind a wrong answer there' says 255 "$named" long_run
 write_node 'if (*requests == 6000) json_decref(json_pack("i", m->msg_id)); if (*requests == 9) echo = json_true();'
-check 'but not the rest of a run whose beginning fails in the same way' says 1 '^Invalid' long_run
+check 'and one that fails earlier' says 255 "$named" long_run
+check 'but not the rest of a seed whose beginning fails in the same way' says 1 '^Invalid' long_run --seeds 1
 write_node 'if (*requests == 6000) echo = json_pack("i", m->msg_id); if (*requests == 9) node_send(n, "c77", json_pack("{s:s}", "type", "x"));'
-check 'unless the beginning has only a part of the failure' says 255 "$named" long_run
+check 'unless the beginning has only a part of the failure' says 255 "$named" long_run --seeds 1
 write_node 'if (*requests == 1 && node_random(n, 30) == 1) echo = json_pack("i", m->msg_id);'
 check 'a seed that fails' says 255 "$named" simulate --seeds 1..200 --time-limit 1 --minimise=false
 check 'is not among the first' lacks '^seeds 1\.\.[123]:'

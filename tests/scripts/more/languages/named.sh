@@ -67,31 +67,6 @@ if has valgrind timeout && ! grep -q fsanitize "${eddy%/*}/../gen/toolchain.h"; 
 	check 'gets no such warning' lacks Valgrind
 fi
 
-# It writes beyond its state, later than the first check reaches. Only the run that eddy shows is harmed by that.
-cat >late.c <<'END'
-#include <signal.h>
-#include <stdlib.h>
-#include <unistd.h>
-#include "node.h"
-static void
-handle_echo(struct node *n, const struct message *m)
-{
-	int *count = node_state(n);
-
-	if (++*count == 11000)
-		count[1] = 1;
-	if (*count == 11000 && getenv("TOP") != NULL && atoi(getenv("TOP")) == getpid())
-		raise(SIGSEGV);
-	node_reply(n, m, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", json_object_get(m->body, "echo")));
-}
-static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
-const struct program late_program = {.name = "late", .routes = routes, .state_size = sizeof(int)};
-END
-grep -q fsanitize "${eddy%/*}/../gen/toolchain.h" ||
-	check "a linked node's late error is named although it crashes eddy" says 255 'late\.c:11' sh -c \
-		"TOP=\$\$ exec '$eddy' sim -w echo --node late.c --linking legacy --node-count 1 --rate 5000 \
-		--time-limit 5 --minimise=false"
-
 # ---- commands that only read ------------------------------------------------------
 
 # eddy builds a source again for the replay, and this compiler leaves a mark.

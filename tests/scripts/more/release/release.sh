@@ -20,7 +20,7 @@ cp harness/make/version.sh "$small/harness/make" && mv "$small/dist.sh" "$small/
 # shellcheck disable=SC2016 # for git
 echo 'commit $Format:%ct %H$' >"$small/harness/make/origin"
 (cd "$small" && mkdir .ci .devcontainer .github common docs examples nodes tests workloads &&
-	touch .clang-format .clang-tidy .dockerignore .editorconfig .gitignore LICENSE Makefile README.md run.sh &&
+	touch .clang-format .clang-tidy .dockerignore .editorconfig .gitignore CHANGELOG.md LICENSE Makefile README.md run.sh &&
 	touch .ci/a .devcontainer/a .github/a common/a docs/a nodes/a tests/a workloads/a)
 
 version_in() { (cd "$1" && harness/make/version.sh); }

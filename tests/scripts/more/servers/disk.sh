@@ -110,9 +110,7 @@ check 'an exempt file is named' says 0 'power failures take nothing back: .*/out
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"
 
 old="$eddy sim --replay tests/programs/files/old-journal.scenario --minimise-budget 0"
-check 'an old scenario keeps its result' says 0 '^hash 5137d5355c578162 ' $old
-check 'and is told of the present model' has_line 'disk of earlier releases'
-check 'in which it fails' says 1 'the removal of set-journal is undone' unwrapped $old --disk-model ordered
+check 'an old scenario gets the same disk' says 1 'the removal of set-journal is undone' unwrapped $old
 
 # ---- storage engines ----------------------------------------------------------------
 

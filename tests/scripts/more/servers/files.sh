@@ -35,11 +35,11 @@ if has python3; then
 	check 'kills alone lose nothing' keep -q --seeds 1..3 --nemesis kill -- journal-unsynced
 	check 'the cause' says 1 'with --keep-unsynced the run is valid' unwrapped keep --time-limit 4 --rate 5 --seeds 1..30 -- journal-unsynced
 	check 'its scenario shows the loss' says 1 'the power fails: set loses writes' "$eddy" sim --replay "$scratch/scenario" --trace
-	check 'and names its writeback' grep -q '^run .* --writeback 30 ' "$scratch/scenario"
 
 	old="$eddy sim -q --replay tests/programs/files/old-write.scenario"
-	check 'an old scenario keeps the harsh disk' says 1 '^hash 83a8b49e91aea8e5 ' $old
-	check 'writeback saves its write' $old --writeback 30
+	check 'a scenario of an earlier disk gets a seed that still fails' says 1 'now takes --seed 2$' $old
+	check 'a seed that is given stays' says 0 'was recorded as' $old --seed 1
+	check 'writeback saves its write' says 0 'nor the next 20 show its failure' $old --writeback 30
 	check 'unless it comes too late' expect 1 $old --writeback 120
 
 	for way in journal whole sqlite; do

@@ -45,8 +45,6 @@ if has python3; then
 	power='--nemesis kill,disk --nemesis-interval 1 --time-limit 30 --minimise=false --seeds 1..2'
 	check 'a file is made longer at once' calls long_files $power
 	check 'also without writeback' calls long_files $power --writeback never
-	check 'but not in the legacy model' says 255 'a file is torn' calls long_files $power --writeback never \
-		--disk-model legacy
 	check 'raw sockets' says 255 'it uses sockets' calls raw_socket
 	check 'the program and the call are named' has_line 'python.* called socket\(\)$'
 	check 'semaphores of System V' says 255 'python.* called semget\(\)$' calls semaphores

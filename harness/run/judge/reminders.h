@@ -1,0 +1,34 @@
+/*
+ * Late is not never. If a run without faults ends while requests lack their replies, it goes on until these have come,
+ * or until silence_wait_ns() has passed. Meanwhile a new client repeats the last request of each tail (silence.h) once
+ * a second. Such a reminder is no operation of the history, so no checker sees it.
+ */
+#ifndef REMINDERS_H
+#define REMINDERS_H
+
+#include "harness/cluster/client.h"
+#include "harness/run/test.h"
+
+struct reminder;
+
+/* Zero-initialise it. */
+struct reminders {
+	struct clients *clients;
+	struct history *history;
+	struct reminder *items;
+	size_t count;
+	int64_t origin, wait_ns; /* the loop's time at 0 in the history, and silence_wait_ns() */
+	int64_t until;           /* on the loop's clock */
+};
+
+/* Returns whether there is anything to wait for. Then run the loop, which this stops in the end. */
+bool reminders_begin(
+    struct reminders *, struct clients *, struct history *, const struct test_options *, int64_t origin);
+/* Closes the clients. The outcome stays in the history's arena. */
+void reminders_end(struct reminders *);
+
+/* Returns what has become of the reminders for the last operation of a tail. */
+enum reminded { REMINDED_NEVER, REMINDED_IN_VAIN, REMINDED_AND_ANSWERED };
+enum reminded reminders_outcome(const struct reminders *, const struct op *last);
+
+#endif
