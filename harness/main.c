@@ -79,16 +79,15 @@ usage(FILE *out)
 	return out == stdout ? 0 : EXIT_ARGUMENTS;
 }
 
-/* The details of a failure are the explanation that was shown, unless the workload itself has failed. */
+/* The details are the explanation of a failure, or the warnings of a pass. */
 static void
-add_run(struct junit *report, const char *group, const char *name, int status, const struct screen *shown,
-    const char *failure)
+add_run(struct junit *report, const char *group, const char *name, int status, struct record *record)
 {
-	struct buffer text = {0};
+	const char *details =
+	    status == 0 ? record_warnings(&record->arena, &record->findings) : buffer_string(&record->explanation);
 
-	screen_write(&text, shown);
-	junit_add_run(report, group, name, status, failure != NULL ? failure : buffer_string(&text));
-	buffer_free(&text);
+	junit_add_run(report, group, name, status, record->workload_failed ? record->reason : details);
+	record_free(record);
 }
 
 /* Runs `eddy test` or `eddy sim`. A sweep writes its own report for --junit; anything else is one test in it. */
@@ -96,7 +95,7 @@ static int
 run_tests(struct options *o)
 {
 	struct junit report = {0};
-	struct screen shown = {0};
+	struct record record = {0};
 	int status;
 
 	if (o->sweep)
@@ -106,19 +105,19 @@ run_tests(struct options *o)
 	if ((status = options_build(o)) != 0)
 		return status;
 	if (o->replay != NULL) {
-		status = run_scenario(o->replay, o->beside, &shown);
-		add_run(&report, "scenario", o->replay, status, &shown, NULL);
+		status = run_scenario(o->replay, o->beside, &record);
+		add_run(&report, "scenario", o->replay, status, &record);
 	} else {
 		options_warn_of_unused(o, o->beside);
 		if (o->sweep)
 			journal_choose(o);
-		status = run_wanted(o, &shown);
+		status = run_wanted(o, &record);
 		if (o->sweep)
 			return status;
-		add_run(&report, o->test.workload->name, o->test.program_name, status, &shown,
-		    workload_failure(o->test.workload));
+		record.reason = workload_failure(o->test.workload); /* a search has no record of that run */
+		record.workload_failed = record.reason != NULL;
+		add_run(&report, o->test.workload->name, o->test.program_name, status, &record);
 	}
-	screen_free(&shown);
 	return junit_save(&report, "eddy", o->junit) || status != 0 ? status : EXIT_CRASH;
 }
 

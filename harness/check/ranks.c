@@ -185,9 +185,17 @@ is_same_kind(const struct ranked *one, const struct ranked *other)
 	}
 }
 
-/* A full list loses its last finding. */
-static void
-insert(struct ranked_list *list, struct ranked finding)
+const struct ranked *
+ranks_find(const struct ranked_list *list, const struct ranked *finding)
+{
+	for (const struct ranked *known = list->items; known < list->items + list->count; known++)
+		if (is_same_kind(known, finding))
+			return known;
+	return NULL;
+}
+
+void
+ranks_insert(struct ranked_list *list, struct ranked finding)
 {
 	size_t place = 0;
 
@@ -207,6 +215,13 @@ insert(struct ranked_list *list, struct ranked finding)
 	list->items[place] = finding;
 }
 
+void
+ranks_insert_all(struct ranked_list *list, const struct ranked_list *more)
+{
+	for (size_t i = 0; i < more->count; i++)
+		ranks_insert(list, more->items[i]);
+}
+
 static void
 collect_recorded(struct ranked_list *list, const struct value *result)
 {
@@ -215,10 +230,10 @@ collect_recorded(struct ranked_list *list, const struct value *result)
 	for (size_t i = 0; i < length_of(all); i++) {
 		const struct value *entry = value_at(all, i), *fails = value_get(entry, "fails?");
 
-		insert(list, (struct ranked){.kind = text_under(entry, "kind"),
-				 .title = text_under(entry, "title"),
-				 .gravity = ranks_gravity(text_under(entry, "kind")),
-				 .fails = fails != NULL && value_equal(fails, &value_true)});
+		ranks_insert(list, (struct ranked){.kind = text_under(entry, "kind"),
+				       .title = text_under(entry, "title"),
+				       .gravity = ranks_gravity(text_under(entry, "kind")),
+				       .fails = fails != NULL && value_equal(fails, &value_true)});
 	}
 }
 
@@ -256,7 +271,7 @@ collect_violations(struct ranked_list *list, struct arena *arena, const struct v
 		const struct value *entry = value_at(entries, i);
 		const char *kind = ranks_kind_of_violation(entry);
 
-		insert(list,
+		ranks_insert(list,
 		    (struct ranked){.kind = kind,
 			.title = arena_printf(arena, "%s %s", text_under(entry, "node"), text_under(entry, "cause")),
 			.gravity = fail || find_kind(kind) != NULL ? ranks_gravity(kind) : GRAVITY_SLIGHT,
@@ -273,10 +288,10 @@ collect_warnings(struct ranked_list *list, char *lines, const struct value *thei
 		const struct value *kind = i < length_of(their_kinds) ? value_at(their_kinds, i) : &value_nil;
 		const char *name = kind->type == VALUE_KEYWORD || kind->type == VALUE_STRING ? kind->text : NULL;
 
-		insert(list, (struct ranked){.kind = name,
-				 .title = strsep(&lines, "\n"),
-				 .gravity = name != NULL ? ranks_gravity(name) : GRAVITY_SLIGHT,
-				 .is_warning = true});
+		ranks_insert(list, (struct ranked){.kind = name,
+				       .title = strsep(&lines, "\n"),
+				       .gravity = name != NULL ? ranks_gravity(name) : GRAVITY_SLIGHT,
+				       .is_warning = true});
 	}
 }
 

@@ -94,6 +94,11 @@ const char *ranks_kind_of_violation(const struct value *entry);
  * failure is not among them.
  */
 void ranks_collect(struct ranked_list *, struct arena *, const struct value *results);
+/* Adds a finding, unless the list has one of the same kind. A full list loses its last one. */
+void ranks_insert(struct ranked_list *, struct ranked);
+void ranks_insert_all(struct ranked_list *, const struct ranked_list *more);
+/* Returns the finding of the same kind in a list, or NULL. */
+const struct ranked *ranks_find(const struct ranked_list *, const struct ranked *);
 /* Returns whether a list has a finding of this kind. */
 bool ranks_has(const struct ranked_list *, const char *kind);
 

@@ -9,7 +9,6 @@
 
 #include "check_command.h"
 #include "check_run.h"
-#include "harness/cli/cases/case_run.h"
 #include "harness/cli/sim/real_run.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
@@ -22,6 +21,7 @@
 #include "harness/screen/closing.h"
 #include "harness/screen/next_command.h"
 #include "harness/source/source.h"
+#include "harness/value/value_file.h"
 #include "why_costs.h"
 
 #define ROWS_NAMED 30
@@ -122,14 +122,14 @@ propose_simulation(struct screen *screen, const char *directory)
 static struct screen_verdict
 stored_verdict(struct arena *arena, const char *directory, const struct value *results)
 {
-	const struct value *crash = case_read_map(arena, arena_printf(arena, "%s/" STORE_CRASH, directory), json_read);
+	const struct value *crash = value_file_map(arena, directory, STORE_CRASH);
 
 	if (value_get(crash, "spins") != NULL)
 		return (struct screen_verdict){directory, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", ""};
 	if (crash != NULL)
 		return (struct screen_verdict){directory, SCREEN_BAD, "CRASHED", ""};
 	if (results == NULL)
-		results = case_read_map(arena, arena_printf(arena, "%s/results.edn", directory), edn_read);
+		results = value_file_map(arena, directory, "results.edn");
 	if (results != NULL && verdict_of(results) == VERDICT_INVALID)
 		return (struct screen_verdict){directory, SCREEN_BAD, "INVALID", ""};
 	return (struct screen_verdict){directory, SCREEN_DOUBTFUL,

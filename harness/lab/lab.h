@@ -31,7 +31,7 @@ enum task { TASK_BUILD, TASK_BREAK, TASK_JUDGE, TASK_REPAIR, TASKS };
 extern const char *const lab_tasks[TASKS]; /* their names */
 
 /* A line `run` with its `seeds`: so many runs with the same flags. */
-struct series {
+struct run_line {
 	const struct test_case *run; /* flags of eddy sim, and budgets */
 	int seeds;
 	int line;
@@ -45,8 +45,8 @@ struct stage {
 	int line, allows_line, forbids_line, programs_line; /* in the file, for messages; 0: there is none */
 	int points;
 	const char *title;
-	struct series series[LAB_SERIES_MAX]; /* TASK_BREAK has one, and TASK_JUDGE none */
-	int series_count;
+	struct run_line lines[LAB_SERIES_MAX]; /* TASK_BREAK has one, and TASK_JUDGE none */
+	int line_count;
 	const struct test_case *allows, *forbids; /* TASK_JUDGE: flags of eddy check, and anomalies to be found */
 	const char *wrong, *right;                /* TASK_BREAK: programs; NULL: the reference and its bug */
 	int most; /* events of a scenario, operations of a history, or changed lines of a repair */

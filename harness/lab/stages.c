@@ -67,10 +67,10 @@ read_case(struct reader *r, const char *flags, const struct test_case **test)
 		return mistake(r, "the stage has such a line already");
 	if (!read_text(r, &text))
 		return false;
-	text = arena_printf(r->arena, "node valid %s %s", flags, text);
+	text = arena_printf(r->arena, "%s %s", flags, text);
 	if (shell_words_split(r->arena, text, strlen(text), words, LAB_WORDS_MAX) < 0)
 		return mistake(r, arena_printf(r->arena, "an unclosed quote, or more than %d words", LAB_WORDS_MAX));
-	if ((*test = case_parse(r->arena, NULL, words, &error)) == NULL)
+	if ((*test = case_parse_flags(r->arena, NULL, words, &error)) == NULL)
 		mistake(r, buffer_string(&error));
 	buffer_free(&error);
 	return *test != NULL;
@@ -100,12 +100,12 @@ static bool
 read_run(struct reader *r, struct stage *stage)
 {
 	int most = stage->task == TASK_BREAK ? 1 : LAB_SERIES_MAX;
-	struct series *series;
+	struct run_line *series;
 
-	if (stage->series_count == most)
+	if (stage->line_count == most)
 		return mistake(r, arena_printf(r->arena, "too many lines 'run': a %s stage may have %d",
 				      lab_tasks[stage->task], most));
-	series = &stage->series[stage->series_count++];
+	series = &stage->lines[stage->line_count++];
 	series->seeds = MAX(series->seeds, 1);
 	series->line = r->line;
 	series->shared = r->shared;
@@ -126,7 +126,7 @@ read_detail(struct reader *r, struct stage *stage, const char *word)
 		return read_run(r, stage);
 	/* It belongs to the `run` before it, or else to the first one. */
 	if (strcmp(word, "seeds") == 0 && (stage->task == TASK_BUILD || stage->task == TASK_REPAIR))
-		return read_number(r, LAB_SEEDS_MAX, &stage->series[MAX(stage->series_count - 1, 0)].seeds);
+		return read_number(r, LAB_SEEDS_MAX, &stage->lines[MAX(stage->line_count - 1, 0)].seeds);
 	if (strcmp(word, "most") == 0 && stage->task != TASK_BUILD)
 		return read_number(r, LAB_NUMBER_MAX, &stage->most);
 	if (strcmp(word, "allows") == 0 && stage->task == TASK_JUDGE) {
@@ -184,7 +184,7 @@ lacks(const struct stage *stage)
 {
 	if (stage->task == TASK_JUDGE && (stage->allows == NULL || stage->forbids == NULL))
 		return "the lines 'allows' and 'forbids'";
-	if (stage->task != TASK_JUDGE && stage->series_count == 0)
+	if (stage->task != TASK_JUDGE && stage->line_count == 0)
 		return "a line 'run'";
 	if (stage->task != TASK_BUILD && stage->most == 0)
 		return "a line 'most'";

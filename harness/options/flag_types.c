@@ -711,7 +711,7 @@ parse_variable(struct parsing *p, const struct flag *flag, const char *value)
 {
 	if (value[0] == '\0' || value[0] == '=')
 		return bad_value(p, flag, "NAME or NAME=VALUE", value);
-	if (strchr(value, '=') == NULL && getenv(value) == NULL)
+	if (strchr(value, '=') == NULL && getenv(value) == NULL && !p->starts_nothing)
 		return flag_bad(
 		    p, "--%s: %s is not set: export it, or write --%s %s=VALUE", flag->name, value, flag->name, value);
 	names_add(p, &p->env, value);

@@ -3,13 +3,12 @@
 
 #include "costs_answer.h"
 #include "failure_answer.h"
-#include "harness/cli/cases/case_judge.h"
+#include "harness/exit.h"
 #include "harness/explain/words.h"
 #include "harness/lab/glomers/glomers.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
-#include "harness/present/present.h"
-#include "harness/search/sweep/sweep_totals.h"
+#include "harness/search/series/series.h"
 #include "harness/shrink/cause/experiment.h"
 #include "script.h"
 
@@ -64,7 +63,7 @@ list_test(struct answer_writer *a, const struct challenge *challenge, int id)
 	const struct challenge_test *test = test_of(challenge, id % TESTS_MAX);
 	struct buffer flags = {0};
 
-	if (glomers_has_flag(test->run, "--race-detector"))
+	if (case_has_flag(test->run, "--race-detector"))
 		return;
 	shell_words_quote_all(&flags, (const char *const *)test->run->flags);
 	answer_begin(a, "test");
@@ -182,21 +181,6 @@ add_result(struct answer_writer *a, const char *result, const char *words)
 	answer_text(a, "words", words);
 }
 
-/* Early messages are no mistake here, since the helper holds them back under Maelstrom. */
-static void
-add_warnings(struct answer_writer *a, const struct value *results)
-{
-	struct ranked_list list = {0};
-	const char *lines = NULL;
-
-	ranks_collect(&list, &a->arena, results);
-	for (const struct ranked *finding = list.items; finding < list.items + list.count; finding++)
-		if (finding->kind == NULL || strcmp(finding->kind, "early") != 0)
-			lines =
-			    words_join(&a->arena, lines, "\n", arena_printf(&a->arena, "Warning: %s.", finding->title));
-	answer_text(a, "warnings", lines);
-}
-
 /* It has too few operations for the bounds, and perhaps for a verdict. So it only looks for a violation. */
 static void
 try_short_run(struct answer_writer *a, const struct test_case *test)
@@ -245,70 +229,54 @@ valid_words(struct arena *arena, const struct value *results)
 }
 
 static void
-mark(struct answer_writer *a, const struct challenge_test *test, bool shows_costs)
+mark(struct answer_writer *a, const struct test_case *test, bool shows_costs)
 {
-	const struct options *options = options_of(&a->arena, test->run, MARK_FLAGS);
-	struct glomers_run ended = {0};
+	const struct options *options = options_of(&a->arena, test, MARK_FLAGS);
+	struct record record = {0};
 	struct run run;
 
 	if (shows_costs)
 		costs_answer_run(a, &run, &options->test);
 	else
 		run_test(&run, &options->test);
-	ended.results = run.results;
-	ended.status = run_exit_status(&run);
-	if (ended.status != 0) {
-		if (glomers_lacks_verdict(test, &ended)) /* the page has no flag that raises the limit */
-			add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
-		else
-			add_result(a, "failed",
-			    arena_printf(&a->arena, "it %s", glomers_verdict_words(&a->arena, test, &ended)));
+	record_of_run(&record, &run, &options->test);
+	if (glomers_lacks_verdict(test, &record)) /* the page has no flag that raises the limit */
+		add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
+	else if (record.status != 0)
+		add_result(
+		    a, "failed", arena_printf(&a->arena, "it %s", glomers_verdict_words(&a->arena, test, &record)));
+	else if (!glomers_passes(test, &record))
+		add_result(a, "failed", "it is valid, but misses a bound");
+	else
+		add_result(a, "passed", valid_words(&a->arena, run.results));
+	if (record.status != 0) {
 		add_failure(a, &run, options);
 	} else {
-		if (glomers_first_missed(test->run, run.results) != NULL)
-			add_result(a, "failed", "it is valid, but misses a bound");
-		else
-			add_result(a, "passed", valid_words(&a->arena, run.results));
-		answer_text(a, "bounds", glomers_bounds(&a->arena, test->run, run.results));
-		add_warnings(a, run.results);
+		answer_text(a, "bounds", glomers_bounds(&a->arena, test, run.results));
+		answer_text(a, "warnings", record_warnings(&a->arena, &record.findings));
 	}
+	record_free(&record);
 	run_free(&run);
 }
 
 struct search {
 	struct answer_writer *answer;
-	struct options *options;
-	struct totals totals;
+	struct series series;
 };
 
-/* A page has no workers, so each seed runs here. A failure goes into the answer. */
-static bool
-try_seed(void *arg, uint64_t seed, struct seed_result *result)
+/* A failure goes into the answer. */
+static void
+try_seed(void *arg, struct shown_run *shown, struct record *record)
 {
-	struct search *s = arg;
-	struct shown_run shown;
+	const struct search *s = arg;
+	struct answer_writer *a = s->answer;
 
-	*result = (struct seed_result){.seed = seed};
-	s->options->test.seed = seed;
-	if (!shown_run_init(&shown, s->options, SHOWN_SWEEP))
-		trouble_errx("the swarm cannot draw a run");
-	shown_run_do(&shown);
-	if ((result->status = seed_loop_measure(&result->figures, &shown.run, &shown.options->test)) != 0) {
-		add_result(
-		    s->answer, "failed", arena_printf(&s->answer->arena, "run %d fails", (int)s->totals.taken + 1));
-		add_failure(s->answer, &shown.run, shown.options);
-	}
-	shown_run_free(&shown);
-	return true;
-}
-
-static bool
-take_seed(void *arg, struct seed_result *result)
-{
-	struct search *s = arg;
-
-	totals_add(&s->totals, result);
-	return s->totals.status == 0;
+	shown_run_do(shown);
+	record_of_run(record, &shown->run, &shown->options->test);
+	if (record->status == 0 || record->cut != CUT_NONE)
+		return;
+	add_result(a, "failed", arena_printf(&a->arena, "run %d fails", (int)s->series.totals.taken + 1));
+	add_failure(a, &shown->run, shown->options);
 }
 
 static void
@@ -324,24 +292,29 @@ conclude(struct answer_writer *a, const struct totals *totals, const struct work
 		add_result(a, "unknown", words_take(&a->arena, &in_vain));
 	else
 		add_result(a, "passed", arena_printf(&a->arena, "nothing found in %s", runs));
+	answer_text(a, "warnings", record_warnings(&a->arena, &totals->warnings));
 }
 
 static void
-search(struct answer_writer *a, const struct challenge_test *test)
+search(struct answer_writer *a, const struct test_case *test)
 {
-	struct options *o = options_of(&a->arena, test->run, "");
-	struct search s = {.answer = a, .options = o};
-	struct seed_loop loop = {
-	    .first = o->test.seed, .last = o->last_seed, .recall = try_seed, .take = take_seed, .arg = &s};
+	struct options *o = options_of(&a->arena, test, "");
+	struct search s = {.answer = a,
+	    .series = {.options = o,
+		.last_seed = o->last_seed,
+		.jobs = SERIES_NO_WORKERS,
+		.run = try_seed,
+		.arg = &s,
+		.totals = {.first_seed = o->test.seed, .failures_max = 1}}};
 
 	if (o->swarm)
 		o->time_scale = swarm_time_scale(o);
-	o->test.is_short = true;
-	seed_loop_run(&loop);
-	seed_loop_end(&loop);
-	if (s.totals.status == 0)
-		conclude(a, &s.totals, o->test.workload);
-	totals_free(&s.totals);
+	series_run(&s.series);
+	if (s.series.totals.status == EXIT_ARGUMENTS)
+		trouble_errx("the swarm cannot draw a run");
+	if (s.series.totals.status == 0)
+		conclude(a, &s.series.totals, o->test.workload);
+	totals_free(&s.series.totals);
 }
 
 void
@@ -355,8 +328,8 @@ exercise_test(struct answer_writer *a, int id)
 	if (index == SHORT_INDEX)
 		try_short_run(a, test->run);
 	else if (index >= challenge->mark_count)
-		search(a, test);
+		search(a, test->run);
 	else if (index > 0 || challenge->glance_s == NULL || !fails_at_a_glance(a, test->run, challenge->glance_s))
-		mark(a, test, index == 0 && challenge->shows_costs);
+		mark(a, test->run, index == 0 && challenge->shows_costs);
 	answer_end(a);
 }

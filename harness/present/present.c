@@ -352,7 +352,7 @@ context_of_replay(struct shown_run *shown)
 }
 
 enum presented
-present_run(struct shown_run *shown, struct screen *screen)
+present_run(struct shown_run *shown, struct record *record)
 {
 	enum presented presented = PRESENTED_NOTHING;
 
@@ -372,9 +372,9 @@ present_run(struct shown_run *shown, struct screen *screen)
 	fflush(stdout);
 	scenario_settle_copy(shown->path, &shown->older);
 	present_ask_valgrind(shown);
-	if (screen != NULL) {
-		screen_free(screen);
-		screen_add_all(screen, presented == PRESENTED_NOTHING ? &shown->offer : &shown->screen);
-	}
+	if (record != NULL && shown->has_run)
+		record_of_run(record, &shown->run, &shown->options->test);
+	if (record != NULL)
+		screen_write(&record->explanation, presented == PRESENTED_NOTHING ? &shown->offer : &shown->screen);
 	return presented;
 }

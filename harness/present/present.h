@@ -16,8 +16,8 @@
 #define PRESENT_H
 
 #include "checked_run.h"
+#include "harness/report/record.h"
 #include "harness/report/report.h"
-#include "harness/report/tried.h"
 #include "harness/shrink/shrink.h"
 #include "harness/shrink/unanswered_focus.h"
 #include "harness/swarm/swarm.h"
@@ -110,10 +110,11 @@ enum presented {
 /*
  * Prints a run, valid or not, and writes its pages if it is stored. A failure sets the deadline of budget.h.
  *
- * The explanation that was printed replaces `screen`, unless that is NULL. After PRESENTED_NOTHING the screen has lines
- * that were not printed instead: they say how to shrink the run, if there was no time for that.
+ * Unless the record is NULL, it becomes that of the run, with the explanation that was printed. A run of another
+ * process gives it only that. After PRESENTED_NOTHING it has lines that were not printed instead: they say how to
+ * shrink the run, if there was no time for that.
  */
-enum presented present_run(struct shown_run *, struct screen *screen);
+enum presented present_run(struct shown_run *, struct record *);
 
 /*
  * Prints only the report of a run, in a worker whose parent goes on with present_run(). If that may shrink the run,

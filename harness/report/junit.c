@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "common/json/utf8.h"
+#include "harness/shell/variables.h"
 
 /* Escapes text for an attribute or an element alike. */
 static void
@@ -27,14 +28,18 @@ put_bytes(struct buffer *out, const char *text, const char *end)
 static void
 put_text(struct buffer *out, const char *text)
 {
-	const char *end = text + strlen(text);
+	struct arena arena = {0};
+	const char *end;
 
+	text = variables_hide(&arena, text);
+	end = text + strlen(text);
 	if (end - text > JUNIT_TEXT_MAX) {
 		put_bytes(out, text, text + JUNIT_TEXT_MAX / 2);
 		buffer_append_string(out, " ... ");
 		text = end - JUNIT_TEXT_MAX / 2;
 	}
 	put_bytes(out, text, end);
+	arena_free(&arena);
 }
 
 static void
@@ -50,18 +55,20 @@ put_attribute(struct buffer *out, const char *name, const char *text)
 void
 junit_add(struct junit *report, const struct junit_case *test)
 {
-	static const char *const elements[] = {
-	    [JUNIT_FAILED] = "failure", [JUNIT_ERROR] = "error", [JUNIT_SKIPPED] = "skipped"};
+	static const char *const elements[] = {[JUNIT_PASSED] = "system-out",
+	    [JUNIT_FAILED] = "failure",
+	    [JUNIT_ERROR] = "error",
+	    [JUNIT_SKIPPED] = "skipped"};
 	struct buffer *out = &report->cases;
 
 	report->counts[test->outcome]++;
 	buffer_append_string(out, "<testcase");
 	put_attribute(out, "classname", test->group);
 	put_attribute(out, "name", test->name);
-	buffer_printf(out, " time=\"%.3f\">", test->seconds);
-	if (test->outcome != JUNIT_PASSED) {
+	buffer_append_string(out, " time=\"0.000\">");
+	if (test->outcome != JUNIT_PASSED || (test->details != NULL && *test->details != '\0')) {
 		buffer_printf(out, "<%s", elements[test->outcome]);
-		put_attribute(out, "message", test->message);
+		put_attribute(out, "message", test->outcome != JUNIT_PASSED ? test->message : NULL);
 		buffer_append_char(out, '>');
 		put_text(out, test->details != NULL ? test->details : "");
 		buffer_printf(out, "</%s>", elements[test->outcome]);
@@ -72,7 +79,7 @@ junit_add(struct junit *report, const struct junit_case *test)
 void
 junit_add_run(struct junit *report, const char *group, const char *name, int status, const char *details)
 {
-	struct junit_case test = {group, name, JUNIT_ERROR, "no verdict", details, 0};
+	struct junit_case test = {group, name, JUNIT_ERROR, "no verdict", details};
 
 	if (status >= 0 && status <= 2) {
 		test.outcome = status == 0 ? JUNIT_PASSED : JUNIT_FAILED;
@@ -123,6 +130,6 @@ junit_begin(const char *suite, const char *path)
 
 	if (path == NULL || (stat(path, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode))))
 		return true;
-	junit_add(&report, &(struct junit_case){suite, suite, JUNIT_ERROR, "it ended early: see its output", NULL, 0});
+	junit_add(&report, &(struct junit_case){suite, suite, JUNIT_ERROR, "it ended early: see its output", NULL});
 	return junit_save(&report, suite, path);
 }

@@ -11,12 +11,11 @@
 /* FAILED: the verdict is not the wanted one. ERROR: there is no verdict. */
 enum junit_outcome { JUNIT_PASSED, JUNIT_FAILED, JUNIT_ERROR, JUNIT_SKIPPED, JUNIT_OUTCOMES };
 
-/* Texts may hold any bytes. What XML cannot express becomes U+FFFD. */
+/* Texts may hold any bytes. What XML cannot express becomes U+FFFD. The details of a pass are its warnings. */
 struct junit_case {
 	const char *group, *name; /* CI systems tell tests apart by these two */
 	enum junit_outcome outcome;
 	const char *message, *details; /* why it has not passed, in one line and in full; either may be NULL */
-	double seconds;                /* 0: not known */
 };
 
 /* A report that is being collected. Zero-initialise it. */

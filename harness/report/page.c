@@ -7,6 +7,7 @@
 #include "charts.h"
 #include "harness/network/loop.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/variables.h"
 #include "markup.h"
 #include "page_data.h"
 #include "picture_draw.h"
@@ -31,7 +32,7 @@ write_lines(FILE *out, const struct screen *screen, enum screen_kind kind, const
 
 	if (text != NULL) {
 		fputs(open, out);
-		markup_lines(out, text);
+		markup_lines(out, variables_hide(&arena, text));
 		fputs(close, out);
 	}
 	arena_free(&arena);
@@ -216,6 +217,7 @@ page_write(const struct scene *scene, FILE *out)
 {
 	const struct recording *r = scene->recording;
 	struct buffer json = {0};
+	struct arena arena = {0};
 	const struct page_extent extent = page_data_write(&json, scene);
 
 	write_head(r, out);
@@ -223,7 +225,7 @@ page_write(const struct scene *scene, FILE *out)
 	write_first_screen(r, &extent, out);
 	if (r->command != NULL) {
 		fputs("<section><h2>Repeat this run</h2>\n<p><code>", out);
-		markup_text(out, r->command);
+		markup_text(out, variables_hide(&arena, r->command));
 		fputs("</code></p></section>\n", out);
 	}
 	write_figures(r, out);
@@ -240,4 +242,5 @@ page_write(const struct scene *scene, FILE *out)
 	markup_json(out, &json);
 	fprintf(out, "</script>\n<script>\n%s</script>\n</body></html>\n", page_js);
 	buffer_free(&json);
+	arena_free(&arena);
 }

@@ -11,9 +11,11 @@
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/variables.h"
+#include "harness/value/value_file.h"
 #include "markup.h"
 
-#define ENTRY_MAX  16384 /* bytes of a test.json */
+#define LOG_HEAD   16384 /* bytes at the beginning of a jepsen.log, which have its command line */
 #define ENDING_MAX 24    /* bytes at the end of a results.edn, which have only one verdict */
 
 #define RUNS "/*/[0-9]*T*[0-9Z]" /* the zone is Z, or like +0100 */
@@ -43,7 +45,9 @@ index_entry_write(const struct recording *r, FILE *out)
 
 	put_text(&arena, map, "workload", r->workload->name);
 	put_text(&arena, map, "node", r->program);
-	put_text(&arena, map, "command", r->command);
+	/* A simulation is repeated from STORED_REPLAY, but a real run from this command. */
+	put_text(&arena, map, "command",
+	    r->simulated && r->command != NULL ? variables_hide(&arena, r->command) : r->command);
 	put_text(&arena, map, "verdict", verdict_name(recording_verdict(r)));
 	put_text(&arena, map, "failure", r->explanation != NULL ? r->explanation->finding.title : NULL);
 	if (r->explanation != NULL && r->explanation->failure != NULL)
@@ -59,16 +63,7 @@ index_entry_write(const struct recording *r, FILE *out)
 const struct value *
 index_entry_read(struct arena *arena, const char *run)
 {
-	struct buffer text = {0};
-	const struct value *entry = NULL;
-	const char *at, *why;
-
-	if (file_read(&text, arena_printf(arena, "%s/test.json", run), ENTRY_MAX)) {
-		at = text.bytes;
-		entry = json_read(arena, &at, text.bytes + text.length, &why);
-	}
-	buffer_free(&text);
-	return entry;
+	return value_file_map(arena, run, "test.json");
 }
 
 const char *
@@ -110,7 +105,7 @@ program_in_log(struct arena *arena, const char *run)
 	struct buffer text = {0};
 	const char *path;
 
-	file_read(&text, arena_printf(arena, "%s/jepsen.log", run), ENTRY_MAX);
+	file_read(&text, arena_printf(arena, "%s/jepsen.log", run), LOG_HEAD);
 	if ((path = strstr(buffer_string(&text), flag)) != NULL)
 		path = arena_copy(arena, path + strlen(flag), strcspn(path + strlen(flag), " \r\n"));
 	buffer_free(&text);

@@ -15,6 +15,7 @@
 #include "harness/run/outside/outside.h"
 #include "harness/run/store/store.h"
 #include "harness/source/source.h"
+#include "harness/value/value_file.h"
 #include "memory.h"
 
 const struct workload *
@@ -102,20 +103,6 @@ is_missing(struct stored_run *run, const char *directory, const char *name)
 	return access(arena_printf(&run->history.arena, "%s/%s", directory, name), F_OK) != 0;
 }
 
-static const struct value *
-read_json(struct arena *arena, const char *directory, const char *name)
-{
-	struct buffer text = {0};
-	const struct value *value;
-	const char *at, *error;
-
-	file_read(&text, arena_printf(arena, "%s/%s", directory, name), FILE_READ_ALL);
-	at = buffer_string(&text);
-	value = json_read(arena, &at, at + text.length, &error);
-	buffer_free(&text);
-	return value;
-}
-
 /* The history stays that of the other run, which has pointers into it. Only its arena is this run's own. */
 static bool
 read_of_maelstrom(struct stored_run *run, const char *directory, const struct workload *workload, struct buffer *error)
@@ -145,8 +132,8 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 		run->results = value_collection(&run->history.arena, VALUE_MAP);
 	else if (!read_file(run, directory, "results.edn", read_results, error))
 		return false;
-	run->replay = read_json(&run->history.arena, directory, STORED_REPLAY);
-	run->source = read_json(&run->history.arena, directory, SOURCE_FILE);
+	run->replay = value_file_map(&run->history.arena, directory, STORED_REPLAY);
+	run->source = value_file_map(&run->history.arena, directory, SOURCE_FILE);
 	if (outside_has_judged(run->results))
 		run->workload = outside_stored();
 	else

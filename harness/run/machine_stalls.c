@@ -6,10 +6,9 @@
 #include <time.h>
 
 #include "harness/explain/finding.h"
-#include "harness/os/file_read.h"
+#include "harness/value/value_file.h"
 
 #define PERIOD_MS 50
-#define FILE_MAX  1024 /* bytes */
 
 /* ---- measuring --------------------------------------------------------------------- */
 
@@ -96,22 +95,15 @@ machine_stalls_value(struct arena *arena, struct machine_stalls stalls)
 struct machine_stalls
 machine_stalls_read(const char *folder)
 {
-	struct machine_stalls stalls;
 	struct arena arena = {0};
-	struct buffer text = {0};
-	const struct value *map;
-	const char *at, *why;
-
-	file_read(&text, arena_printf(&arena, "%s/" MACHINE_STALLS_FILE, folder), FILE_MAX);
-	at = buffer_string(&text);
-	map = json_read(&arena, &at, at + text.length, &why);
-	stalls = (struct machine_stalls){
+	const struct value *map = value_file_map(&arena, folder, MACHINE_STALLS_FILE);
+	const struct machine_stalls stalls = {
 	    .count = evidence_number(map, "count"),
 	    .total_ms = evidence_number(map, "total-ms"),
 	    .longest_ms = evidence_number(map, "longest-ms"),
 	    .only_progress = value_equal(evidence_field(map, "only-progress"), &value_true),
 	};
-	buffer_free(&text);
+
 	arena_free(&arena);
 	return stalls;
 }

@@ -333,10 +333,10 @@ only_once(void *arg, struct job *job)
 	return false;
 }
 
-static void
-show_output(const struct job *job)
+void
+pool_exit(const struct job *job, int signal)
 {
-	FILE *file = fopen(job->output, "re");
+	FILE *file = job != NULL ? fopen(job->output, "re") : NULL;
 
 	status_erase();
 	for (int c; file != NULL && (c = getc(file)) != EOF;)
@@ -344,6 +344,8 @@ show_output(const struct job *job)
 	fflush(stdout);
 	if (file != NULL)
 		fclose(file);
+	status_interrupted();
+	exit(128 + signal);
 }
 
 void
@@ -352,10 +354,6 @@ pool_run_one(struct job *job)
 	struct pool pool = {.jobs = &job, .count = 1, .ended = only_once};
 	int interrupt = pool_run(&pool);
 
-	if (interrupt == 0)
-		return;
-	if (job->is_watched)
-		show_output(job);
-	status_interrupted();
-	exit(128 + interrupt);
+	if (interrupt != 0)
+		pool_exit(job->is_watched ? job : NULL, interrupt);
 }

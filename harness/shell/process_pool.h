@@ -60,6 +60,8 @@ struct pool {
 int pool_run(struct pool *);
 /* Runs one job. After such a signal it exits, with 128 + the signal. */
 void pool_run_one(struct job *);
+/* Exits in that way, after it has printed the output of a job. The job may be NULL. */
+_Noreturn void pool_exit(const struct job *, int signal);
 
 /* Returns whether a job still waits for its `after`. */
 bool job_is_held(const struct job *);

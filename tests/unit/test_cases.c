@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+#undef run_test /* cmocka's, in the way of eddy's */
 
 #include "harness/cli/cases/case_judge.h"
 #include "harness/cli/cases/case_run.h"

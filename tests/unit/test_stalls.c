@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include <cmocka.h>
+#undef run_test /* cmocka's, in the way of eddy's */
 
 #include "harness/cli/cases/case_store.h"
 #include "harness/run/machine_stalls.h"

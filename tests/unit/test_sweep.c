@@ -7,7 +7,7 @@
 #include <poll.h>
 
 #include "harness/os/os.h"
-#include "harness/search/seeds/seed_loop.h"
+#include "harness/search/series/worker_pool.h"
 #include "node.h"
 
 #define PATIENCE_MS 120000 /* for what should come at once */
@@ -23,29 +23,28 @@ assert_no_children(void)
 /* ---- a pool ------------------------------------------------------------------------- */
 
 /* Tasks succeed, fail, abort or exit, by their number modulo 5. */
-static int
-do_task(void *arg, struct seed_result *result)
+static void
+do_task(void *arg, uint64_t task, struct record *result)
 {
-	const uint64_t task = result->seed;
-
 	(void)arg;
-	result->figures.messages = 10 * task;
+	result->messages = 10 * task;
 	printf("task %d\n", (int)task);
 	switch (task % 5) {
 	case 1:
-		return 7;
+		result->status = 7;
+		break;
 	case 2:
 		fflush(stdout);
 		abort();
 	case 3:
 		exit(3);
 	default:
-		return 0;
+		break;
 	}
 }
 
 static void
-check_result(struct seed_result *result)
+check_result(struct record *result)
 {
 	char own[32];
 
@@ -56,17 +55,17 @@ check_result(struct seed_result *result)
 		assert_shows(buffer_string(&result->report), own);
 		break;
 	case 2:
-		assert_int_equal(result->status, WORKERS_CRASHED);
+		assert_int_equal(result->status, RECORD_DIED);
 		assert_shows(buffer_string(&result->report), "signal 6 (Aborted)");
 		break;
 	case 3:
-		assert_int_equal(result->status, WORKERS_CRASHED);
+		assert_int_equal(result->status, RECORD_DIED);
 		assert_shows(buffer_string(&result->report), "with status 3");
 		break;
 	default:
 		assert_int_equal(result->status, 0);
 		assert_int_equal(result->report.length, 0);
-		assert_int_equal(result->figures.messages, 10 * result->seed);
+		assert_int_equal(result->messages, 10 * result->seed);
 	}
 }
 
@@ -75,7 +74,7 @@ test_every_task_is_done_once(void **state)
 {
 	struct worker_pool *pool = workers_start(3, do_task, NULL);
 	bool done[40] = {false};
-	struct seed_result result;
+	struct record result;
 	uint64_t given = 0;
 
 	(void)state;
@@ -86,7 +85,7 @@ test_every_task_is_done_once(void **state)
 		assert_false(done[result.seed]);
 		done[result.seed] = true;
 		check_result(&result);
-		seed_result_free(&result);
+		record_free(&result);
 	}
 	assert_int_equal(workers_wait(pool, 0, &result), WORKERS_TIMEOUT);
 	assert_true(workers_stop(pool));
@@ -94,20 +93,19 @@ test_every_task_is_done_once(void **state)
 }
 
 /* A task that lasts until it is killed. */
-static int
-sleep_on(void *arg, struct seed_result *result)
+static void
+sleep_on(void *arg, uint64_t task, struct record *result)
 {
-	(void)arg, (void)result;
+	(void)arg, (void)task, (void)result;
 	while (pause() == -1)
 		;
-	return 0;
 }
 
 static void
 test_signals_come_to_the_parent(void **state)
 {
 	static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
-	struct seed_result result;
+	struct record result;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
@@ -133,19 +131,18 @@ end_badly(void)
 	_exit(23);
 }
 
-static int
-exit_badly_later(void *arg, struct seed_result *result)
+static void
+exit_badly_later(void *arg, uint64_t task, struct record *result)
 {
-	(void)arg, (void)result;
+	(void)arg, (void)task, (void)result;
 	atexit(end_badly);
-	return 0;
 }
 
 static void
 test_failing_exits_are_shown(void **state)
 {
 	struct worker_pool *pool = workers_start(1, exit_badly_later, NULL);
-	struct seed_result result;
+	struct record result;
 	char output[256];
 	int saved;
 

@@ -125,10 +125,15 @@ results_anomaly(const struct value *results, const char *word)
 	       is_anomaly(follow(follow(workload, "anomalies"), word)) || is_anomaly(follow(results, word));
 }
 
-static bool
-is_met(double number, enum relation relation, double bound)
+bool
+figure_is_met(const struct figure *figure, const struct value *results)
 {
-	switch (relation) {
+	const double bound = figure->bound;
+	double number;
+
+	if (!results_number(results, figure->name, &number))
+		return false;
+	switch (figure->relation) {
 	case RELATION_LT:
 		return number < bound;
 	case RELATION_LE:
@@ -144,6 +149,15 @@ is_met(double number, enum relation relation, double bound)
 
 /* ---- comparing them with a case ------------------------------------------------ */
 
+const struct figure *
+case_first_missed(const struct test_case *c, const struct value *results)
+{
+	for (const struct figure *figure = c->figures; figure < c->figures + c->figure_count; figure++)
+		if (!figure_is_met(figure, results))
+			return figure;
+	return NULL;
+}
+
 bool
 case_figures(const struct test_case *c, const struct value *results, struct buffer *missed)
 {
@@ -156,7 +170,7 @@ case_figures(const struct test_case *c, const struct value *results, struct buff
 
 		if (!results_number(results, figure->name, &number))
 			buffer_printf(missed, "%sthe results have no %s", separator, figure->name);
-		else if (!is_met(number, figure->relation, figure->bound))
+		else if (!figure_is_met(figure, results))
 			buffer_printf(missed, "%s%s is %g, expected %s", separator, figure->name, number, figure->text);
 	}
 	return missed->length == before;

@@ -22,6 +22,10 @@ bool results_anomaly(const struct value *results, const char *word);
  */
 bool case_judge(const struct test_case *, enum outcome, const struct value *results, struct buffer *why);
 
+/* Returns whether the results have this figure, and keep its bound. */
+bool figure_is_met(const struct figure *, const struct value *results);
+/* Returns the first figure of the case that they miss, or NULL. */
+const struct figure *case_first_missed(const struct test_case *, const struct value *results);
 /* Returns whether the results meet all figures of the case. If not, appends those that they miss, in one line. */
 bool case_figures(const struct test_case *, const struct value *results, struct buffer *missed);
 

@@ -1,20 +1,19 @@
 /* Reads what a run left, judges it, and takes a sweep through its steps. */
 #include "case_run.h"
 
-#include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "case_judge.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/words.h"
 #include "harness/os/file_read.h"
 #include "harness/report/side_by_side.h"
 #include "harness/run/machine_stalls.h"
 
-#define TAIL_LINES  15
-#define OUTPUT_MAX  ((size_t)1 << 20)
-#define RESULTS_MAX ((size_t)64 << 20)
+#define TAIL_LINES 15
+#define OUTPUT_MAX ((size_t)1 << 20)
 
 struct case_run *
 case_run_new(struct arena *arena, const struct case_run_options *options, const struct test_case *c, enum engine engine,
@@ -30,75 +29,12 @@ case_run_new(struct arena *arena, const struct case_run_options *options, const 
 	run->job.directory = engine == ENGINE_MAELSTROM ? directory : NULL;
 	run->job.output = arena_printf(arena, "%s/output", directory);
 	run->job.weight = case_run_weight(run);
-	run->job.limit_ms = case_run_limit_ms(run);
 	run->job.arg = run;
 	case_run_build(run);
 	return run;
 }
 
-/* ---- reading its files ---------------------------------------------------- */
-
-const struct value *
-case_read_map(struct arena *arena, const char *path, read_fn *read)
-{
-	struct buffer text = {0};
-	const struct value *map = NULL;
-	const char *cursor, *error = NULL;
-
-	if (file_read_end(&text, path, RESULTS_MAX)) {
-		cursor = buffer_string(&text);
-		map = read(arena, &cursor, text.bytes + text.length, &error);
-	}
-	buffer_free(&text);
-	return map != NULL && map->type == VALUE_MAP ? map : NULL;
-}
-
-static const struct value *
-read_results(const struct case_run *run)
-{
-	const char *store = run->engine == ENGINE_MAELSTROM ? "/store" : "";
-
-	return case_read_map(
-	    run->arena, arena_printf(run->arena, "%s%s/latest/results.edn", run->directory, store), edn_read);
-}
-
-static uint64_t
-summary_number(const struct value *summary, const char *key)
-{
-	const struct value *number = summary != NULL ? value_get(summary, key) : NULL;
-
-	return number != NULL && number->type == VALUE_INT ? (uint64_t)number->integer : 0;
-}
-
-/* Reads and removes the summary of a sweep's step. There is none if no seed could run; then `seed_found` becomes 0. */
-static void
-read_summary(struct case_run *run)
-{
-	const struct value *summary = case_read_map(run->arena, case_run_summary(run), json_read);
-
-	run->seeds_run += summary_number(summary, "runs");
-	run->seed_found = summary_number(summary, "first_failing_seed");
-	run->seed_late = summary_number(summary, "first_late_seed");
-	remove(case_run_summary(run));
-}
-
 /* ---- judging it ----------------------------------------------------------- */
-
-static void fail(struct case_run *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-
-/* Sets the reason why the run has not passed. */
-static void
-fail(struct case_run *run, const char *fmt, ...)
-{
-	struct buffer why = {0};
-	va_list args;
-
-	va_start(args, fmt);
-	buffer_vprintf(&why, fmt, args);
-	va_end(args);
-	run->why = arena_copy(run->arena, buffer_string(&why), why.length);
-	buffer_free(&why);
-}
 
 static bool
 is_real_time(const struct case_run *run)
@@ -111,16 +47,16 @@ judge(struct case_run *run)
 {
 	struct buffer why = {0};
 
-	run->passed = case_judge(run->test, run->outcome, run->results, &why);
+	run->passed = case_judge(run->test, run->outcome, run->record.results, &why);
 	if (run->passed && run->outcome != OUTCOME_CRASH && run->engine != ENGINE_SWEEP &&
-	    !case_figures(run->test, run->results, &why)) {
+	    !case_figures(run->test, run->record.results, &why)) {
 		if (is_real_time(run))
-			run->missed = arena_copy(run->arena, buffer_string(&why), why.length);
+			run->missed = words_take(run->arena, &why);
 		else
 			run->passed = false;
 	}
 	if (!run->passed)
-		fail(run, "%s", buffer_string(&why));
+		run->why = words_take(run->arena, &why);
 	buffer_free(&why);
 }
 
@@ -182,9 +118,10 @@ static bool
 ended_badly(struct case_run *run)
 {
 	if (run->job.timed_out)
-		fail(run, "ended after %lld s without a result", (long long)run->job.limit_ms / 1000);
+		run->why = arena_printf(
+		    run->arena, "ended after %lld s without a result", (long long)run->job.limit_ms / 1000);
 	else if (run->outcome == OUTCOME_FAILED)
-		fail(run, "exit status %d", run->job.status);
+		run->why = arena_printf(run->arena, "exit status %d", run->job.status);
 	return run->why != NULL;
 }
 
@@ -202,19 +139,25 @@ static bool
 sweep_ended(struct case_run *run)
 {
 	bool valid = run->test->expected == OUTCOME_VALID;
-	const uint64_t seeds_before = run->seeds_run;
+	const struct value *summary = run->record.summary; /* there is none if no seed could run */
 
-	if (run->step != STEP_REPLAY)
-		read_summary(run);
+	if (run->step != STEP_REPLAY) {
+		run->seeds_run += (uint64_t)evidence_number(summary, "runs");
+		run->seed_found = (uint64_t)evidence_number(summary, "first_failing_seed");
+		run->seed_late = (uint64_t)evidence_number(summary, "first_late_seed");
+		remove(arena_printf(run->arena, "%s/" RECORD_SUMMARY, run->directory));
+	}
 	/* The time for further seeds may be too short for a single one. */
-	if (run->step == STEP_REST && run->outcome == OUTCOME_UNKNOWN && run->seeds_run == seeds_before)
+	if (run->step == STEP_REST && run->outcome == OUTCOME_UNKNOWN && evidence_number(summary, "runs") == 0)
 		run->outcome = OUTCOME_VALID;
 	if (run->step == STEP_REPLAY)
 		judge(run);
 	else if (run->outcome != OUTCOME_VALID && valid)
-		fail(run, "%s at seed %llu", outcome_name(run->outcome), (unsigned long long)run->seed_found);
+		run->why = arena_printf(
+		    run->arena, "%s at seed %llu", outcome_name(run->outcome), (unsigned long long)run->seed_found);
 	else if (run->seed_late != 0 && valid)
-		fail(run, CASE_LATE_REPLY " at seed %llu", (unsigned long long)run->seed_late);
+		run->why =
+		    arena_printf(run->arena, CASE_LATE_REPLY " at seed %llu", (unsigned long long)run->seed_late);
 	else if (run->outcome != OUTCOME_VALID)
 		return continue_with(run, STEP_REPLAY);
 	else if (run->step == STEP_FIRST && run->options->sweep_s > 0)
@@ -222,21 +165,20 @@ sweep_ended(struct case_run *run)
 	else if (valid)
 		run->passed = true;
 	else
-		fail(run, "valid for all of %llu seeds", (unsigned long long)run->seeds_run);
+		run->why = arena_printf(run->arena, "valid for all of %llu seeds", (unsigned long long)run->seeds_run);
 	return false;
 }
 
 bool
 case_run_ended(struct case_run *run)
 {
+	run->record = record_of_job(run->arena, &run->job,
+	    arena_printf(run->arena, "%s%s", run->directory, run->engine == ENGINE_MAELSTROM ? "/store" : ""));
 	run->outcome = outcome_of_status(run->job.status);
 	run->attempts++;
 	run->why = run->missed = NULL;
-	run->results = NULL;
 	if (ended_badly(run))
 		return false;
-	if (run->outcome != OUTCOME_CRASH && (run->engine != ENGINE_SWEEP || run->step == STEP_REPLAY))
-		run->results = read_results(run);
 	if (run->engine == ENGINE_SWEEP)
 		return sweep_ended(run);
 	judge(run);

@@ -10,7 +10,7 @@
 #define CASE_RUN_H
 
 #include "casefile.h"
-#include "harness/shell/process_pool.h"
+#include "harness/report/record.h"
 
 enum engine {
 	ENGINE_TEST,      /* eddy test: real processes */
@@ -18,7 +18,6 @@ enum engine {
 	ENGINE_SWEEP,     /* eddy sim: many seeds, with a message budget */
 	ENGINE_MAELSTROM, /* the real Maelstrom */
 };
-#define ENGINES 4
 
 #define SWEEP_SEEDS          10   /* the seeds of a sweep if all must pass */
 #define SWEEP_SEEDS_PLANTED  1000 /* the most seeds that are searched for a failure if the node has a planted bug */
@@ -61,7 +60,7 @@ struct case_run {
 	int attempts;         /* how often the job has ended */
 	const char *repeated; /* why the run was repeated alone, in one line; NULL: it was not */
 	enum outcome outcome;
-	const struct value *results; /* NULL: none */
+	struct record record; /* of the job's last end */
 	bool passed;
 	const char *why;    /* if it has not passed: the reason, in one line */
 	const char *missed; /* the figures that a run in real time has missed, in one line; NULL: none */
@@ -81,20 +80,12 @@ bool case_run_ended(struct case_run *);
 void case_run_tail(const struct case_run *, struct buffer *);
 void case_run_last_line(const struct case_run *, struct buffer *);
 
-typedef const struct value *read_fn(struct arena *, const char **cursor, const char *end, const char **error);
-/* Returns the map in a file that a run has left, read by edn_read() or json_read(), or NULL if there is none. */
-const struct value *case_read_map(struct arena *, const char *path, read_fn *);
-
 /* ---- case_command.c ----------------------------------------------------------- */
 
-/* Sets the job's command for the current step. */
+/* Sets the job's command for the current step, and its time limit. */
 void case_run_build(struct case_run *);
 /* Returns the share of the machine that the run takes, in the unit of REAL_TIME_CAPACITY; 1 for a simulation. */
 int case_run_weight(const struct case_run *);
-/* Returns how long the job may take, in milliseconds. Only a run that hangs takes longer. */
-int64_t case_run_limit_ms(const struct case_run *);
-/* Returns the path of the file with a sweep's summary. */
-const char *case_run_summary(const struct case_run *);
 /* Appends the command, quoted for a shell, so that people can repeat the run. */
 void case_run_command(const struct case_run *, struct buffer *);
 

@@ -17,7 +17,7 @@
 /* ---- cells ------------------------------------------------------------------ */
 
 static void
-faults(const struct test_case *c, struct buffer *out)
+faults_cell(const struct test_case *c, struct buffer *out)
 {
 	const char *nemesis = case_flag(c, "--nemesis"), *latency = case_flag(c, "--latency");
 	const char *dist = case_flag(c, "--latency-dist");
@@ -42,20 +42,18 @@ nodes(const struct test_case *c)
 static void
 figures(const struct case_run *run, struct buffer *out)
 {
+	static const struct column {
+		const char *figure;
+		int width, decimals;
+	} columns[] = {{"stats.count", 6, 0}, {"ok-fraction", 5, 3}, {"servers.msgs-per-op", 8, 2}, {0}};
 	double number;
 
-	if (results_number(run->results, "stats.count", &number))
-		buffer_printf(out, " %6.0f", number);
-	else
-		buffer_printf(out, " %6s", "-");
-	if (results_number(run->results, "ok-fraction", &number))
-		buffer_printf(out, " %5.3f", number);
-	else
-		buffer_printf(out, " %5s", "-");
-	if (results_number(run->results, "servers.msgs-per-op", &number))
-		buffer_printf(out, " %8.2f", number);
-	else
-		buffer_printf(out, " %8s", "-");
+	for (const struct column *c = columns; c->figure != NULL; c++) {
+		if (results_number(run->record.results, c->figure, &number))
+			buffer_printf(out, " %*.*f", c->width, c->decimals, number);
+		else
+			buffer_printf(out, " %*s", c->width, "-");
+	}
 }
 
 static void
@@ -90,7 +88,8 @@ stable_latencies(const struct case_run *run, struct buffer *out)
 {
 	double median, max;
 
-	if (!results_number(run->results, "stable.p50", &median) || !results_number(run->results, "stable.max", &max))
+	if (!results_number(run->record.results, "stable.p50", &median) ||
+	    !results_number(run->record.results, "stable.max", &max))
 		return false;
 	buffer_printf(out, " (stable %.0f ms, max %.0f)", median, max);
 	return true;
@@ -143,7 +142,7 @@ measure_columns(struct case_table *view)
 		const struct test_case *c = view->rows[i].test;
 
 		text.length = 0;
-		faults(c, &text);
+		faults_cell(c, &text);
 		view->workload_width = MAX(view->workload_width, (int)strlen(c->workload));
 		view->node_width = MAX(view->node_width, (int)strlen(c->node));
 		view->faults_width = MAX(view->faults_width, (int)text.length);
@@ -162,7 +161,7 @@ row_head(const struct case_table *view, const struct row *row, struct buffer *ou
 {
 	struct buffer text = {0};
 
-	faults(row->test, &text);
+	faults_cell(row->test, &text);
 	row_names(view, row->test->workload, row->test->node, out);
 	buffer_printf(out, "%5s  %-*s", nodes(row->test), view->faults_width, buffer_string(&text));
 	buffer_free(&text);
@@ -420,13 +419,22 @@ explain_missed(const struct case_table *view)
 		    missed);
 }
 
+/* Prints what the rows have no room for. The findings beside a planted bug are expected. */
 static void
-list_repeated(const struct case_table *view)
+list_remarks(const struct case_table *view)
 {
-	for (const struct row *row = view->rows; row < view->rows + view->count; row++)
-		if (row->runs[0]->repeated != NULL)
+	for (const struct row *row = view->rows; row < view->rows + view->count; row++) {
+		const struct case_run *run = row->runs[0];
+		const struct ranked_list *list = &run->record.findings;
+
+		if (run->repeated != NULL)
 			printf("%s %s was repeated alone, since %s\n", row->test->workload, row->test->node,
-			    row->runs[0]->repeated);
+			    run->repeated);
+		for (size_t i = 0; run->outcome == OUTCOME_VALID && !case_is_broken(row->test) && i < list->count; i++)
+			if (record_warns_of(&list->items[i]))
+				printf("warning in %s %s: %s\n", row->test->workload, row->test->node,
+				    list->items[i].title);
+	}
 }
 
 void
@@ -434,7 +442,7 @@ case_table_summary(const struct case_table *view)
 {
 	size_t passed = 0, failed = 0;
 
-	list_repeated(view);
+	list_remarks(view);
 	explain_missed(view);
 	for (size_t i = 0; i < view->count; i++) {
 		const struct row *row = &view->rows[i];

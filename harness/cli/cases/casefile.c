@@ -85,21 +85,6 @@ struct lists {
 	size_t flags, node_args, anomalies;
 };
 
-/* Allocates a case with lists that have room for all words of its line. */
-static struct test_case *
-case_new(struct arena *arena, const char *workload, const char *node, size_t words)
-{
-	struct test_case *c = arena_zero(arena, sizeof(*c));
-
-	c->workload = workload;
-	c->node = node;
-	c->flags = arena_zero(arena, (words + 1) * sizeof(*c->flags));
-	c->node_args = arena_zero(arena, (words + 1) * sizeof(*c->node_args));
-	c->anomalies = arena_zero(arena, (words + 1) * sizeof(*c->anomalies));
-	c->figures = arena_zero(arena, (words + 1) * sizeof(*c->figures));
-	return c;
-}
-
 /* Takes the next words that belong together: a flag with its value, the node's arguments, or a single word. */
 static bool
 take_words(struct arena *arena, struct test_case *c, struct lists *lists, char *const **words, struct buffer *error)
@@ -128,26 +113,40 @@ take_words(struct arena *arena, struct test_case *c, struct lists *lists, char *
 }
 
 struct test_case *
-case_parse(struct arena *arena, const char *workload, char *const *words, struct buffer *error)
+case_parse_flags(struct arena *arena, const char *workload, char *const *words, struct buffer *error)
 {
+	struct test_case *c = arena_zero(arena, sizeof(*c));
 	struct lists lists = {0};
-	struct test_case *c;
-	size_t count = 0;
+	size_t room = 1;
 
-	while (words[count] != NULL)
-		count++;
-	if (count < 2) {
-		buffer_append_string(error, "a case needs a node and a verdict");
-		return NULL;
-	}
-	c = case_new(arena, workload, words[0], count);
-	if (!parse_outcome(words[1], &c->expected)) {
-		buffer_printf(error, "not a verdict (valid, invalid, unknown, crash): %s", words[1]);
-		return NULL;
-	}
-	for (words += 2; *words != NULL;)
+	while (words[room - 1] != NULL)
+		room++;
+	*c = (struct test_case){.workload = workload,
+	    .node = workload,
+	    .flags = arena_zero(arena, room * sizeof(*c->flags)),
+	    .node_args = arena_zero(arena, room * sizeof(*c->node_args)),
+	    .anomalies = arena_zero(arena, room * sizeof(*c->anomalies)),
+	    .figures = arena_zero(arena, room * sizeof(*c->figures))};
+	while (*words != NULL)
 		if (!take_words(arena, c, &lists, &words, error))
 			return NULL;
+	return c;
+}
+
+struct test_case *
+case_parse(struct arena *arena, const char *workload, char *const *words, struct buffer *error)
+{
+	struct test_case *c = NULL;
+	enum outcome expected;
+
+	if (words[0] == NULL || words[1] == NULL) {
+		buffer_append_string(error, "a case needs a node and a verdict");
+	} else if (!parse_outcome(words[1], &expected)) {
+		buffer_printf(error, "not a verdict (valid, invalid, unknown, crash): %s", words[1]);
+	} else if ((c = case_parse_flags(arena, workload, words + 2, error)) != NULL) {
+		c->node = words[0];
+		c->expected = expected;
+	}
 	return c;
 }
 
@@ -219,6 +218,16 @@ bool
 case_is_broken(const struct test_case *c)
 {
 	return registry_broken_name(c->node) != NULL;
+}
+
+bool
+case_has_flag(const struct test_case *c, const char *name)
+{
+	char *const *word = c->flags;
+
+	while (*word != NULL && strcmp(*word, name) != 0)
+		word++;
+	return *word != NULL;
 }
 
 const char *

@@ -55,9 +55,13 @@ bool casefile_read(struct arena *, const char *path, const char *workload, struc
 
 /* Returns the case that a NULL-terminated list of words describes, or NULL, with one line in `error`. */
 struct test_case *case_parse(struct arena *, const char *workload, char *const *words, struct buffer *error);
+/* The same for words that lack the node and the verdict: only flags, anomalies and figures, of a case that is valid. */
+struct test_case *case_parse_flags(struct arena *, const char *workload, char *const *words, struct buffer *error);
 
 /* Returns whether the node has a planted bug. */
 bool case_is_broken(const struct test_case *);
+/* Returns whether the case has this word among its flags, such as "--race-detector". */
+bool case_has_flag(const struct test_case *, const char *name);
 /* Returns the value of a flag, or NULL if the case lacks it. The last of several equal flags counts. */
 const char *case_flag(const struct test_case *, const char *name);
 /* Returns the value of a flag as a number, or `otherwise`. */

@@ -62,20 +62,13 @@ read_all_cases(struct batch *b)
 static void
 make_up_case(struct batch *b, char **flags)
 {
-	const char *node = b->options.node != NULL ? b->options.node : b->options.workload;
 	struct buffer error = {0};
-	struct test_case *c;
-	size_t count = 0;
-	char **words;
+	struct test_case *c = case_parse_flags(&b->arena, b->options.workload, flags, &error);
 
-	while (flags[count] != NULL)
-		count++;
-	words = arena_zero(&b->arena, (count + 3) * sizeof(*words));
-	words[0] = arena_copy(&b->arena, node, strlen(node));
-	words[1] = arena_printf(&b->arena, "valid");
-	memcpy(words + 2, flags, count * sizeof(*words));
-	if ((c = case_parse(&b->arena, b->options.workload, words, &error)) == NULL)
+	if (c == NULL)
 		cases_bad("%s", buffer_string(&error));
+	if (b->options.node != NULL)
+		c->node = b->options.node;
 	STAILQ_INSERT_TAIL(&b->cases, c, link);
 }
 
@@ -208,7 +201,8 @@ list_cases(const struct batch *b)
 static void
 add_test(struct junit *report, const struct case_table *view, const struct row *row, const struct case_run *run)
 {
-	struct junit_case test = {.group = row->test->workload};
+	struct junit_case test = {
+	    .group = row->test->workload, .details = record_warnings(run->arena, &run->record.findings)};
 	struct buffer name = {0}, details = {0};
 
 	buffer_printf(&name, "%s %s", row->test->node, outcome_name(row->test->expected));
@@ -331,7 +325,6 @@ job_ended(void *arg, struct job *job)
 		case_build_ended(&b->pool, job, &b->options.run, &b->arena);
 		return false;
 	}
-	pool_check_job(job);
 	if (case_run_ended(job->arg))
 		return true;
 	case_table_update(&b->view);

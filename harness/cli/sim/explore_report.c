@@ -53,7 +53,7 @@ print_path(const struct explored *explored)
 
 /* A terminal gets the path only if it gets no screen. */
 static void
-explain_path(struct explored *explored, const struct options *options, struct screen *shown)
+explain_path(struct explored *explored, const struct options *options, struct record *record)
 {
 	const bool only_screen = present_is_only_screen(options);
 	const struct choice_list path = {.items = explored->path, .count = (size_t)explored->depth};
@@ -67,13 +67,13 @@ explain_path(struct explored *explored, const struct options *options, struct sc
 	if (!shown_run_init(&found, &one, SHOWN_FOUND))
 		return;
 	found.choices = &path;
-	if (present_run(&found, shown) == PRESENTED_NOTHING && only_screen)
+	if (present_run(&found, record) == PRESENTED_NOTHING && only_screen)
 		print_path(explored);
 	shown_run_free(&found);
 }
 
 int
-run_explore(const struct options *options, struct screen *shown)
+run_explore(const struct options *options, struct record *record)
 {
 	struct explored *explored;
 	int status;
@@ -88,7 +88,7 @@ run_explore(const struct options *options, struct screen *shown)
 		status = EXIT_CRASH;
 	} else if (explored->end == EXPLORE_FOUND) {
 		status = explored->status == 1 ? 1 : EXIT_CRASH;
-		explain_path(explored, options, shown);
+		explain_path(explored, options, record);
 	}
 	fflush(stdout);
 	free(explored);

@@ -112,7 +112,7 @@ explain_end(const struct scenario *scenario)
 }
 
 static int
-run_once(const char *path, char *const *extra, struct scenario *scenario, struct screen *shown)
+run_once(const char *path, char *const *extra, struct scenario *scenario, struct record *record)
 {
 	const struct options *options = &scenario->options;
 	struct shown_run replay;
@@ -136,7 +136,7 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	shown_run_do(&replay);
 	budget_guard_end();
 	warn_of_rest(path, scenario, &replay.run);
-	present_run(&replay, shown);
+	present_run(&replay, record);
 	compare_with_record(path, scenario, &replay.run);
 	withheld_warn();
 
@@ -146,10 +146,10 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 }
 
 static int
-search(const char *path, const struct scenario *scenario, struct screen *shown)
+search(const char *path, const struct scenario *scenario, struct record *record)
 {
 	if (scenario->choices.count == 0 && scenario->faults.count == 0 && scenario->operations.count > 0)
-		return run_explore(&scenario->options, shown);
+		return run_explore(&scenario->options, record);
 	fprintf(stderr, "eddy: %s: a search needs operations, and makes choices and faults itself\n", path);
 	return EXIT_ARGUMENTS;
 }
@@ -165,7 +165,7 @@ build(const char *path, struct options *options)
 }
 
 int
-run_scenario(const char *path, char *const *extra, struct screen *shown)
+run_scenario(const char *path, char *const *extra, struct record *record)
 {
 	struct scenario scenario = {0};
 	struct buffer error = {0};
@@ -176,8 +176,8 @@ run_scenario(const char *path, char *const *extra, struct screen *shown)
 	if (!read)
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	else if ((status = build(path, &scenario.options)) == 0)
-		status = scenario.options.explore.wanted ? search(path, &scenario, shown)
-							 : run_once(path, extra, &scenario, shown);
+		status = scenario.options.explore.wanted ? search(path, &scenario, record)
+							 : run_once(path, extra, &scenario, record);
 	present_warn_of_no_file(&scenario.options, status);
 	budget_set_time(0);
 	scenario_free(&scenario);

@@ -56,7 +56,7 @@ run_can_simulate(const struct node_options *node)
 }
 
 int
-run_single(const struct options *options, struct screen *shown)
+run_single(const struct options *options, struct record *record)
 {
 	struct options one = *options;
 	struct shown_run single;
@@ -72,7 +72,7 @@ run_single(const struct options *options, struct screen *shown)
 	budget_guard_begin();
 	shown_run_do_checked(&single, CHECK_ALL);
 	budget_guard_end();
-	present_run(&single, shown);
+	present_run(&single, record);
 
 	status = run_exit_status(&single.run);
 	if (single.recording != NULL)
@@ -82,7 +82,7 @@ run_single(const struct options *options, struct screen *shown)
 }
 
 static int
-run_seeds(const struct options *options, struct screen *shown)
+run_seeds(const struct options *options, struct record *record)
 {
 	int status = 0;
 
@@ -91,12 +91,12 @@ run_seeds(const struct options *options, struct screen *shown)
 	if (options->sweep)
 		return run_sweep(options);
 	for (int64_t i = 0; status == 0 && i < options->test_count; i++)
-		status = run_single(options, shown);
+		status = run_single(options, record);
 	return status;
 }
 
 static int
-run_swarm(const struct options *options, struct screen *shown)
+run_swarm(const struct options *options, struct record *record)
 {
 	struct options paced = *options;
 	struct buffer advice = {0};
@@ -106,7 +106,7 @@ run_swarm(const struct options *options, struct screen *shown)
 		return EXIT_ARGUMENTS;
 	swarm_explain(options);
 	paced.time_scale = swarm_time_scale(options);
-	if ((status = run_seeds(&paced, shown)) != EXIT_CRASH || interrupt_signal() != 0)
+	if ((status = run_seeds(&paced, record)) != EXIT_CRASH || interrupt_signal() != 0)
 		return status;
 	least_size_advise(options, &advice);
 	if (advice.length > 0)
@@ -117,39 +117,39 @@ run_swarm(const struct options *options, struct screen *shown)
 
 /* A search has too many runs for the checked build, so that gets one usual run before it. */
 static int
-run_search(const struct options *options, struct screen *shown)
+run_search(const struct options *options, struct record *record)
 {
 	struct options usual = *options;
 
 	usual.explore.wanted = false;
 	if (checked_run_choose(&usual, CHECK_BRIEFLY) == CHECKED_FAILS && checked_run_has_error(&usual, CHECK_ALL))
-		return run_single(&usual, shown);
-	return run_explore(options, shown);
+		return run_single(&usual, record);
+	return run_explore(options, record);
 }
 
 static int
-run_kind(const struct options *options, struct screen *shown)
+run_kind(const struct options *options, struct record *record)
 {
 	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))
 		return EXIT_CRASH;
 	if (options->explore.wanted)
-		return run_search(options, shown);
+		return run_search(options, record);
 	if (options->swarm)
-		return run_swarm(options, shown);
+		return run_swarm(options, record);
 	if (!options->test.called_maelstrom && run_refused(options)) /* Maelstrom finds that out later, and crashes */
 		return EXIT_ARGUMENTS;
-	return run_seeds(options, shown);
+	return run_seeds(options, record);
 }
 
 int
-run_wanted(const struct options *options, struct screen *shown)
+run_wanted(const struct options *options, struct record *record)
 {
 	int status;
 
 	budget_set_time(options->time_budget_s);
 	checked_run_begin(options);
 	withheld_begin(&options->test.cluster.node, NULL);
-	status = checked_run_end(options, run_kind(options, shown));
+	status = checked_run_end(options, run_kind(options, record));
 	withheld_warn();
 	present_warn_of_no_file(options, status);
 	budget_set_time(0);

@@ -74,27 +74,28 @@ static const char glomers_usage[] =
     "  $ eddy glomers ./my-node            all challenges whose requests the program answers\n"
     "Challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log), "
     "6a to 6c (transactions).\n"
+    "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not go on.\n"
     "\n"
     "  -v, --verbose          all commands, and all details of a failure\n"
     "  --real                 runs the program in real time, even if it could be simulated\n"
     "  --search SECONDS       real time for each further test (20); 0: there are none\n"
     "  --secret TEXT          draws the seed from this text, in place of 1\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
+    "  --env NAME[=VALUE]     sets an environment variable for the program, or passes on eddy's own; may be repeated\n"
     "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" GLOMERS_NAME "\n"
     "  --stage-limit SECONDS  real time for one simulation (1800)\n"
     "  --message-limit N      messages after which a simulation ends without a verdict (it grows with the run)\n"
     "  --init-timeout SECONDS  how long a node may take to start and answer init (10, as in Maelstrom)\n"
     "  --turn-limit SECONDS   real time that a simulated node may take for one message\n"
     "  --jobs N               runs at a time (one for each processor)\n"
-    "  --junit FILE           also writes the outcome as JUnit's XML\n"
-    "\n"
-    "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not go on.\n";
+    "  --junit FILE           also writes the outcome as JUnit's XML\n";
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
 	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
 	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date, *message_limit;
 	const char *init_timeout, *turn_limit;
+	struct shell_words variables; /* of --env */
 	bool pay, real, verbose;
 	const char *operand;
 	char *const *program; /* the arguments of the program of --bin */
@@ -102,6 +103,20 @@ struct arguments {
 
 /* The subcommands, as bits of a set. */
 enum { MARK = 1 << 0, LIST = 1 << 1, START = 1 << 2, HINT = 1 << 3, GRADE = 1 << 4, GLOMERS = 1 << 5 };
+
+static bool
+take_variable(void *arguments, const char *variable)
+{
+	static struct arena arena; /* the command may end with exit(3) */
+	struct shell_words *variables = &((struct arguments *)arguments)->variables;
+
+	if (*variable == '=' || (strchr(variable, '=') == NULL && getenv(variable) == NULL))
+		errx(EXIT_ARGUMENTS, "--env takes NAME=VALUE, or the name of a variable that is set, not '%s'",
+		    variable);
+	variables->arena = &arena;
+	shell_words_add(variables, variable);
+	return true;
+}
 
 #define AT(member) offsetof(struct arguments, member)
 
@@ -130,6 +145,7 @@ static const struct command_flag flags[] = {
     {.name = "message-limit", .offset = AT(message_limit), .subcommands = GLOMERS},
     {.name = "init-timeout", .offset = AT(init_timeout), .subcommands = GLOMERS},
     {.name = "turn-limit", .offset = AT(turn_limit), .subcommands = GLOMERS},
+    {.name = "env", .take = take_variable, .subcommands = GLOMERS},
     {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = AT(verbose), .subcommands = MARK | GLOMERS},
     {.name = "help", .letter = 'h', .kind = FLAG_HELP},
     {0},
@@ -193,7 +209,7 @@ choose_rates(struct submission *s, const struct arguments *a)
 		return;
 	if (stage == NULL || (stage->task != TASK_BUILD && stage->task != TASK_REPAIR))
 		errx(EXIT_ARGUMENTS, "--rates needs --stage N, with a stage of the kind build or repair");
-	s->series = number_of("--run", a->run, stage->series_count, 0);
+	s->series = number_of("--run", a->run, stage->line_count, 0);
 }
 
 /* ---- the commands ----------------------------------------------------------------- */
@@ -277,6 +293,7 @@ glomers(struct submission *s, const struct arguments *a)
 	struct entrant entrant = {.submission = s,
 	    .bin = a->bin,
 	    .arguments = a->program,
+	    .variables = a->variables.items,
 	    .real = a->real,
 	    .init_timeout_s = number_of("--init-timeout", a->init_timeout, SECONDS_MAX, 0),
 	    .turn_limit_s = number_of("--turn-limit", a->turn_limit, SECONDS_MAX, 0),
@@ -315,7 +332,7 @@ static void
 check_flags(const struct arguments *a, const struct subcommand *c)
 {
 	for (const struct command_flag *flag = flags; flag->name != NULL; flag++) {
-		const char *value = command_flags_given(flag, a);
+		const char *value = flag->take != NULL ? a->variables.items[0] : command_flags_given(flag, a);
 
 		if (value != NULL && (flag->subcommands & c->bit) == 0)
 			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help-all`", flag->name,

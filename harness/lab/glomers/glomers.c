@@ -22,15 +22,6 @@ mistake(struct reader *r, const char *what)
 	return false;
 }
 
-/* Flags and bounds are written as in a table of cases, whose first two words take the place of those of this line. */
-static const struct test_case *
-read_case(struct reader *r, const char *workload, char **words)
-{
-	words[0] = arena_printf(r->arena, "node");
-	words[1] = arena_printf(r->arena, "valid");
-	return case_parse(r->arena, workload, words, &r->error);
-}
-
 static bool
 read_trial(struct reader *r, char **words, struct challenge_test *trials, int *count)
 {
@@ -41,7 +32,7 @@ read_trial(struct reader *r, char **words, struct challenge_test *trials, int *c
 	trial = &trials[(*count)++];
 	trial->title = words[1];
 	trial->is_beyond = strcmp(words[0], "beyond") == 0;
-	trial->run = read_case(r, r->probe->workload, words);
+	trial->run = case_parse_flags(r->arena, r->probe->workload, words + 2, &r->error);
 	return trial->run != NULL;
 }
 
@@ -66,7 +57,7 @@ read_line(struct reader *r, const char *line)
 	if (count < 2)
 		return mistake(r, "an unclosed quote, or too few or too many words");
 	if (strcmp(words[0], "workload") == 0)
-		return (r->probe = read_case(r, words[1], words)) != NULL;
+		return (r->probe = case_parse_flags(r->arena, words[1], words + 2, &r->error)) != NULL;
 	if (strcmp(words[0], "challenge") == 0)
 		return read_challenge(r, words, count);
 	if (r->probe == NULL || r->glomers->count == 0)

@@ -7,6 +7,7 @@
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
  *		glance SECONDS                the first mark is tried for so long first; see glomers_run_glance()
  *		search TITLE FLAGS            a sweep or swarm behind the mark, which decides nothing
+ *		                              with --as-maelstrom it repeats a mark, and counts the seeds that pass
  *		beyond TITLE FLAGS            a search that asks for more than the challenge does
  *		costs largest                 a pass shows where most of its messages and its time go
  *		note TEXT                     what the mark does not say
@@ -16,8 +17,9 @@
 #ifndef GLOMERS_H
 #define GLOMERS_H
 
-#include "harness/check/ranks.h"
+#include "harness/cli/cases/case_judge.h"
 #include "harness/lab/student/submission.h"
+#include "harness/report/record.h"
 #include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
 
@@ -25,9 +27,7 @@
 
 /* In the folder of a command. */
 #define GLOMERS_OUTPUT  "output.txt"
-#define GLOMERS_RESULTS "latest/results.edn"
-#define GLOMERS_SUMMARY "summary.json" /* of a search */
-#define GLOMERS_FIGURES "figures.edn"  /* of our node */
+#define GLOMERS_FIGURES "figures.edn" /* of our node */
 
 #define GLOMERS_CHALLENGES_MAX 32
 #define GLOMERS_TESTS_MAX      5 /* marks or searches of one challenge */
@@ -60,6 +60,8 @@ struct entrant {
 	const struct submission *submission;
 	const char *bin;
 	char *const *arguments;           /* the list ends with NULL */
+	char *const *variables;           /* for --env; likewise */
+	bool is_checked;                  /* it is in C, and has a checked build; glomers_mark() sets this */
 	bool real;                        /* it runs in real time, even if it could be simulated */
 	int search_s;                     /* real time for each search; 0: there are none */
 	int message_limit;                /* of each simulation; 0: the default */
@@ -75,15 +77,14 @@ const struct glomers *glomers_load(struct arena *);
 
 /* What has come of one command. All of it is in the submission's arena. */
 struct glomers_run {
-	const char *command; /* quoted for a shell */
-	const char *again;   /* the same with its store */
-	const char *folder;  /* its store; NULL: the command has not run */
-	const char *output;
-	int status;
-	bool timed_out;
-	const struct value *results; /* of its checkers, or the summary of a search; NULL: there are none */
-	const char *not_simulated;   /* why it ran in real time; NULL: it was simulated */
-	const char *hung;            /* the store of that simulation, if a node hung in it; otherwise NULL */
+	const char *command;          /* quoted for a shell */
+	const char *again;            /* the same with its store */
+	const char *folder;           /* its store; NULL: the command has not run */
+	const struct test_case *test; /* NULL: it is a search, or a run of our node */
+	struct job job;
+	struct record record;
+	const char *not_simulated; /* why it ran in real time; NULL: it was simulated */
+	const char *hung;          /* the store of that simulation, if a node hung in it; otherwise NULL */
 };
 
 /*
@@ -92,15 +93,12 @@ struct glomers_run {
  */
 bool glomers_run_glance(
     struct glomers_run *, const struct entrant *, const struct test_case *, const char *seconds, const char *folder);
-/* Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. */
+/*
+ * Runs the program once, in a new folder. It is simulated, unless `not_simulated` says why not. `own` are further
+ * flags, or NULL, which the command for people leaves out.
+ */
 struct glomers_run glomers_run_once(
-    const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
-/* Simulates it, and lets a finding of this kind fail the run, so that it is shrunk and explained. */
-struct glomers_run glomers_run_failing_on(
-    const struct entrant *, const struct test_case *, const char *kind, const char *folder);
-/* As glomers_run_once(), for a run that nobody will see, so that its failure is not minimised. */
-struct glomers_run glomers_run_probe(
-    const struct entrant *, const struct test_case *, const char *folder, const char *not_simulated);
+    const struct entrant *, const struct test_case *, const char *own, const char *folder, const char *not_simulated);
 /*
  * Simulates the marks of a challenge, and then our own node if there is a folder for it, `jobs` at a time. `folders`
  * ends with NULL, and `runs` gets a run for each. All runs behind the first mark that is not passed are stopped and
@@ -108,54 +106,32 @@ struct glomers_run glomers_run_probe(
  */
 void glomers_run_together(
     struct glomers_run runs[], const struct entrant *, const struct challenge *, const char *const folders[]);
-/* Returns a simulation of a case as it is, or a run in real time if the simulator may be to blame for a lack of
- * results. */
-struct glomers_run glomers_run_settle(
-    const struct entrant *, const struct test_case *, const struct glomers_run *simulated);
+/* Returns a simulation as it is, or a run in real time if the simulator may be to blame for a lack of results. */
+struct glomers_run glomers_run_settle(const struct entrant *, const struct glomers_run *simulated);
 /* Simulates our own node on the first mark of a challenge. */
 struct glomers_run glomers_run_ours(const struct entrant *, const struct challenge *, const char *folder);
 /* Returns the command of that simulation, quoted for a shell. */
 const char *glomers_command_of_ours(const struct submission *, const struct challenge *);
-/*
- * Tries a test on the checked build of a node in C, as c_review_run() does. With a run that has `failed`, it checks as
- * much as that failure needs. Returns whether `folder` now has a run with an error in C.
- */
-bool glomers_run_review(
-    const struct entrant *, const struct test_case *, const struct glomers_run *failed, const char *folder);
+/* Does c_review_run() for the whole of a test. Returns whether `folder` now has a run with an error in C. */
+bool glomers_run_review(const struct entrant *, const struct test_case *, const char *folder);
 /* Does a search, until a run fails or its time is up. With a `known` kind of finding, it looks only for graver ones. */
 struct glomers_run glomers_run_search(
     const struct entrant *, const struct test_case *, const char *known, const char *folder);
 
 /* ---- glomers_verdict.c ---- */
 
+/* Returns whether a run is valid, and keeps the bounds of its test. */
+bool glomers_passes(const struct test_case *, const struct record *);
 /* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
 bool glomers_has_violations(const struct value *results);
-/* Returns whether a test has this flag, such as "--race-detector". */
-bool glomers_has_flag(const struct test_case *, const char *flag);
 /* Returns whether the results, which may be NULL, show an anomaly that no later operation could make good. */
 bool glomers_is_beyond_repair(const struct value *results);
 /* Returns whether a limit on messages has ended the run. */
-bool glomers_has_too_many_messages(const struct glomers_run *);
+bool glomers_has_too_many_messages(const struct record *);
 /* Returns whether it has, although the test has no bound on messages. */
-bool glomers_lacks_verdict(const struct challenge_test *, const struct glomers_run *);
+bool glomers_lacks_verdict(const struct test_case *, const struct record *);
 /* Returns how the run of a mark has ended, as words that follow "the test". They may be in the arena. */
-const char *glomers_verdict_words(struct arena *, const struct challenge_test *, const struct glomers_run *);
-
-/* ---- glomers_findings.c ---- */
-
-/* Prints a finding as a warning or a note. */
-void glomers_print_finding(const struct ranked *, const char *indent);
-/* Returns the first of these runs that has it. A warning without a kind gets NULL. */
-const struct glomers_run *glomers_run_with(
-    struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
-/* Returns the command that explains it in that run, or NULL. */
-const char *glomers_explain_command(struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
-/* Prints that command, if there is one. */
-void glomers_print_explain(struct arena *, const struct ranked *, const struct glomers_run *runs, int count);
-/* Returns whether a search has failed since the race detector has made a report. */
-bool glomers_has_found_race(struct arena *, const struct glomers_run *);
-/* Returns the finding that a search has failed on. A crash, a stall or a checker's own failure has only a gravity. */
-struct ranked glomers_failure_of_search(struct arena *, const struct glomers_run *);
+const char *glomers_verdict_words(struct arena *, const struct test_case *, const struct record *);
 
 /* ---- glomers_figures.c ---- */
 
@@ -169,8 +145,6 @@ void glomers_figures(struct arena *, const struct challenge *, const struct valu
 const char *glomers_bounds(struct arena *, const struct test_case *, const struct value *results);
 /* Returns in words which bounds of the case the results miss, or NULL if they keep all. */
 const char *glomers_missed(struct arena *, const struct test_case *, const struct value *results);
-/* Returns the first of them, or NULL. */
-const struct figure *glomers_first_missed(const struct test_case *, const struct value *results);
 
 /* ---- glomers_ours.c ---- */
 
@@ -186,7 +160,7 @@ const struct value *glomers_ours_recall(const struct submission *, const struct 
  * out, and returns whether any of that is so. Otherwise it explains the first failed operation if there are many, or
  * else the first error 13.
  */
-bool glomers_explain(struct arena *, const struct test_case *, const struct glomers_run *, struct screen *);
+bool glomers_explain(struct arena *, const struct glomers_run *, struct screen *);
 
 /* ---- glomers_costs.c ---- */
 
@@ -210,6 +184,6 @@ void glomers_trim(struct arena *, const char *out, const char *prefix, const cha
  * Marks the program on the challenge `stage`, on all parts of one ("3"), or with NULL on those of the workloads that it
  * knows. Prints the outcome, and returns an exit status.
  */
-int glomers_mark(const struct entrant *, const char *stage);
+int glomers_mark(struct entrant *, const char *stage);
 
 #endif

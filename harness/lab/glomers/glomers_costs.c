@@ -2,7 +2,6 @@
 #include <stdio.h>
 
 #include "glomers.h"
-#include "harness/cli/cases/case_judge.h"
 #include "harness/lab/folder.h"
 #include "harness/report/stored_run.h"
 #include "harness/screen/screen.h"
@@ -15,7 +14,8 @@ glomers_costs(struct arena *arena, const struct challenge *challenge, const stru
 	struct buffer error = {0};
 	double messages;
 
-	if (!challenge->shows_costs && (!results_number(run->results, GLOMERS_MESSAGES, &messages) || messages <= 0))
+	if (!challenge->shows_costs &&
+	    (!results_number(run->record.results, GLOMERS_MESSAGES, &messages) || messages <= 0))
 		return;
 	if (stored_run_read(&stored, folder_path(arena, run->folder, "latest"), NULL, &error)) {
 		const struct evidence evidence = stored_run_evidence(&stored);

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "glomers.h"
-#include "harness/cli/cases/case_judge.h"
 #include "harness/explain/finding_run.h"
 #include "harness/explain/silence.h"
 #include "harness/lab/folder.h"
@@ -25,17 +24,6 @@ fails_often_in(const struct value *results)
 	double share;
 
 	return results_number(results, "ok-fraction", &share) && share < FEW_OK;
-}
-
-/* Returns whether a node has stopped answering, or was ignored after a bad message. */
-static bool
-has_silent_node(struct arena *arena, const struct value *results)
-{
-	struct ranked_list list = {0};
-
-	ranks_collect(&list, arena, results);
-	return value_get(value_get(results, "workload"), SILENCE_KEY) != NULL ||
-	       (list.count > 0 && list.items[0].gravity == GRAVITY_CUT_OFF);
 }
 
 /* The first bound that is missed gets the explanation. */
@@ -85,23 +73,24 @@ keep_screen(struct screen *screen, struct explanation *e, const char *folder)
 }
 
 bool
-glomers_explain(struct arena *arena, const struct test_case *c, const struct glomers_run *run, struct screen *screen)
+glomers_explain(struct arena *arena, const struct glomers_run *run, struct screen *screen)
 {
-	const struct figure *missed = glomers_first_missed(c, run->results);
-	const bool is_silent = has_silent_node(arena, run->results);
-	const bool fails_often = fails_often_in(run->results);
+	const struct ranked_list *list = &run->record.findings;
+	const struct figure *missed = case_first_missed(run->test, run->record.results);
+	const bool is_silent = run->record.silent || (list->count > 0 && list->items[0].gravity == GRAVITY_CUT_OFF);
+	const bool fails_often = fails_often_in(run->record.results);
 	const char *latest = folder_path(arena, run->folder, "latest");
 	struct stored_run stored = {0};
 	struct buffer error = {0};
 	struct explanation e;
 	bool is_read, told;
 
-	if (missed == NULL && !is_silent && !fails_often && !glomers_has_violations(run->results))
+	if (missed == NULL && !is_silent && !fails_often && !glomers_has_violations(run->record.results))
 		return false;
 	is_read = stored_run_read(&stored, latest, NULL, &error);
 	explanation_begin(&e, &stored.history, &stored.trace);
 	if (missed != NULL) {
-		const char *words = glomers_missed(arena, c, run->results);
+		const char *words = glomers_missed(arena, run->test, run->record.results);
 
 		finding_printf(&e.finding, title, "The run is valid, but it misses a bound. %c%s.",
 		    toupper((unsigned char)*words), words + 1);

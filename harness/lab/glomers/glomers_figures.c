@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "glomers.h"
-#include "harness/cli/cases/case_judge.h"
 #include "harness/explain/words.h"
 #include "harness/lab/folder.h"
 #include "harness/run/workload/workload.h"
@@ -117,7 +116,7 @@ glomers_figures_of(struct arena *arena, const struct glomers_run *run)
 
 	for (size_t i = 0; i < SHOWN; i++)
 		value_put_string(
-		    arena, figures, shown[i].name, value_real(arena, number_of(run->results, shown[i].name)));
+		    arena, figures, shown[i].name, value_real(arena, number_of(run->record.results, shown[i].name)));
 	value_put_string(arena, figures, "wait.p50", value_real(arena, round(waits.median_ms * 10) / 10));
 	value_put_string(arena, figures, "wait.max", value_real(arena, round(waits.longest_ms * 10) / 10));
 	value_put_string(arena, figures, "timeouts", value_real(arena, (double)waits.timeouts));
@@ -162,26 +161,6 @@ glomers_figures(
 	printf("  Ours is the node %s, simulated with the same flags and seed.\n", challenge->node[0]);
 }
 
-static bool
-is_missed(const struct figure *figure, const struct value *results)
-{
-	struct figure copy = *figure;
-	struct buffer why = {0};
-	bool missed = !case_figures(&(struct test_case){.figures = &copy, .figure_count = 1}, results, &why);
-
-	buffer_free(&why);
-	return missed;
-}
-
-const struct figure *
-glomers_first_missed(const struct test_case *c, const struct value *results)
-{
-	for (size_t i = 0; i < c->figure_count; i++)
-		if (is_missed(&c->figures[i], results))
-			return &c->figures[i];
-	return NULL;
-}
-
 static const char *
 words_of(const struct figure *figure)
 {
@@ -201,7 +180,7 @@ glomers_bounds(struct arena *arena, const struct test_case *c, const struct valu
 
 		if (results != NULL)
 			verb = arena_printf(arena, "%s is%s", cell(arena, number_of(results, figure->name)),
-			    is_missed(figure, results) ? " not" : "");
+			    figure_is_met(figure, results) ? "" : " not");
 		all = words_join(arena, all, "\n",
 		    arena_printf(arena, "%s: %s %s", words_of(figure), verb, bound_words(arena, figure)));
 	}
@@ -214,10 +193,10 @@ glomers_missed(struct arena *arena, const struct test_case *c, const struct valu
 	const char *all = NULL;
 
 	for (const struct figure *figure = c->figures; figure < c->figures + c->figure_count; figure++) {
-		if (is_missed(figure, results))
-			all = arena_printf(arena, "%s%s%s: %s is not %s", all != NULL ? all : "",
-			    all != NULL ? "; " : "", words_of(figure), cell(arena, number_of(results, figure->name)),
-			    bound_words(arena, figure));
+		if (!figure_is_met(figure, results))
+			all = words_join(arena, all, "; ",
+			    arena_printf(arena, "%s: %s is not %s", words_of(figure),
+				cell(arena, number_of(results, figure->name)), bound_words(arena, figure)));
 	}
 	return all;
 }

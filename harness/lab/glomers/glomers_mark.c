@@ -17,7 +17,8 @@
 #include "harness/cluster/compile/node_source.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
-#include "harness/explain/finding_run.h"
+#include "harness/explain/finding.h"
+#include "harness/explain/words.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/student/c_review.h"
 #include "harness/options/checked_options.h"
@@ -32,8 +33,7 @@ struct marking {
 	struct arena *arena;
 	const char *out;
 	const char *not_simulated; /* why all runs are in real time; NULL: they need not be */
-	bool is_checked;           /* the program is in C, and has a checked build */
-	const char *warnings;      /* of that build and of the compiler, after a failure */
+	const char *warnings;      /* of the checked build and of the compiler, after a failure */
 	struct junit junit;
 	const struct glomers *glomers;
 	bool locked[GLOMERS_CHALLENGES_MAX];
@@ -41,13 +41,18 @@ struct marking {
 
 /* What has come of a challenge. */
 struct mark {
-	struct glomers_run runs[GLOMERS_TESTS_MAX]; /* up to the first that is not valid */
+	const struct challenge *challenge;
+	/* Up to the first that is not valid. That of our node follows those of all marks, if it has a folder. */
+	struct glomers_run runs[GLOMERS_TESTS_MAX + 1];
 	int count;
-	struct glomers_run ours; /* without a folder if our node has not run yet */
-	bool valid;              /* all runs are */
-	bool lacks_verdict;      /* the last run has reached the limit on messages, or has not started the program */
-	bool at_a_glance;        /* it has failed in its first seconds */
-	const char *why;         /* it has failed; NULL: it has passed */
+	const struct glomers_run *last; /* of the marks */
+	struct ranked_list findings;    /* beside the result */
+	const char *error_in_c;         /* the folder of a run of the checked build that has one; NULL: there is none */
+	const char *checked;            /* otherwise what that build has to say of valid runs, as lines */
+	bool valid;                     /* all runs are */
+	bool lacks_verdict; /* the last run has reached the limit on messages, or has not started the program */
+	bool at_a_glance;   /* it has failed in its first seconds */
+	const char *why;    /* it has failed; NULL: it has passed */
 };
 
 /* Two markings of a challenge in one folder would read each other's results. The lock ends with the process. */
@@ -83,18 +88,18 @@ trim(const struct marking *m, const struct challenge *challenge, const char *spa
 /* ---- the mark ------------------------------------------------------------------------ */
 
 static const char *
-outcome_words(struct arena *arena, const struct challenge_test *trial, const struct glomers_run *run)
+outcome_words(struct arena *arena, const struct challenge_test *test, const struct glomers_run *run)
 {
-	return arena_printf(arena, "the test %s%s%s", trial->title, *trial->title != '\0' ? " " : "",
-	    glomers_verdict_words(arena, trial, run));
+	return arena_printf(arena, "the test %s",
+	    words_join(arena, test->title, " ", glomers_verdict_words(arena, test->run, &run->record)));
 }
 
 /* Fills in all runs that the simulation can give. */
 static void
-simulate(const struct marking *m, const struct challenge *challenge, bool with_ours, struct mark *mark)
+simulate(const struct marking *m, bool with_ours, struct mark *mark)
 {
+	const struct challenge *challenge = mark->challenge;
 	const char *folders[GLOMERS_TESTS_MAX + 2] = {0};
-	struct glomers_run runs[GLOMERS_TESTS_MAX + 1] = {0};
 
 	for (int i = 0; i < challenge->mark_count; i++)
 		folders[i] = folder_for(m, challenge, "test", i);
@@ -103,59 +108,153 @@ simulate(const struct marking *m, const struct challenge *challenge, bool with_o
 	mark->at_a_glance =
 	    challenge->glance_s != NULL &&
 	    glomers_run_glance(&mark->runs[0], m->entrant, challenge->marks[0].run, challenge->glance_s, folders[0]);
-	if (mark->at_a_glance)
+	if (!mark->at_a_glance)
+		glomers_run_together(mark->runs, m->entrant, challenge, folders);
+}
+
+/* Tries each test on the checked build. The warnings of a failure are kept for the end of the screen. */
+static void
+review(struct marking *m, struct mark *mark)
+{
+	const char *folder = folder_for(m, mark->challenge, "checked", 0), *count;
+
+	checked_run_begin(NULL);
+	for (const struct glomers_run *run = mark->runs; run <= mark->last && mark->error_in_c == NULL; run++)
+		if (!run->record.timed_out && glomers_run_review(m->entrant, run->test, folder))
+			mark->error_in_c = folder;
+	if (mark->error_in_c != NULL || !mark->valid) {
+		m->warnings = checked_run_warnings(m->arena, "Warning: ", m->entrant->bin, true);
 		return;
-	glomers_run_together(runs, m->entrant, challenge, folders);
-	memcpy(mark->runs, runs, (size_t)challenge->mark_count * sizeof(*runs));
-	mark->ours = runs[challenge->mark_count];
+	}
+	count = checked_run_count_words(m->arena);
+	mark->checked = arena_printf(m->arena, "%s%s", count, checked_run_warnings(m->arena, "Warning: ", NULL, false));
+}
+
+static void
+add_to_junit(struct marking *m, const struct challenge *challenge, struct junit_case test)
+{
+	test.group = GLOMERS_NAME;
+	test.name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title);
+	junit_add(&m->junit, &test);
 }
 
 /* The simulations come first, side by side. A run in real time then has the machine to itself. */
-static struct mark
+static const struct mark *
 mark_challenge(struct marking *m, const struct challenge *challenge, bool with_ours)
 {
 	const char *not_simulated = m->not_simulated;
-	struct mark mark = {.valid = true};
+	struct mark *mark = arena_alloc(m->arena, sizeof(*mark));
+	struct junit_case outcome = {0};
 
+	*mark = (struct mark){.challenge = challenge, .checked = ""};
 	lock(m, challenge);
 	if (not_simulated == NULL)
-		simulate(m, challenge, with_ours, &mark);
-	for (; mark.why == NULL && mark.count < challenge->mark_count; mark.count++) {
-		const struct challenge_test *trial = &challenge->marks[mark.count];
-		struct glomers_run *run = &mark.runs[mark.count];
+		simulate(m, with_ours, mark);
+	do {
+		const struct challenge_test *test = &challenge->marks[mark->count];
+		struct glomers_run *run = &mark->runs[mark->count];
 
 		if (run->folder == NULL)
 			*run = glomers_run_once(
-			    m->entrant, trial->run, folder_for(m, challenge, "test", mark.count), not_simulated);
+			    m->entrant, test->run, NULL, folder_for(m, challenge, "test", mark->count), not_simulated);
 		else
-			*run = glomers_run_settle(m->entrant, trial->run, run);
+			*run = glomers_run_settle(m->entrant, run);
 		not_simulated = run->not_simulated;
-		mark.valid = run->results != NULL && run->status == 0;
-		mark.lacks_verdict = glomers_lacks_verdict(trial, run) || launcher_has_failed(m->entrant, run);
-		mark.why = mark.valid ? glomers_missed(m->arena, trial->run, run->results)
-				      : outcome_words(m->arena, trial, run);
-	}
-	junit_add(&m->junit, &(struct junit_case){.group = GLOMERS_NAME,
-				 .name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title),
-				 .outcome = mark.why == NULL     ? JUNIT_PASSED
-					    : mark.lacks_verdict ? JUNIT_ERROR
-								 : JUNIT_FAILED,
-				 .message = mark.why,
-				 .details = mark.why != NULL ? mark.runs[mark.count - 1].output : NULL});
+		mark->last = run;
+		mark->valid = run->record.results != NULL && run->record.status == 0;
+		mark->lacks_verdict =
+		    glomers_lacks_verdict(test->run, &run->record) || launcher_has_failed(m->entrant, &run->record);
+		mark->why = mark->valid ? glomers_missed(m->arena, test->run, run->record.results)
+					: outcome_words(m->arena, test, run);
+		ranks_insert_all(&mark->findings, &run->record.findings);
+	} while (++mark->count < challenge->mark_count && mark->why == NULL);
+	if (m->entrant->is_checked)
+		review(m, mark);
+	if (mark->why != NULL)
+		outcome = (struct junit_case){.outcome = mark->lacks_verdict ? JUNIT_ERROR : JUNIT_FAILED,
+		    .message = mark->why,
+		    .details = mark->last->record.output};
+	else
+		outcome.details = words_join(m->arena, record_warnings(m->arena, &mark->findings), "\n",
+		    mark->error_in_c != NULL ? submission_screen_title(m->entrant->submission, mark->error_in_c)
+					     : NULL);
+	add_to_junit(m, challenge, outcome);
 	return mark;
 }
 
-/* Returns what the runs have found beside the result. */
-static struct ranked_list
-findings_of(struct arena *arena, const struct mark *mark)
-{
-	struct ranked_list list = {0};
+/* ---- its words ------------------------------------------------------------------------- */
 
-	if (!mark->valid)
-		return findings_beside_failure(arena, mark->runs[mark->count - 1].results);
-	for (int i = 0; i < mark->count; i++)
-		ranks_collect(&list, arena, mark->runs[i].results);
-	return list;
+/* Returns the finding by which eddy's own verdict differs from a pass, or NULL. */
+static const struct ranked *
+objection_to(const struct mark *mark)
+{
+	const struct ranked *gravest = mark->findings.items;
+
+	return mark->why == NULL && mark->findings.count > 0 && gravest->gravity < GRAVITY_NOTE ? gravest : NULL;
+}
+
+/* Returns what follows the word "passed" in a headline. */
+static const char *
+reservation(struct arena *arena, const struct mark *mark)
+{
+	if (mark->error_in_c != NULL)
+		return C_REVIEW_BUT;
+	return objection_to(mark) != NULL ? arena_printf(arena, ", but %s.", objection_to(mark)->title) : "";
+}
+
+/* Returns the first run that has a finding, or NULL. A warning without a kind has none. */
+static const struct glomers_run *
+run_with(const struct mark *mark, const struct ranked *finding)
+{
+	for (const struct glomers_run *run = mark->runs; ranks_can_choose(finding->kind) && run <= mark->last; run++)
+		if (ranks_has(&run->record.findings, finding->kind))
+			return run;
+	return NULL;
+}
+
+/* Returns the command that explains a finding, or NULL. */
+static const char *
+explain_command(struct arena *arena, const struct mark *mark, const struct ranked *finding)
+{
+	const struct glomers_run *run = run_with(mark, finding);
+	const char *flags = run != NULL ? strstr(run->command, " -") : NULL;
+
+	if (flags == NULL)
+		return NULL;
+	return arena_printf(
+	    arena, "%.*s --fail-on %s%s", (int)(flags - run->command), run->command, finding->kind, flags);
+}
+
+static void
+print_finding(const struct ranked *finding, const char *indent)
+{
+	printf("%s%s: %s.\n", indent, finding->gravity == GRAVITY_NOTE ? "Note" : "Warning", finding->title);
+}
+
+/* Lists the findings that the headline lacks. Without an indent, each gets the command that explains it. */
+static void
+print_findings(struct arena *arena, const struct mark *mark, const char *indent)
+{
+	const char *command;
+
+	for (const struct ranked *f = mark->findings.items; f < mark->findings.items + mark->findings.count; f++) {
+		if (f != objection_to(mark) || mark->error_in_c != NULL)
+			print_finding(f, indent);
+		if (*indent == '\0' && (command = explain_command(arena, mark, f)) != NULL)
+			printf("  Explain it: %s\n", command);
+	}
+}
+
+/* Prints how the runs were made, and what the checked build says of them. */
+static void
+print_origin(struct arena *arena, const struct mark *mark, const char *indent)
+{
+	char *rest = arena_printf(arena, "%s", mark->checked), *line;
+
+	if (mark->last->not_simulated != NULL)
+		printf("%sIt ran in real time, since %s.\n", indent, mark->last->not_simulated);
+	while ((line = strsep(&rest, "\n")) != NULL && *line != '\0')
+		printf("%s%s\n", indent, line);
 }
 
 /* Prints the screen of a run that has failed, or with -v all that it has printed. */
@@ -167,113 +266,62 @@ print_failure(const struct marking *m, const struct glomers_run *run)
 	putchar('\n');
 	if (!s->verbose && submission_print_screen(s, run->folder, true))
 		return;
-	fputs(run->output, stdout);
+	fputs(run->record.output, stdout);
 	closing_set_finding(submission_screen_title(s, run->folder), run->again);
 }
 
-/* The screen of a run with too many messages does not know the challenge's bound, so the last lines must tell it. */
+/*
+ * Prints the screen of an error in C, or else of the test that is not valid. That of a run with too many messages does
+ * not know the challenge's bound, so the last lines must tell it.
+ */
 static void
-print_failed_mark(const struct marking *m, const struct mark *mark)
+print_screen(const struct marking *m, const struct mark *mark)
 {
-	const struct glomers_run *last = &mark->runs[mark->count - 1];
-
-	print_failure(m, last);
-	if (glomers_has_too_many_messages(last) && !mark->lacks_verdict)
+	if (mark->error_in_c != NULL) {
+		c_review_print(m->entrant->submission, mark->error_in_c);
+		return;
+	}
+	print_failure(m, mark->last);
+	if (glomers_has_too_many_messages(&mark->last->record) && !mark->lacks_verdict)
 		closing_set_finding(mark->why, NULL);
 }
 
-static const char *
-subject_of(struct arena *arena, const struct challenge *challenge)
+/* `but` follows the verdict of a challenge that is passed. */
+static struct screen_verdict
+verdict_on(struct arena *arena, const struct mark *mark, const char *but)
 {
-	return arena_printf(arena, "Challenge %s (%s)", challenge->name, challenge->title);
+	const struct challenge *challenge = mark->challenge;
+	const char *subject = arena_printf(arena, "Challenge %s (%s)", challenge->name, challenge->title);
+	const char *title = challenge->marks[mark->count - 1].title, *rest = "";
+
+	if (mark->why == NULL)
+		return (struct screen_verdict){subject, *but != '\0' ? SCREEN_DOUBTFUL : SCREEN_GOOD, "PASSED", but};
+	if (mark->lacks_verdict)
+		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "NO VERDICT", ""};
+	if (mark->at_a_glance)
+		rest = arena_printf(arena, " in the first %s s of the test", challenge->glance_s);
+	else if (*title != '\0')
+		rest = arena_printf(arena, " in the test %s", title);
+	return (struct screen_verdict){subject, SCREEN_BAD, "FAILED", rest};
 }
 
-/* Sets the verdict of the last lines for a challenge that is passed, although something is wrong. */
+/* Sets the last lines for a challenge with something wrong. A screen replaces the finding and the command. */
 static void
-close_as_passed(const struct marking *m, const struct challenge *challenge, const char *but)
+close_mark(const struct marking *m, const struct mark *mark, const char *but)
 {
-	closing_set_verdict(&(struct screen_verdict){subject_of(m->arena, challenge), SCREEN_DOUBTFUL, "PASSED", but});
+	const struct screen_verdict verdict = verdict_on(m->arena, mark, but);
+
+	closing_set_verdict(&verdict);
+	if (mark->why != NULL)
+		closing_set_finding(mark->why, mark->last->again);
 }
 
 /* ---- further tests --------------------------------------------------------------------- */
 
-/*
- * Tries the last test of a challenge on the checked build. Returns the folder of a run with an error in C, or NULL.
- * The warnings of a failure are kept for the end of the screen.
- */
-static const char *
-review(struct marking *m, const struct challenge *challenge, const struct mark *mark, const char *indent)
-{
-	const char *folder = folder_for(m, challenge, "checked", 0);
-	const struct glomers_run *last = &mark->runs[mark->count - 1];
-	const bool has_failed = !mark->valid && !last->timed_out && !glomers_has_too_many_messages(last);
-	bool found;
-
-	if (!m->is_checked)
-		return NULL;
-	checked_run_begin(NULL);
-	found = glomers_run_review(m->entrant, challenge->marks[mark->count - 1].run, has_failed ? last : NULL, folder);
-	if (found || !mark->valid) {
-		m->warnings = checked_run_warnings(m->arena, "Warning: ", m->entrant->bin, true);
-		return found ? folder : NULL;
-	}
-	printf("%s%s", indent, checked_run_count_words(m->arena));
-	fputs(checked_run_warnings(m->arena, arena_printf(m->arena, "%sWarning: ", indent), NULL, false), stdout);
-	return NULL;
-}
-
-static int64_t
-summary_number(const struct glomers_run *run, const char *key)
-{
-	const struct value *number = value_get(run->results, key);
-
-	return number != NULL && number->type == VALUE_INT ? number->integer : 0;
-}
-
-/* Returns whether the search has found a run that fails. */
-static bool
-print_search(
-    const struct marking *m, const struct challenge_test *trial, const struct glomers_run *run, const char *known)
-{
-	bool found = run->results != NULL && summary_number(run, "failures") > 0;
-
-	printf("  %s: ", trial->title);
-	if (found)
-		printf("run %" PRId64 " fails\n", summary_number(run, "runs"));
-	else if (run->results != NULL && run->status == 0)
-		printf("nothing %sfound in %" PRId64 " run%s\n", known != NULL ? "more severe " : "",
-		    summary_number(run, "runs"), summary_number(run, "runs") == 1 ? "" : "s");
-	else if (run->results != NULL && summary_number(run, "runs") == 0 &&
-		 summary_number(run, "too_many_messages") == 0)
-		puts("no run has finished in time. --search gives it more.");
-	else if (run->results != NULL && summary_number(run, "cut_short") > 0)
-		printf("no result, since runs had too many messages; see %s/output.txt\n", run->folder);
-	else
-		printf("no result; see %s/output.txt\n", run->folder);
-	if (m->entrant->submission->verbose)
-		printf("    %s\n", run->command);
-	return found;
-}
-
-/* Returns whether a search is for this program. One with --race-detector needs a build of its own. */
-static bool
-prepare_search(const struct entrant *e, const struct challenge_test *trial)
-{
-	int status;
-
-	if (!glomers_has_flag(trial->run, "--race-detector"))
-		return true;
-	if (!bin_source_has_race_detector(e->bin))
-		return false;
-	if ((status = bin_source_build(e->bin, BIN_RACE_DETECTOR, !e->submission->verbose)) == 128 + SIGINT)
-		exit(status);
-	if (status != 0)
-		printf("  %s: skipped, since that build fails here; -v shows why\n", trial->title);
-	return status == 0;
-}
-
 /* How far the further tests have come. */
 struct searching {
+	const struct marking *m;
+	const struct mark *mark;
 	struct ranked_list listed; /* the findings that are on the screen already */
 	struct ranked known;       /* the gravest finding so far; it has no kind at first */
 	struct glomers_run shown;  /* the search that is to be explained; without a folder: none */
@@ -282,29 +330,99 @@ struct searching {
 	int done;
 };
 
+static const char *
+next_folder(struct searching *s)
+{
+	return folder_for(s->m, s->mark->challenge, "search", s->done++);
+}
+
+/* Prints eddy's own warnings about a sweep, which have no kind, if they are new. */
+static void
+print_news(struct searching *s, const struct ranked_list *list)
+{
+	for (const struct ranked *f = list->items; f < list->items + list->count; f++) {
+		if (f->kind != NULL || f->gravity != GRAVITY_NOTE || !record_warns_of(f) ||
+		    ranks_find(&s->listed, f) != NULL || strstr(s->mark->checked, f->title) != NULL)
+			continue;
+		print_finding(f, "    ");
+		ranks_insert(&s->listed, *f);
+	}
+}
+
+/* Does a sweep, and returns whether it has found a run that fails. A count of seeds includes the one that decided. */
+static bool
+sweep(struct searching *s, const struct challenge_test *test, struct glomers_run *run)
+{
+	const bool repeats_mark = case_has_flag(test->run, "--as-maelstrom");
+	const struct value *summary;
+	int64_t runs;
+
+	*run = glomers_run_search(s->m->entrant, test->run, s->known.kind, next_folder(s));
+	if (repeats_mark) /* in Maelstrom's way no failure is slight */
+		run->record.failure = (struct ranked){.gravity = GRAVITY_FAILURE};
+	summary = run->record.summary;
+	runs = evidence_number(summary, "runs");
+	printf("  %s: ", test->title);
+	if (repeats_mark && runs > 0)
+		printf("passes %" PRId64 " of %" PRId64 " seeds\n", runs - evidence_number(summary, "failures") + 1,
+		    runs + evidence_number(summary, "too_many_messages") + 1);
+	else if (evidence_number(summary, "failures") > 0)
+		printf("run %" PRId64 " fails\n", runs);
+	else if (summary != NULL && run->record.status == 0)
+		printf("nothing %sfound in %s\n", s->known.kind != NULL ? "more severe " : "",
+		    words_count(s->m->arena, (size_t)runs, "run"));
+	else if (summary != NULL && runs == 0 && evidence_number(summary, "too_many_messages") == 0)
+		puts("no run has finished in time. --search gives it more.");
+	else
+		printf("no result%s; see %s\n",
+		    evidence_number(summary, "cut_short") > 0 ? ", since runs had too many messages" : "",
+		    run->job.output);
+	if (s->m->entrant->submission->verbose)
+		printf("    %s\n", run->command);
+	if (run->record.status == 0 && s->known.kind == NULL && evidence_number(summary, "warnings") > 0)
+		printf("    %s had warnings: see %s\n",
+		    words_count(s->m->arena, (size_t)evidence_number(summary, "warnings"), "run"), run->job.output);
+	print_news(s, &run->record.findings);
+	return evidence_number(summary, "failures") > 0;
+}
+
+/* Returns whether a search is for this program. One with --race-detector needs a build of its own. */
+static bool
+prepare_search(const struct entrant *e, const struct challenge_test *test)
+{
+	int status;
+
+	if (!case_has_flag(test->run, "--race-detector"))
+		return true;
+	if (!bin_source_has_race_detector(e->bin))
+		return false;
+	if ((status = bin_source_build(e->bin, BIN_RACE_DETECTOR, !e->submission->verbose)) == 128 + SIGINT)
+		exit(status);
+	if (status != 0)
+		printf("  %s: skipped, since that build fails here; -v shows why\n", test->title);
+	return status == 0;
+}
+
 /*
  * Repeats a search until it finds nothing graver. Returns false after a failure of the first rank. A data race is none,
  * since it may do no harm.
  */
 static bool
-search_on(
-    const struct marking *m, const struct challenge *challenge, const struct challenge_test *trial, struct searching *s)
+search_on(struct searching *s, const struct challenge_test *test)
 {
 	do {
 		struct glomers_run run;
 
 		fflush(stdout);
-		run = glomers_run_search(
-		    m->entrant, trial->run, s->known.kind, folder_for(m, challenge, "search", s->done++));
-		if (!print_search(m, trial, &run, s->known.kind))
+		if (!sweep(s, test, &run))
 			return true;
-		if (glomers_has_found_race(m->arena, &run)) {
+		if (record_crash_is(&run.record, "race")) {
 			printf("    Found: a data race.\n    Explain it: %s\n", run.command);
 			s->race = run;
 			return true;
 		}
-		s->known = glomers_failure_of_search(m->arena, &run);
-		if (!trial->is_beyond || (s->shown.folder == NULL && s->race.folder == NULL)) {
+		s->known = run.record.failure;
+		if (!test->is_beyond || (s->shown.folder == NULL && s->race.folder == NULL)) {
 			s->shown = run;
 			s->gravity = s->known.gravity;
 		}
@@ -323,21 +441,20 @@ search_on(
  * run has broken one, that run is repeated to show it.
  */
 static void
-weigh_race(const struct marking *m, const struct challenge *challenge, const struct mark *mark, struct searching *s)
+weigh_race(struct searching *s)
 {
-	const struct ranked *own = s->listed.count > 0 ? &s->listed.items[0] : NULL;
+	const struct ranked *own = objection_to(s->mark);
 	const struct glomers_run *run;
 
 	if (s->shown.folder != NULL && s->gravity < GRAVITY_SLIGHT)
 		return;
 	s->shown = s->race;
 	s->gravity = GRAVITY_FAILURE;
-	if (own != NULL && own->gravity < GRAVITY_SLIGHT &&
-	    (run = glomers_run_with(m->arena, own, mark->runs, mark->count)) != NULL) {
-		const struct glomers_run again = glomers_run_failing_on(m->entrant,
-		    challenge->marks[run - mark->runs].run, own->kind, folder_for(m, challenge, "search", s->done++));
+	if (own != NULL && own->gravity < GRAVITY_SLIGHT && (run = run_with(s->mark, own)) != NULL) {
+		const struct glomers_run again = glomers_run_once(s->m->entrant, run->test,
+		    arena_printf(s->m->arena, "--fail-on %s", own->kind), next_folder(s), NULL);
 
-		if (again.status == verdict_exit_status(VERDICT_INVALID)) {
+		if (again.record.status == verdict_exit_status(VERDICT_INVALID)) {
 			s->shown = again;
 			s->gravity = own->gravity;
 		}
@@ -349,127 +466,75 @@ weigh_race(const struct marking *m, const struct challenge *challenge, const str
  * is none. If the challenge's own run `is_explained`, only one of the first rank can be graver.
  */
 static struct glomers_run
-search(const struct marking *m, const struct challenge *challenge, const struct mark *mark, bool is_explained)
+search(const struct marking *m, const struct mark *mark, bool is_explained)
 {
-	struct searching s = {.listed = findings_of(m->arena, mark)};
+	const struct challenge *challenge = mark->challenge;
+	struct searching s = {.m = m, .mark = mark, .listed = mark->findings};
 
 	if (s.listed.count > 0 && s.listed.items[0].gravity == GRAVITY_CUT_OFF) /* nothing is graver */
 		return s.shown;
-	if (mark->runs[mark->count - 1].not_simulated != NULL) {
+	if (mark->last->not_simulated != NULL) {
 		puts("\nThere are no further tests, since they need the simulation.");
 		return s.shown;
 	}
-	if (m->is_checked)
-		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
 	puts("\nFurther tests (they do not affect the result):");
-	for (const struct challenge_test *trial = challenge->searches;
-	     trial < challenge->searches + challenge->search_count; trial++)
-		if (prepare_search(m->entrant, trial) && !search_on(m, challenge, trial, &s))
+	for (int i = 0; i < challenge->search_count; i++)
+		if (prepare_search(m->entrant, &challenge->searches[i]) && !search_on(&s, &challenge->searches[i]))
 			break;
 	if (s.race.folder != NULL)
-		weigh_race(m, challenge, mark, &s);
-	if (is_explained && s.gravity > GRAVITY_FAILURE)
-		return (struct glomers_run){0};
-	return s.shown;
+		weigh_race(&s);
+	return is_explained && s.gravity > GRAVITY_FAILURE ? (struct glomers_run){0} : s.shown;
 }
 
 static void
-print_further_failure(const struct marking *m, const struct challenge *challenge, const struct glomers_run *run)
+print_further_failure(const struct marking *m, const struct mark *mark, const struct glomers_run *run)
 {
 	closing_go_on();
 	closing_begin_window();
 	print_failure(m, run);
-	close_as_passed(m, challenge, ", but a further test has failed");
+	close_mark(m, mark, ", but a further test has failed");
 	if (screen_window_height(stdout) == 0) /* for scripts */
 		closing_printf(
-		    "Challenge %s is passed, but a further test has found the failure above.\n", challenge->name);
+		    "Challenge %s is passed, but a further test has found the failure above.\n", mark->challenge->name);
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
 
-/* Returns the verdict on a challenge that is not passed. */
-static struct screen_verdict
-verdict_of_failure(struct arena *arena, const struct challenge *challenge, const struct mark *mark)
-{
-	const char *subject = subject_of(arena, challenge), *title = challenge->marks[mark->count - 1].title,
-		   *rest = "";
-
-	if (mark->lacks_verdict)
-		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "NO VERDICT", ""};
-	if (mark->at_a_glance)
-		rest = arena_printf(arena, " in the first %s s of the test", challenge->glance_s);
-	else if (*title != '\0')
-		rest = arena_printf(arena, " in the test %s", title);
-	return (struct screen_verdict){subject, SCREEN_BAD, "FAILED", rest};
-}
-
-/* Sets the last lines for such a challenge. A screen replaces the finding and the command. */
 static void
-close_as_failed(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
+print_verdict(const struct marking *m, const struct mark *mark)
 {
-	const struct screen_verdict verdict = verdict_of_failure(m->arena, challenge, mark);
+	const struct screen_verdict v = verdict_on(m->arena, mark, reservation(m->arena, mark));
+	const struct ranked *objection = objection_to(mark);
 
-	closing_set_verdict(&verdict);
-	closing_set_finding(mark->why, mark->runs[mark->count - 1].again);
-}
-
-static void
-print_verdict(const struct marking *m, const struct challenge *challenge, const struct mark *mark)
-{
-	const char *subject = subject_of(m->arena, challenge);
-	const char *not_simulated = mark->runs[mark->count - 1].not_simulated;
-	const struct ranked_list list = findings_of(m->arena, mark);
-	const bool has_but = mark->why == NULL && list.count > 0 && list.items[0].gravity < GRAVITY_NOTE;
-
-	if (mark->why != NULL) {
-		const struct screen_verdict verdict = verdict_of_failure(m->arena, challenge, mark);
-
-		screen_print_verdict(subject, verdict.mood, verdict.word, verdict.rest, stdout);
-		close_as_failed(m, challenge, mark);
-	} else if (has_but) {
-		screen_print_verdict(subject, SCREEN_DOUBTFUL, "PASSED",
-		    arena_printf(m->arena, ", but %s.", list.items[0].title), stdout);
-		close_as_passed(m, challenge, ", with a warning");
-		closing_set_finding(
-		    list.items[0].title, glomers_explain_command(m->arena, &list.items[0], mark->runs, mark->count));
-	} else {
-		screen_print_verdict(subject, SCREEN_GOOD, "PASSED", "", stdout);
-	}
-	for (size_t i = 0; mark->valid && i < list.count; i++) {
-		if (i > 0 || !has_but)
-			glomers_print_finding(&list.items[i], "");
-		glomers_print_explain(m->arena, &list.items[i], mark->runs, mark->count);
-	}
-	if (not_simulated != NULL)
-		printf("It ran in real time, since %s.\n", not_simulated);
+	screen_print_verdict(v.subject, v.mood, v.word, v.rest, stdout);
+	if (v.mood != SCREEN_GOOD)
+		close_mark(m, mark, mark->error_in_c != NULL ? C_REVIEW_BUT : ", with a warning");
+	if (objection != NULL)
+		closing_set_finding(objection->title, explain_command(m->arena, mark, objection));
+	if (mark->valid || mark->error_in_c != NULL)
+		print_findings(m->arena, mark, "");
+	print_origin(m->arena, mark, "");
 	for (int i = 0; m->entrant->submission->verbose && i < mark->count; i++)
-		printf("T%s: %s\n", outcome_words(m->arena, &challenge->marks[i], &mark->runs[i]) + 1,
+		printf("T%s: %s\n", outcome_words(m->arena, &mark->challenge->marks[i], &mark->runs[i]) + 1,
 		    mark->runs[i].command);
-}
-
-/* Lists what a run has found beside the failure that has been explained. */
-static void
-print_lesser(const struct marking *m, const struct mark *mark)
-{
-	const struct ranked_list list = findings_of(m->arena, mark);
-
-	for (size_t i = 0; i < list.count; i++) {
-		glomers_print_finding(&list.items[i], i == 0 ? "\n" : "");
-		glomers_print_explain(m->arena, &list.items[i], &mark->runs[mark->count - 1], 1);
-	}
+	if (mark->last->record.timed_out || glomers_has_too_many_messages(&mark->last->record))
+		printf("T%s.\n", mark->why + 1);
+	if (launcher_has_failed(m->entrant, &mark->last->record))
+		puts("The program may never have run. Nodes start in another directory, so name its built file.");
 }
 
 /* `ours` are the figures of our node from an earlier marking, or NULL. */
 static void
-print_figures(
-    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const struct value *ours)
+print_figures(const struct marking *m, const struct mark *mark, const struct value *ours)
 {
+	const struct challenge *challenge = mark->challenge;
 	const char *folder = folder_for(m, challenge, "ours", 0);
 
 	if (ours == NULL) {
-		const struct glomers_run run =
-		    mark->ours.folder != NULL ? mark->ours : glomers_run_ours(m->entrant, challenge, folder);
+		struct glomers_run run = mark->runs[challenge->mark_count];
 
+		if (run.folder == NULL)
+			run = glomers_run_ours(m->entrant, challenge, folder);
 		ours = glomers_ours_keep(m->entrant->submission, challenge, &run);
 	}
 	putchar('\n');
@@ -485,13 +550,13 @@ print_figures(
 }
 
 static void
-print_paths(const struct challenge *challenge, const struct mark *mark)
+print_paths(const struct mark *mark)
 {
 	printf("\nDiagram  %s/latest/report.html", mark->runs[0].folder);
 	if (mark->why == NULL)
 		printf(" is written on request: %s", mark->runs[0].again);
 	putchar('\n');
-	if (mark->why == NULL && challenge->shows_costs)
+	if (mark->why == NULL && mark->challenge->shows_costs)
 		printf("Costs    after that command, all of them with their lines: eddy why %s/latest\n",
 		    mark->runs[0].folder);
 }
@@ -513,15 +578,14 @@ print_explanation(struct screen *screen)
  * explanation of a missed bound or a silent node comes behind the figures and the further tests.
  */
 static void
-print_valid(
-    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const struct value *ours)
+print_valid(const struct marking *m, const struct mark *mark, const struct value *ours)
 {
 	const char *explained = NULL; /* the folder of that run */
 	struct glomers_run further = {0};
 	struct screen screen = {0};
 
 	for (int i = mark->count; i-- > 0 && explained == NULL;) {
-		if (glomers_explain(m->arena, challenge->marks[i].run, &mark->runs[i], &screen))
+		if (glomers_explain(m->arena, &mark->runs[i], &screen))
 			explained = mark->runs[i].folder;
 		if (explained == NULL || screen_window_height(stdout) == 0)
 			print_explanation(&screen);
@@ -529,23 +593,23 @@ print_valid(
 	closing_go_on();
 	fflush(stdout);
 	if (mark->why == NULL)
-		glomers_costs(m->arena, challenge, &mark->runs[0]);
-	print_figures(m, challenge, mark, ours);
+		glomers_costs(m->arena, mark->challenge, &mark->runs[0]);
+	print_figures(m, mark, ours);
 	if (!screen_has(&screen, SCREEN_NEXT)) /* that leads to the diagram, too */
-		print_paths(challenge, mark);
+		print_paths(mark);
 	if (mark->why == NULL && m->entrant->search_s > 0)
-		further = search(m, challenge, mark, explained != NULL);
+		further = search(m, mark, explained != NULL);
 	if (screen_has(&screen, SCREEN_TITLE))
 		closing_begin_window();
 	print_explanation(&screen);
 	if (explained != NULL && mark->why == NULL)
-		close_as_passed(m, challenge, ", with a warning");
+		close_mark(m, mark, ", with a warning");
 	if (further.folder != NULL) {
-		print_further_failure(m, challenge, &further);
+		print_further_failure(m, mark, &further);
 		explained = further.folder;
 	}
 	if (mark->why == NULL)
-		trim(m, challenge, explained != NULL ? explained : mark->runs[0].hung);
+		trim(m, mark->challenge, explained != NULL ? explained : mark->runs[0].hung);
 }
 
 static bool
@@ -553,121 +617,82 @@ mark_one(struct marking *m, const struct challenge *challenge)
 {
 	const struct value *ours =
 	    glomers_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
-	const struct mark mark = mark_challenge(m, challenge, ours == NULL);
-	const struct glomers_run *last = &mark.runs[mark.count - 1];
-	const char *found;
+	const struct mark *mark = mark_challenge(m, challenge, ours == NULL);
 
-	print_verdict(m, challenge, &mark);
-	if (last->timed_out || glomers_has_too_many_messages(last))
-		printf("T%s.\n", mark.why + 1);
-	if (launcher_has_failed(m->entrant, last))
-		puts("The program may never have run. Nodes start in another directory, so name its built file.");
-	if ((found = review(m, challenge, &mark, "")) != NULL) {
-		c_review_print(m->entrant->submission, found);
-		if (mark.why == NULL)
-			close_as_passed(m, challenge, C_REVIEW_BUT);
-		return mark.why == NULL;
-	}
-	for (int i = 0; i < mark.count; i++) {
-		if (mark.runs[i].hung == NULL)
+	print_verdict(m, mark);
+	for (const struct glomers_run *run = mark->runs; mark->error_in_c == NULL && run <= mark->last; run++) {
+		if (run->hung == NULL)
 			continue;
 		puts("\nIn the simulation:");
-		submission_print_screen(m->entrant->submission, mark.runs[i].hung, false);
+		submission_print_screen(m->entrant->submission, run->hung, false);
 		puts("\nIn real time:");
-		if (mark.why == NULL)
-			close_as_passed(m, challenge, " in real time, but not in the simulation");
+		if (mark->why == NULL)
+			close_mark(m, mark, " in real time, but not in the simulation");
 	}
-	if (!mark.valid) {
-		print_failed_mark(m, &mark);
-		print_lesser(m, &mark);
-		return false;
+	if (mark->valid && mark->error_in_c == NULL) {
+		print_valid(m, mark, ours);
+		return mark->why == NULL;
 	}
-	print_valid(m, challenge, &mark, ours);
-	return mark.why == NULL;
+	print_screen(m, mark);
+	if (mark->error_in_c == NULL && mark->findings.count > 0) {
+		putchar('\n');
+		print_findings(m->arena, mark, "");
+	}
+	return mark->why == NULL;
 }
 
+/* A missed bound gets no screen here, so the row names the stalls of the machine. */
 static void
-print_stalls(struct arena *arena, const struct glomers_run *run)
+print_row(struct arena *arena, const struct mark *mark)
 {
-	const struct machine_stalls stalls = machine_stalls_read(folder_path(arena, run->folder, "latest"));
+	const char *stalls =
+	    machine_stalls_words(arena, machine_stalls_read(folder_path(arena, mark->last->folder, "latest")));
 
-	if (stalls.count > 0)
-		printf("    %s\n", machine_stalls_words(arena, stalls));
-}
-
-/* `error_in_c` is the folder of a run that has one, or NULL. */
-static void
-print_one_of_several(
-    const struct marking *m, const struct challenge *challenge, const struct mark *mark, const char *error_in_c)
-{
-	if (mark->why != NULL)
-		close_as_failed(m, challenge, mark);
-	else
-		close_as_passed(m, challenge, C_REVIEW_BUT);
-	if (error_in_c != NULL)
-		c_review_print(m->entrant->submission, error_in_c);
-	else
-		print_failed_mark(m, mark);
+	printf("%-3s %-32s %s%s\n", mark->challenge->name, mark->challenge->title,
+	    mark->why == NULL ? "passed" : "not passed: ", mark->why == NULL ? reservation(arena, mark) : mark->why);
+	if (mark->valid && mark->why != NULL && stalls != NULL)
+		printf("    %s\n", stalls);
+	print_findings(arena, mark, "    ");
+	print_origin(arena, mark, "    ");
 }
 
 /* A test that is not valid ends the challenges of its workload. A missed bound does not: the next has other bounds. */
 static bool
 mark_several(struct marking *m, const struct challenge *const *chosen)
 {
-	const struct challenge *broken = NULL, *failed = NULL;
-	const struct challenge *shown =
-	    NULL; /* the one with `error_in_c`, or else the first with a run that is not valid */
-	struct mark shown_mark = {0};
-	const char *obstacle = "";     /* what is the matter with `broken` */
-	const char *error_in_c = NULL; /* the folder of the first run that has one */
+	const struct mark *mark = NULL, *failed = NULL;
+	const struct mark *shown = NULL; /* the first with an error in C, or else with a run that is not valid */
 	int passed = 0, count = 0;
 
 	for (; chosen[count] != NULL; count++) {
 		const struct challenge *challenge = chosen[count];
-		struct ranked_list findings;
-		struct mark mark;
 
 		fflush(stdout);
-		if (broken != NULL && broken->probe == challenge->probe) {
-			printf("%-3s %-32s not tried, since %s %s\n", challenge->name, challenge->title, broken->name,
-			    obstacle);
-			junit_add(
-			    &m->junit, &(struct junit_case){.group = GLOMERS_NAME,
-					   .name = arena_printf(m->arena, "%s %s", challenge->name, challenge->title),
-					   .outcome = JUNIT_SKIPPED});
+		if (mark != NULL && !mark->valid && mark->challenge->probe == challenge->probe) {
+			printf("%-3s %-32s not tried, since %s %s\n", challenge->name, challenge->title,
+			    mark->challenge->name, mark->lacks_verdict ? "has no verdict" : "fails");
+			add_to_junit(m, challenge, (struct junit_case){.outcome = JUNIT_SKIPPED});
 			continue;
 		}
 		mark = mark_challenge(m, challenge, false);
-		if (mark.why == NULL)
-			trim(m, challenge, NULL);
-		passed += mark.why == NULL;
-		broken = mark.valid ? NULL : challenge;
-		obstacle = mark.lacks_verdict ? "has no verdict" : "fails";
-		printf("%-3s %-32s ", challenge->name, challenge->title);
-		printf("%s%s\n", mark.why == NULL ? "passed" : "not passed: ", mark.why == NULL ? "" : mark.why);
-		if (mark.runs[mark.count - 1].not_simulated != NULL)
-			printf("    It ran in real time, since %s.\n", mark.runs[mark.count - 1].not_simulated);
-		if (mark.valid && mark.why != NULL) /* a missed bound gets no screen here */
-			print_stalls(m->arena, &mark.runs[mark.count - 1]);
-		findings = findings_of(m->arena, &mark);
-		for (size_t i = 0; i < findings.count; i++)
-			glomers_print_finding(&findings.items[i], "    ");
-		if (error_in_c == NULL &&
-		    ((error_in_c = review(m, challenge, &mark, "    ")) != NULL || (!mark.valid && shown == NULL))) {
-			shown = challenge;
-			shown_mark = mark;
-		}
-		if (mark.why != NULL && failed == NULL) {
-			failed = challenge;
-			close_as_failed(m, challenge, &mark);
-		}
+		if (mark->why == NULL)
+			trim(m, challenge, mark->error_in_c);
+		passed += mark->why == NULL;
+		print_row(m->arena, mark);
+		if (shown == NULL ? !mark->valid || mark->error_in_c != NULL
+				  : shown->error_in_c == NULL && mark->error_in_c != NULL)
+			shown = mark;
+		if (mark->why != NULL && failed == NULL)
+			close_mark(m, failed = mark, "");
 	}
-	if (shown != NULL)
-		print_one_of_several(m, shown, &shown_mark, error_in_c);
+	if (shown != NULL) {
+		close_mark(m, shown, C_REVIEW_BUT);
+		print_screen(m, shown);
+	}
 	closing_printf(
 	    "\n%d of %d challenges passed. For the figures and further tests of one, name it alone: eddy " GLOMERS_NAME
 	    " %s ...\n",
-	    passed, count, (failed != NULL ? failed : chosen[count - 1])->name);
+	    passed, count, (failed != NULL ? failed->challenge : chosen[count - 1])->name);
 	return passed == count;
 }
 
@@ -706,8 +731,9 @@ choose_known(
 			struct glomers_run run;
 
 			lock(m, c);
-			run = glomers_run_probe(m->entrant, c->probe, folder, not_simulated);
-			known = run.results != NULL && glomers_missed(m->arena, c->probe, run.results) == NULL;
+			run = glomers_run_once(m->entrant, c->probe, not_simulated == NULL ? "--minimise=false" : NULL,
+			    folder, not_simulated);
+			known = run.record.results != NULL && case_first_missed(c->probe, run.record.results) == NULL;
 			if (known)
 				printf("No challenge was named. %s answers the requests of %s.\n", m->entrant->bin,
 				    c->probe->workload);
@@ -778,7 +804,7 @@ create_out(const struct submission *s)
 }
 
 int
-glomers_mark(const struct entrant *e, const char *stage)
+glomers_mark(struct entrant *e, const char *stage)
 {
 	struct marking m = {.entrant = e, .arena = e->submission->arena, .warnings = ""};
 	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
@@ -793,7 +819,7 @@ glomers_mark(const struct entrant *e, const char *stage)
 	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
 		return status;
 	advice = checked_options_advice(m.arena, e->bin);
-	m.is_checked = build_checked(e);
+	e->is_checked = build_checked(e);
 	m.not_simulated = check_program(e);
 	m.out = create_out(e->submission);
 	if (stage == NULL && !choose_known(&m, glomers, m.not_simulated, chosen) && m.not_simulated == NULL)

@@ -4,11 +4,10 @@
 #include <stdlib.h>
 
 #include "glomers.h"
-#include "harness/cli/cases/case_run.h"
-#include "harness/lab/folder.h"
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/run/store/output_file.h"
+#include "harness/value/value_file.h"
 
 /* Returns all that the figures depend on, or NULL if eddy cannot find its own file. */
 static const char *
@@ -29,7 +28,7 @@ origin_of(const struct submission *s, const struct challenge *challenge)
 const struct value *
 glomers_ours_keep(const struct submission *s, const struct challenge *challenge, const struct glomers_run *run)
 {
-	const struct value *figures = run->results != NULL ? glomers_figures_of(s->arena, run) : NULL;
+	const struct value *figures = run->record.results != NULL ? glomers_figures_of(s->arena, run) : NULL;
 	const char *origin = origin_of(s, challenge);
 	struct value *by_origin = value_collection(s->arena, VALUE_MAP);
 	struct buffer text = {0}, error = {0};
@@ -47,7 +46,7 @@ glomers_ours_keep(const struct submission *s, const struct challenge *challenge,
 const struct value *
 glomers_ours_recall(const struct submission *s, const struct challenge *challenge, const char *folder)
 {
-	const char *origin = origin_of(s, challenge), *path = folder_path(s->arena, folder, GLOMERS_FIGURES);
+	const char *origin = origin_of(s, challenge);
 
-	return origin != NULL ? value_get(case_read_map(s->arena, path, edn_read), origin) : NULL;
+	return origin != NULL ? value_get(value_file_map(s->arena, folder, GLOMERS_FIGURES), origin) : NULL;
 }

@@ -1,4 +1,4 @@
-/* Runs `eddy sim` or `eddy test` for a challenge, and reads what it has left. */
+/* Runs `eddy sim` or `eddy test` for a challenge, and reads the record of each command. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,8 +6,7 @@
 
 #include "glomers.h"
 #include "harness/check/check.h"
-#include "harness/cli/cases/case_run.h"
-#include "harness/exit.h"
+#include "harness/cluster/compile/node_source.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/words.h"
 #include "harness/lab/folder.h"
@@ -16,15 +15,13 @@
 #include "harness/options/flags.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
-#include "harness/report/store_index.h"
-#include "harness/run/store/store.h"
-#include "harness/shell/process_pool.h"
 #include "harness/value/random.h"
 #include "harness/vtime/vtime.h"
 
 #define MINIMISE_S   "10"
 #define SECRET_SEEDS 1000000 /* a secret seed is below this */
 #define REAL_TEST_S  120     /* no challenge takes longer in real time */
+#define UNSEEN       "--minimise=false"
 
 /* ---- commands ----------------------------------------------------------------------- */
 
@@ -66,16 +63,6 @@ add_limit(struct shell_words *words, const char *flag, int value)
 		shell_words_add_flag(words, flag, arena_printf(words->arena, "%d", value));
 }
 
-/* The limit of a challenge follows from its bound, so the user's does not replace it. */
-static void
-add_simulation_flags(struct shell_words *words, const struct entrant *e, const struct test_case *c)
-{
-	shell_words_add_flag(words, "--date", e->submission->date);
-	add_limit(words, "--turn-limit", e->turn_limit_s);
-	if (!glomers_has_flag(c, "--message-limit"))
-		add_limit(words, "--message-limit", e->message_limit);
-}
-
 static void
 add_program(struct shell_words *words, const char *flag, const char *program, char *const *arguments)
 {
@@ -85,68 +72,32 @@ add_program(struct shell_words *words, const char *flag, const char *program, ch
 	shell_words_add_list(words, arguments);
 }
 
+/* Every command gets the user's flags here. A challenge's own limit on messages follows from its bound, and stays. */
 static void
-add_entrant(struct shell_words *words, const struct entrant *e)
+add_entrant(struct shell_words *words, const struct entrant *e, const struct test_case *c, bool is_simulated)
 {
+	if (is_simulated) {
+		shell_words_add_flag(words, "--date", e->submission->date);
+		add_limit(words, "--turn-limit", e->turn_limit_s);
+		add_limit(words, "--message-limit", case_has_flag(c, "--message-limit") ? 0 : e->message_limit);
+	}
 	add_limit(words, "--init-timeout", e->init_timeout_s);
+	for (char *const *variable = e->variables; *variable != NULL; variable++)
+		shell_words_add_flag(words, "--env", *variable);
 	add_program(words, "--bin", e->bin, e->arguments);
 }
 
-static const char *
-quoted(const struct shell_words *words)
+/* A test that decides is judged Maelstrom's way. `more` are further flags, or NULL. */
+static struct shell_words *
+words_of_test(const struct entrant *e, const struct test_case *c, bool is_simulated, const char *more)
 {
-	struct buffer line = {0};
+	struct shell_words *words = begin_command(e->submission, is_simulated ? "sim" : "test", c);
 
-	buffer_append_string(&line, "eddy");
-	shell_words_quote_all(&line, (const char *const *)words->items + 1);
-	return words_take(words->arena, &line);
-}
-
-/* A command that is ready to run. */
-struct prepared {
-	struct glomers_run run;
-	struct job job;
-	const struct test_case *mark; /* the commands behind it are needless unless it passes this; NULL: nothing */
-};
-
-/* `own` are flags for where things go. They are no part of the command that is shown. */
-static struct prepared
-prepare(const struct submission *s, const struct shell_words *words, const char *const own[], const char *folder,
-    int limit_s)
-{
-	struct shell_words *all = shell_words_new(s->arena);
-
-	shell_words_add_flag(all, words->items[0], words->items[1]);
-	shell_words_add_flag(all, "--store", folder);
-	for (; own != NULL && *own != NULL; own++)
-		shell_words_add(all, *own);
-	shell_words_add_list(all, words->items + 2);
-	folder_remove(folder);
-	folder_create(folder, 0777);
-	return (struct prepared){.run = {.command = quoted(words), .again = quoted(all), .folder = folder},
-	    .job = {.argv = all->items,
-		.output = folder_path(s->arena, folder, GLOMERS_OUTPUT),
-		.weight = 1,
-		.limit_ms = (int64_t)limit_s * 1000}};
-}
-
-/* `own` is as above. */
-static struct prepared
-prepare_program(const struct entrant *e, const struct test_case *c, const char *const own[], const char *folder,
-    const char *not_simulated)
-{
-	const struct submission *s = e->submission;
-	struct shell_words *words = begin_command(s, not_simulated != NULL ? "test" : "sim", c);
-	struct prepared test;
-
+	shell_words_add_all(words, more);
 	shell_words_add(words, "--as-maelstrom");
-	add_seed(words, s);
-	if (not_simulated == NULL)
-		add_simulation_flags(words, e, c);
-	add_entrant(words, e);
-	test = prepare(s, words, own, folder, s->limit_s + (not_simulated != NULL ? REAL_TEST_S : 0));
-	test.run.not_simulated = not_simulated;
-	return test;
+	add_seed(words, e->submission);
+	add_entrant(words, e, c, is_simulated);
+	return words;
 }
 
 static const struct shell_words *
@@ -159,109 +110,122 @@ words_of_ours(const struct submission *s, const struct challenge *challenge)
 	return words;
 }
 
+static const char *
+quoted(const struct shell_words *words)
+{
+	struct buffer line = {0};
+
+	buffer_append_string(&line, "eddy");
+	shell_words_quote_all(&line, (const char *const *)words->items + 1);
+	return words_take(words->arena, &line);
+}
+
 const char *
 glomers_command_of_ours(const struct submission *s, const struct challenge *challenge)
 {
 	return quoted(words_of_ours(s, challenge));
 }
 
-static struct prepared
+/* Makes a command ready to run. `own` are quoted flags, or NULL, that are no part of the command that is shown. */
+static struct glomers_run
+prepare(const struct submission *s, const struct shell_words *words, const char *own, const char *folder, int more_s)
+{
+	struct shell_words *all = shell_words_new(s->arena);
+
+	shell_words_add_flag(all, words->items[0], words->items[1]);
+	shell_words_add_flag(all, "--store", folder);
+	if (own != NULL)
+		all->count += shell_words_split(s->arena, own, strlen(own), all->items + all->count, LAB_WORDS_MAX);
+	shell_words_add_list(all, words->items + 2);
+	folder_remove(folder);
+	folder_create(folder, 0777);
+	return (struct glomers_run){.command = quoted(words),
+	    .again = quoted(all),
+	    .folder = folder,
+	    .job = {.argv = all->items,
+		.output = folder_path(s->arena, folder, GLOMERS_OUTPUT),
+		.weight = 1,
+		.limit_ms = (int64_t)(s->limit_s + more_s) * 1000}};
+}
+
+static struct glomers_run
+prepare_test(
+    const struct entrant *e, const struct test_case *c, const char *own, const char *folder, const char *not_simulated)
+{
+	struct glomers_run run = prepare(e->submission, words_of_test(e, c, not_simulated == NULL, NULL), own, folder,
+	    not_simulated != NULL ? REAL_TEST_S : 0);
+
+	run.test = c;
+	run.not_simulated = not_simulated;
+	return run;
+}
+
+static struct glomers_run
 prepare_ours(const struct submission *s, const struct challenge *challenge, const char *folder)
 {
-	const char *const own[] = {"--results-only", NULL};
-
-	return prepare(s, words_of_ours(s, challenge), own, folder, s->limit_s + REAL_TEST_S);
+	return prepare(s, words_of_ours(s, challenge), "--results-only", folder, REAL_TEST_S);
 }
 
 /* ---- running commands ---------------------------------------------------------------- */
 
 /* Commands that run side by side. */
 struct batch {
-	struct arena *arena;
-	struct prepared *commands;
-	int needed;          /* the first so many still count */
-	const char *results; /* the file with them, in the folder of a command */
+	const struct submission *submission;
+	struct glomers_run *runs;
+	int needed; /* the first so many still count: a test that fails stops those behind it */
 };
 
 static void
-read_output(struct arena *arena, struct glomers_run *run)
+drop_last(struct batch *b)
 {
-	const char *why;
+	struct job *needless = &b->runs[--b->needed].job;
 
-	if ((run->output = folder_text(arena, run->folder, GLOMERS_OUTPUT, &why)) == NULL)
-		run->output = arena_printf(arena, "%s/%s\n", run->folder, why);
+	needless->limit_ms = -1; /* the pool ends it as overdue */
+	if (needless->state == JOB_WAITING)
+		needless->state = JOB_DONE;
 }
 
-/* If --stage-limit has only ended the minimising of a failure, the verdict stands. */
-static void
-read_results(const struct batch *b, struct glomers_run *run)
-{
-	const bool is_search = strcmp(b->results, GLOMERS_SUMMARY) == 0;
-	const struct value *results =
-	    case_read_map(b->arena, folder_path(b->arena, run->folder, b->results), is_search ? json_read : edn_read);
-
-	if (run->timed_out && !is_search && results != NULL && verdict_of(results) == VERDICT_INVALID) {
-		run->timed_out = false;
-		run->status = verdict_exit_status(VERDICT_INVALID);
-	}
-	run->results = run->timed_out ? NULL : results;
-}
-
-/* Reads what a command has left. If it has not passed its mark, this stops those behind it. */
 static bool
 collect(void *arg, struct job *job)
 {
 	struct batch *b = arg;
-	struct prepared *ended = job->arg;
-	struct glomers_run *run = &ended->run;
-	const int place = (int)(ended - b->commands);
+	struct glomers_run *run = job->arg;
+	const struct record *record = &run->record;
 
-	if (place >= b->needed)
+	if (run >= b->runs + b->needed)
 		return false;
-	pool_check_job(job);
-	run->status = job->status;
-	run->timed_out = job->timed_out;
-	read_output(b->arena, run);
-	read_results(b, run);
-	if (run->results == NULL && run->status <= verdict_exit_status(VERDICT_UNKNOWN) && !run->timed_out)
-		trouble_errx("%s/%s cannot be read", run->folder, b->results);
-	if (ended->mark == NULL ||
-	    (run->results != NULL && run->status == 0 && glomers_first_missed(ended->mark, run->results) == NULL))
-		return false;
-	while (b->needed > place + 1) {
-		struct job *needless = &b->commands[--b->needed].job;
-
-		needless->limit_ms = -1; /* the pool ends it as overdue */
-		if (needless->state == JOB_WAITING)
-			needless->state = JOB_DONE;
-	}
+	run->record = record_of_job(b->submission->arena, job, run->folder);
+	if (record->results == NULL && record->summary == NULL && !record->timed_out &&
+	    record->status <= verdict_exit_status(VERDICT_UNKNOWN))
+		trouble_errx("the results in %s cannot be read", run->folder);
+	while (b->runs + b->needed > run + 1 && !glomers_passes(run->test, record))
+		drop_last(b);
 	return false;
 }
 
 /* Returns the first command that has not ended, or else the last. */
-static struct prepared *
+static struct glomers_run *
 first_unfinished(const struct batch *b)
 {
 	int i = 0;
 
-	while (i < b->needed - 1 && b->commands[i].run.output != NULL)
+	while (i < b->needed - 1 && b->runs[i].record.output != NULL)
 		i++;
-	return &b->commands[i];
+	return &b->runs[i];
 }
 
 static void
 show_progress(void *arg)
 {
-	status_set(STATUS_TASK, "%s", folder_base(first_unfinished(arg)->run.folder));
+	status_set(STATUS_TASK, "%s", folder_base(first_unfinished(arg)->folder));
 }
 
 /* The status line has room for the progress of one command, so only the first shows its own. */
 static void
-execute(const struct submission *s, struct prepared commands[], int count, const char *results)
+execute(const struct submission *s, struct glomers_run runs[], int count)
 {
-	struct batch b = {.arena = s->arena, .commands = commands, .needed = count, .results = results};
-	struct job *jobs[GLOMERS_TESTS_MAX + 1];
-	struct pool pool = {.jobs = jobs,
+	struct batch b = {.submission = s, .runs = runs, .needed = count};
+	struct pool pool = {.jobs = arena_alloc(s->arena, (size_t)count * sizeof(struct job *)),
 	    .count = (size_t)count,
 	    .capacity = s->jobs,
 	    .passes_sigint = true,
@@ -271,215 +235,158 @@ execute(const struct submission *s, struct prepared commands[], int count, const
 	int interrupt;
 
 	for (int i = 0; i < count; i++) {
-		jobs[i] = &commands[i].job;
-		jobs[i]->arg = &commands[i];
-		jobs[i]->is_watched = i == 0 || s->jobs == 1;
+		pool.jobs[i] = &runs[i].job;
+		pool.jobs[i]->arg = &runs[i];
+		pool.jobs[i]->is_watched = i == 0 || s->jobs == 1;
 	}
 	show_progress(&b);
-	if ((interrupt = pool_run(&pool)) != 0) {
-		struct glomers_run *run = &first_unfinished(&b)->run;
-
-		read_output(s->arena, run);
-		status_erase();
-		fputs(run->output, stdout);
-		fflush(stdout);
-		status_interrupted();
-		exit(128 + interrupt);
-	}
+	if ((interrupt = pool_run(&pool)) != 0)
+		pool_exit(&first_unfinished(&b)->job, interrupt);
 	status_clear(STATUS_TASK);
 	for (int i = b.needed; i < count; i++) {
-		folder_remove(commands[i].run.folder);
-		commands[i].run = (struct glomers_run){0};
+		folder_remove(runs[i].folder);
+		runs[i] = (struct glomers_run){0};
 	}
 }
 
 static struct glomers_run
-execute_alone(const struct submission *s, struct prepared command, const char *results)
+execute_alone(const struct submission *s, struct glomers_run run)
 {
-	execute(s, &command, 1, results);
-	return command.run;
+	execute(s, &run, 1);
+	return run;
 }
 
-/* ---- runs --------------------------------------------------------------------------- */
+/* ---- the tests that decide ------------------------------------------------------------ */
 
 struct glomers_run
-glomers_run_once(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+glomers_run_once(
+    const struct entrant *e, const struct test_case *c, const char *own, const char *folder, const char *not_simulated)
 {
-	return execute_alone(e->submission, prepare_program(e, c, NULL, folder, not_simulated), GLOMERS_RESULTS);
-}
-
-struct glomers_run
-glomers_run_failing_on(const struct entrant *e, const struct test_case *c, const char *kind, const char *folder)
-{
-	const char *const own[] = {"--fail-on", kind, NULL};
-
-	return execute_alone(e->submission, prepare_program(e, c, own, folder, NULL), GLOMERS_RESULTS);
+	return execute_alone(e->submission, prepare_test(e, c, own, folder, not_simulated));
 }
 
 struct glomers_run
-glomers_run_probe(const struct entrant *e, const struct test_case *c, const char *folder, const char *not_simulated)
+glomers_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
-	const char *const own[] = {not_simulated == NULL ? "--minimise=false" : NULL, NULL};
-
-	return execute_alone(e->submission, prepare_program(e, c, own, folder, not_simulated), GLOMERS_RESULTS);
+	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder));
 }
 
 void
 glomers_run_together(
     struct glomers_run runs[], const struct entrant *e, const struct challenge *challenge, const char *const folders[])
 {
-	struct prepared tests[GLOMERS_TESTS_MAX + 1];
 	int count = 0;
 
-	for (; count < challenge->mark_count; count++) {
-		tests[count] = prepare_program(e, challenge->marks[count].run, NULL, folders[count], NULL);
-		tests[count].mark = challenge->marks[count].run;
-	}
-	if (folders[count] != NULL) {
-		tests[count] = prepare_ours(e->submission, challenge, folders[count]);
-		count++;
-	}
-	execute(e->submission, tests, count, GLOMERS_RESULTS);
-	for (int i = 0; i < count; i++)
-		runs[i] = tests[i].run;
+	for (; count < challenge->mark_count; count++)
+		runs[count] = prepare_test(e, challenge->marks[count].run, NULL, folders[count], NULL);
+	if (folders[count] != NULL)
+		runs[count++] = prepare_ours(e->submission, challenge, folders[challenge->mark_count]);
+	execute(e->submission, runs, count);
+}
+
+static const struct test_case *
+shortened(struct arena *arena, const struct test_case *c, const char *seconds)
+{
+	struct shell_words *words = shell_words_new(arena);
+	struct test_case *copy = arena_alloc(arena, sizeof(*copy));
+
+	for (char *const *word = c->flags; *word != NULL; word++)
+		shell_words_add(words, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
+	*copy = *c;
+	copy->flags = words->items;
+	return copy;
 }
 
 bool
 glomers_run_glance(struct glomers_run *run, const struct entrant *e, const struct test_case *c, const char *seconds,
     const char *folder)
 {
-	struct shell_words words = {.arena = e->submission->arena};
-	struct test_case brief = *c;
-
-	for (char *const *word = c->flags; *word != NULL; word++)
-		shell_words_add(&words, word > c->flags && strcmp(word[-1], "--time-limit") == 0 ? seconds : *word);
-	brief.flags = words.items;
-	*run = glomers_run_probe(e, &brief, folder, NULL);
-	if (!glomers_is_beyond_repair(run->results))
+	c = shortened(e->submission->arena, c, seconds);
+	*run = glomers_run_once(e, c, UNSEEN, folder, NULL);
+	if (!glomers_is_beyond_repair(run->record.results))
 		return false;
-	*run = glomers_run_once(e, &brief, folder, NULL); /* only now it is worth minimising */
-	return glomers_is_beyond_repair(run->results);
+	*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth minimising */
+	return glomers_is_beyond_repair(run->record.results);
+}
+
+/* Says why a simulation has no results. */
+static const char *
+why_not_simulated(const struct submission *s, const struct glomers_run *run)
+{
+	const char *node = evidence_text(run->record.crash, "node"), *how = evidence_text(run->record.crash, "how");
+
+	if (run->record.timed_out)
+		return arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
+	if (run->record.crash == NULL)
+		return arena_printf(s->arena, "the simulation ended without a result (see %s)", run->job.output);
+	if (*node == '\0')
+		return arena_printf(s->arena, "the simulation failed: %s", how);
+	return arena_printf(s->arena, "in the simulation %s failed: %s", node, how);
 }
 
 /*
- * Returns whether the program itself has ended a simulation, while clients were at work. One that ends earlier may just
- * miss something, such as a variable of the environment.
+ * A program that ends by itself while clients are at work has crashed. One that ends earlier may just miss something,
+ * such as a variable of the environment. The words for a process in real time may go on behind the simulated ones.
  */
-static bool
-has_crashed_at_work(const struct value *crash)
-{
-	const struct value *operations = value_get(crash, "operations");
-
-	return value_get(crash, "by-itself") != NULL && value_equal(value_get(crash, "by-itself"), value_bool(true)) &&
-	       operations != NULL && operations->type == VALUE_INT && operations->integer > 0;
-}
-
-/* Says why a simulation has no results. `crash` is its STORE_CRASH, or NULL. */
-static const char *
-why_not_simulated(const struct submission *s, const struct glomers_run *run, const struct value *crash)
-{
-	const struct value *node = value_get(crash, "node"), *how = value_get(crash, "how");
-
-	if (run->timed_out)
-		return arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
-	if (how == NULL || how->type != VALUE_STRING)
-		return arena_printf(
-		    s->arena, "the simulation ended without a result (see %s/" GLOMERS_OUTPUT ")", run->folder);
-	if (node == NULL || node->type != VALUE_STRING)
-		return arena_printf(s->arena, "the simulation failed: %s", how->text);
-	return arena_printf(s->arena, "in the simulation %s failed: %s", node->text, how->text);
-}
-
-/* The words for a process in real time may go on behind those for a simulated one. */
-static bool
-has_crashed_alike(struct arena *arena, const struct value *crash, const struct glomers_run *real)
-{
-	const struct value *again =
-	    case_read_map(arena, folder_path(arena, real->folder, "latest/" STORE_CRASH), json_read);
-
-	return *evidence_text(crash, "how") != '\0' && evidence_number(again, "operations") == 0 &&
-	       strstr(evidence_text(again, "how"), evidence_text(crash, "how")) != NULL;
-}
-
 struct glomers_run
-glomers_run_settle(const struct entrant *e, const struct test_case *c, const struct glomers_run *simulated)
+glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 {
 	const struct submission *s = e->submission;
-	const struct value *crash, *hung;
+	const struct value *crash = simulated->record.crash;
+	const char *how = evidence_text(crash, "how");
 	struct glomers_run real;
 
-	if (simulated->results != NULL)
+	if (simulated->record.results != NULL ||
+	    (record_crash_is(&simulated->record, "by-itself") && evidence_number(crash, "operations") > 0))
 		return *simulated;
-	crash = case_read_map(s->arena, folder_path(s->arena, simulated->folder, "latest/" STORE_CRASH), json_read);
-	if (!simulated->timed_out && has_crashed_at_work(crash))
-		return *simulated;
-	real = glomers_run_once(
-	    e, c, arena_printf(s->arena, "%s-real", simulated->folder), why_not_simulated(s, simulated, crash));
-	if (!simulated->timed_out && has_crashed_alike(s->arena, crash, &real))
+	real = glomers_run_once(e, simulated->test, NULL, arena_printf(s->arena, "%s-real", simulated->folder),
+	    why_not_simulated(s, simulated));
+	if (*how != '\0' && evidence_number(real.record.crash, "operations") == 0 &&
+	    strstr(evidence_text(real.record.crash, "how"), how) != NULL)
 		return *simulated; /* only that run has the lines */
-	if ((hung = value_get(crash, "hung")) != NULL && value_equal(hung, &value_true))
+	if (record_crash_is(&simulated->record, "hung"))
 		real.hung = simulated->folder;
 	return real;
 }
 
-struct glomers_run
-glomers_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
-{
-	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder), GLOMERS_RESULTS);
-}
-
-/* The run may be NULL. */
-static enum checked_extent
-extent_for(struct arena *arena, const struct options *checked, const struct glomers_run *failed)
-{
-	const struct value *test, *net;
-
-	if (failed == NULL)
-		return CHECK_BRIEFLY;
-	test = index_entry_read(arena, folder_path(arena, failed->folder, "latest"));
-	net = value_get(value_get(failed->results, "net"), "all");
-	return checked_run_fails_early(
-		   checked, evidence_text(test, "signature"), (uint64_t)evidence_number(net, "recv-count"))
-		   ? CHECK_BRIEFLY
-		   : CHECK_ALL;
-}
-
 bool
-glomers_run_review(
-    const struct entrant *e, const struct test_case *c, const struct glomers_run *failed, const char *folder)
+glomers_run_review(const struct entrant *e, const struct test_case *c, const char *folder)
 {
-	const struct submission *s = e->submission;
-	struct shell_words words = {.arena = s->arena};
 	struct buffer ignored = {0};
+	const struct shell_words *command =
+	    words_of_test(e, c, true, vtime_can_trace(&ignored) ? "--checked" : "--checked --cooperative");
+	struct shell_words words = {.arena = e->submission->arena};
 	struct options options;
 	bool found;
 
-	shell_words_add_flag(&words, "-w", c->workload);
-	shell_words_add_list(&words, c->flags);
-	shell_words_add_all(&words, vtime_can_trace(&ignored) ? "--checked" : "--checked --cooperative");
-	shell_words_add(&words, "--as-maelstrom");
-	add_seed(&words, s);
-	add_simulation_flags(&words, e, c);
-	add_entrant(&words, e);
+	shell_words_add_list(&words, command->items + 2);
 	attempt_options(&options, COMMAND_SIM, &words);
-	found = c_review_run(s, &options, extent_for(s->arena, &options, failed), folder);
+	found = c_review_run(e->submission, &options, CHECK_ALL, folder);
 	options_free(&options);
 	buffer_free(&ignored);
 	return found;
 }
 
+/* ---- further tests --------------------------------------------------------------------- */
+
 struct glomers_run
 glomers_run_search(const struct entrant *e, const struct test_case *c, const char *known, const char *folder)
 {
 	const struct submission *s = e->submission;
-	const char *summary = folder_path(s->arena, folder, GLOMERS_SUMMARY);
-	const char *const own[] = {"--summary", summary, "--time-budget", arena_printf(s->arena, "%d", e->search_s),
-	    "--minimise-work", MINIMISE_S, "--jobs", arena_printf(s->arena, "%d", s->jobs), NULL};
+	const bool repeats_mark = case_has_flag(c, "--as-maelstrom");
+	struct buffer own = {0};
 	struct shell_words *words = begin_command(s, "sim", c);
+	struct glomers_run run;
 
-	if (known != NULL)
+	buffer_printf(
+	    &own, "--time-budget %d --minimise-work " MINIMISE_S " --jobs %d --summary ", e->search_s, s->jobs);
+	shell_words_quote(&own, folder_path(s->arena, folder, RECORD_SUMMARY));
+	if (known != NULL && !repeats_mark)
 		shell_words_add_flag(words, "--graver-than", known);
-	add_simulation_flags(words, e, c);
-	add_entrant(words, e);
-	return execute_alone(s, prepare(s, words, own, folder, s->limit_s + e->search_s), GLOMERS_SUMMARY);
+	add_entrant(words, e, c, true);
+	if (e->is_checked && !repeats_mark)
+		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
+	run = execute_alone(s, prepare(s, words, words_take(s->arena, &own), folder, e->search_s));
+	setenv(NODE_SOURCE_CHECKED_VARIABLE, "off", 1);
+	return run;
 }

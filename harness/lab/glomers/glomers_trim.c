@@ -12,7 +12,7 @@ static bool
 is_summary(const char *name)
 {
 	static const char *const names[] = {
-	    GLOMERS_OUTPUT, GLOMERS_SUMMARY, GLOMERS_FIGURES, "results.edn", "results.json", "test.json"};
+	    GLOMERS_OUTPUT, RECORD_SUMMARY, GLOMERS_FIGURES, "results.edn", "results.json", "test.json"};
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 		if (strcmp(name, names[i]) == 0)

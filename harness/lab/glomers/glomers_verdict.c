@@ -1,16 +1,12 @@
 /* What the results of a run mean for a challenge. The playground judges by the same functions. */
-#include <string.h>
 
 #include "glomers.h"
 #include "harness/check/check.h"
 
 bool
-glomers_has_flag(const struct test_case *c, const char *flag)
+glomers_passes(const struct test_case *c, const struct record *run)
 {
-	for (char *const *word = c->flags; *word != NULL; word++)
-		if (strcmp(*word, flag) == 0)
-			return true;
-	return false;
+	return run->results != NULL && run->status == 0 && case_first_missed(c, run->results) == NULL;
 }
 
 bool
@@ -40,16 +36,16 @@ glomers_is_beyond_repair(const struct value *results)
 }
 
 bool
-glomers_has_too_many_messages(const struct glomers_run *run)
+glomers_has_too_many_messages(const struct record *run)
 {
 	return value_get(run->results, "budget") != NULL;
 }
 
 /* Only a test with a bound on messages has a limit of its own. To reach any other limit breaks no rule. */
 bool
-glomers_lacks_verdict(const struct challenge_test *trial, const struct glomers_run *run)
+glomers_lacks_verdict(const struct test_case *c, const struct record *run)
 {
-	return glomers_has_too_many_messages(run) && !glomers_has_flag(trial->run, "--message-limit");
+	return glomers_has_too_many_messages(run) && !case_has_flag(c, "--message-limit");
 }
 
 /* The figure is that of the operations up to the limit. */
@@ -68,15 +64,15 @@ excess_words(struct arena *arena, const struct test_case *c, const struct value 
 }
 
 const char *
-glomers_verdict_words(struct arena *arena, const struct challenge_test *trial, const struct glomers_run *run)
+glomers_verdict_words(struct arena *arena, const struct test_case *c, const struct record *run)
 {
 	if (run->timed_out)
 		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
 		return "crashed";
-	if (glomers_lacks_verdict(trial, run))
+	if (glomers_lacks_verdict(c, run))
 		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
 	if (glomers_has_too_many_messages(run))
-		return excess_words(arena, trial->run, run->results);
+		return excess_words(arena, c, run->results);
 	return run->status == 0 ? "is valid" : run->status == 1 ? "is invalid" : "cannot be judged";
 }

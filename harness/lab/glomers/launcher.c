@@ -3,7 +3,6 @@
 
 #include <err.h>
 
-#include "harness/cli/cases/case_run.h"
 #include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/c_program.h"
 #include "harness/cluster/process/program_file.h"
@@ -15,7 +14,6 @@
 #include "harness/options/bare_word.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
-#include "harness/run/store/store.h"
 
 #define LEVELS_MAX    3 /* of folders in which programs are looked for */
 #define PROPOSALS_MAX 20
@@ -164,14 +162,9 @@ found_no_main(const char *output)
 }
 
 bool
-launcher_has_failed(const struct entrant *e, const struct glomers_run *run)
+launcher_has_failed(const struct entrant *e, const struct record *run)
 {
-	struct arena *arena = e->submission->arena;
-	const struct value *crash =
-	    case_read_map(arena, folder_path(arena, run->folder, "latest/" STORE_CRASH), json_read);
-
-	if (value_get(crash, "not-started") != NULL)
-		return true;
-	return value_equal(evidence_field(crash, "by-itself"), &value_true) &&
-	       evidence_number(crash, "operations") == 0 && (!names_own_code(e) || found_no_main(run->output));
+	return record_crash_is(run, "not-started") ||
+	       (record_crash_is(run, "by-itself") && evidence_number(run->crash, "operations") == 0 &&
+		   (!names_own_code(e) || found_no_main(run->output)));
 }

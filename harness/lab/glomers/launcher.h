@@ -14,6 +14,6 @@
 void launcher_prepare(struct entrant *, const char *stage);
 
 /* Returns whether a run has ended before any code of the author is known to have run. */
-bool launcher_has_failed(const struct entrant *, const struct glomers_run *);
+bool launcher_has_failed(const struct entrant *, const struct record *);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include "harness/explain/finding.h"
 #include "harness/options/options.h"
-#include "harness/report/tried.h"
+#include "harness/report/record.h"
 #include "harness/run/run.h"
 #include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
@@ -52,8 +52,8 @@ const char *attempt_changes(const struct submission *, const struct stage *);
 void attempt_options(struct options *, enum command, struct shell_words *);
 /* Exits if the workload, which may be NULL, has broken down: that is the lab's mistake, and must cost no points. */
 void attempt_check_workload(const struct workload *);
-/* Does one run, and neither stores nor explains it. Returns whether it is valid and keeps the budgets of the line. */
-bool attempt_passes(const struct test_case *line, struct options *, struct tried *);
+/* Does one run, and neither stores nor explains it. Its record has the status 0 only if it keeps the budgets, too. */
+void attempt_try(const struct test_case *line, struct test_options, struct record *);
 /* Does one run, stores it, and explains it if it fails. *verdict is unknown after a crash. */
 const char *attempt_run(const struct submission *, const struct stage *, const struct test_case *line, struct options *,
     enum verdict *verdict);
@@ -65,15 +65,15 @@ const char *attempt_run(const struct submission *, const struct stage *, const s
  * processors, but the outcome is that of running them in order.
  */
 const char *attempt_series(
-    const struct submission *, const struct stage *, const struct series *, const struct shell_words *program);
+    const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *program);
 /* What attempt_cause() does, once it has the program. */
 void attempt_minimise(const struct submission *, const struct shell_words *program);
 /* Reviews the run of the line that has failed, or else its first. Returns whether that has an error in C. */
 bool attempt_review_series(
-    const struct submission *, const struct stage *, const struct series *, const struct shell_words *checked);
+    const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *checked);
 /* Does `rates` runs of the line, whatever comes of them, and prints how many have failed. */
 void attempt_rate(
-    const struct submission *, const struct stage *, const struct series *, const struct shell_words *program);
+    const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *program);
 
 /* ---- budgets.c ---- */
 

@@ -96,20 +96,19 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	struct options options;
 	bool takes_disk;
 
-	shell_words_add(&words, "--strict");
 	shell_words_add_flag(&words, "--transit", "0"); /* students work out the times themselves */
 	if (own_program(s, stage, mystery) != NULL)
 		shell_words_add_flag(&words, "--date", s->date);
-	shell_words_add_list(&words, stage->series[0].run->flags);
+	shell_words_add_list(&words, stage->lines[0].run->flags);
 	takes_disk = add_program(&words, s, stage, mystery);
 	shell_words_add(&words, "--");
-	shell_words_add_list(&words, stage->series[0].run->node_args);
+	shell_words_add_list(&words, stage->lines[0].run->node_args);
 	if (takes_disk)
 		shell_words_add_flag(&words, "--data-dir", "disk");
 	if (mystery && stage->wrong == NULL)
 		shell_words_add_flag(&words, "--bug", arena_printf(s->arena, "%d", stage->number));
 	attempt_options(&options, COMMAND_SIM, &words);
-	options.test.schedule.inspects = INSPECTS_NOTHING; /* as in attempt_run() */
+	options.test.schedule.inspects = INSPECTS_NOTHING; /* the student's own operations must show the bug */
 	scenario_write_run(text, &options);
 	buffer_append_string(text, "conclude\n");
 }
@@ -245,7 +244,7 @@ read_answer(struct scenario *scenario, const struct submission *s, const struct 
 	if (!scenario_parse(scenario, text.bytes, text.length, NULL, &error))
 		return renumber(s->arena, answer->name, buffer_string(&error));
 	scenario->operations.end = end_of(scenario, answer);
-	scenario->options.test.schedule.inspects = INSPECTS_NOTHING;
+	scenario->options.test.schedule.inspects = INSPECTS_NOTHING; /* whatever the answer says */
 	return NULL;
 }
 
@@ -285,7 +284,7 @@ try_program(const struct submission *s, const struct stage *stage, const struct 
 	    (why = check_rules(s->arena, stage, &scenario, name)) != NULL)
 		return why;
 	folder_write(s->arena, s->out, "scenario", scenario_text(s->arena, &scenario));
-	why = attempt_run(s, stage, stage->series[0].run, &scenario.options, &verdict);
+	why = attempt_run(s, stage, stage->lines[0].run, &scenario.options, &verdict);
 	if (mystery ? why != NULL && verdict != VERDICT_UNKNOWN : why == NULL)
 		return NULL;
 	printf("To see every message, until you run eddy lab again: eddy sim %s --transcript\n",

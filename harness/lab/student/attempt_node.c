@@ -26,8 +26,8 @@ attempt_build(const struct submission *s, const struct stage *stage)
 	struct shell_words program = {.arena = s->arena};
 	const char *why = choose_program(s, stage, &program);
 
-	for (int i = 0; why == NULL && i < stage->series_count; i++)
-		why = attempt_series(s, stage, &stage->series[i], &program);
+	for (int i = 0; why == NULL && i < stage->line_count; i++)
+		why = attempt_series(s, stage, &stage->lines[i], &program);
 	return why;
 }
 
@@ -69,9 +69,9 @@ attempt_review(const struct submission *s, const struct stage *stage)
 	if (!attempt_checked_program(s, stage, &program))
 		return NULL;
 	checked_run_begin(NULL);
-	for (int i = 0; i < stage->series_count && !found; i++)
-		found = attempt_review_series(s, stage, &stage->series[i], &program);
-	has_failed = found || s->failed->stage == stage;
+	for (int i = 0; i < stage->line_count && !found; i++)
+		found = attempt_review_series(s, stage, &stage->lines[i], &program);
+	has_failed = found || s->shared->failed.stage == stage;
 	if (!has_failed)
 		printf("Of stage %d, %s", stage->number, checked_run_count_words(s->arena));
 	fputs(checked_run_warnings(s->arena, "Warning: ", attempt_trusted_program(s, stage), has_failed), stdout);
@@ -92,8 +92,8 @@ submission_rates(const struct submission *s)
 		puts(why);
 		return false;
 	}
-	for (int i = 0; i < stage->series_count; i++)
+	for (int i = 0; i < stage->line_count; i++)
 		if (s->series == 0 || s->series == i + 1)
-			attempt_rate(s, stage, &stage->series[i], &program);
+			attempt_rate(s, stage, &stage->lines[i], &program);
 	return true;
 }

@@ -57,34 +57,34 @@ check_written(FILE *messages)
 	trouble_check();
 }
 
-bool
-attempt_passes(const struct test_case *line, struct options *options, struct tried *tried)
+void
+attempt_try(const struct test_case *line, struct test_options test, struct record *record)
 {
-	struct test_options *test = &options->test;
 	struct buffer error = {0};
 	struct trace trace = {0};
 	struct run run;
 	bool passes;
 
-	test_silence(test, TEST_NEEDS_REPORT);
-	test->schedule.inspects = INSPECTS_NOTHING; /* stages bound what the last reads of their own runs return */
-	if (attempt_needs_messages(line, test->workload) && (test->messages = tmpfile()) == NULL)
+	test_silence(&test, TEST_NEEDS_REPORT);
+	if (attempt_needs_messages(line, test.workload) && (test.messages = tmpfile()) == NULL)
 		trouble_err("a temporary file");
-	run_test(&run, test);
-	*tried = tried_of_run(&run, test);
-	passes = run_exit_status(&run) == 0 && run.net.all.sent <= TRACE_MESSAGES_MAX;
-	if (test->messages != NULL) {
-		check_written(test->messages);
-		rewind(test->messages);
-		passes = passes && trace_read(&trace, test->messages, &error);
-		fclose(test->messages);
-		test->messages = NULL;
+	run_test(&run, &test);
+	record_of_run(record, &run, &test);
+	record->cut = CUT_NONE; /* a run without a verdict fails a stage */
+	passes = record->status == 0 && run.net.all.sent <= TRACE_MESSAGES_MAX;
+	if (test.messages != NULL) {
+		check_written(test.messages);
+		rewind(test.messages);
+		passes = passes && trace_read(&trace, test.messages, &error);
+		fclose(test.messages);
+		test.messages = NULL;
 	}
-	passes = passes && attempt_budgets(&(struct finding){.arena = &run.history.arena}, line, test, &run, &trace);
+	passes = passes && attempt_budgets(&(struct finding){.arena = &run.history.arena}, line, &test, &run, &trace);
+	if (!passes && record->status == 0)
+		record->status = verdict_exit_status(VERDICT_INVALID);
 	buffer_free(&error);
 	trace_free(&trace);
 	run_free(&run);
-	return passes;
 }
 
 /* The flags of a stage are too many for a screen, so they go into a script. A class gets no files, only the text. */
@@ -126,7 +126,6 @@ attempt_run(const struct submission *s, const struct stage *stage, const struct 
 
 	test->quiet = true;
 	test->store = folder_path(s->arena, s->out, ATTEMPT_RUNS);
-	test->schedule.inspects = INSPECTS_NOTHING;
 	folder_remove(test->store);
 	run_test(&run, test);
 	attempt_check_workload(test->workload);

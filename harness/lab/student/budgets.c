@@ -15,7 +15,7 @@ enum measure {
 	MISSING,
 	VANISHED,
 	ANSWER_BYTES,
-	MESSAGE_BYTES, /* from here to LIN_KV: measured from messages */
+	MESSAGE_BYTES, /* from here to SERVICES: measured from messages */
 	PEERS,
 	BUSIEST,
 	HUB,
@@ -205,13 +205,12 @@ vanished_keys(struct arena *arena, const struct history *history)
 	return vanished;
 }
 
-/* The network has counted the messages to all services, also where there is no trace. */
 static void
 count_service(struct measured measured[MEASURES], const struct trace *trace, const struct trace_message *m)
 {
 	measured[SEQ_KV].number += strcmp(trace_name(trace, m->dest), "seq-kv") == 0;
 	measured[LIN_KV].number += strcmp(trace_name(trace, m->dest), "lin-kv") == 0;
-	if (measured[SERVICES].message == NULL)
+	if (measured[SERVICES].number++ == 0)
 		measured[SERVICES].message = m;
 }
 
@@ -293,7 +292,6 @@ measure_all(struct measured measured[MEASURES], struct arena *arena, const struc
 	measured[MISSING] = missing_values(run);
 	measured[STALL] = longest_stall(run, test);
 	measured[VANISHED] = vanished_keys(arena, &run->history);
-	measured[SERVICES].number = (int64_t)run->net.to_services;
 	measured[DISK_BYTES].number = (int64_t)run->disks.fullest;
 	if (run->disks.stored > 0)
 		measured[BUSIEST_DISK].number = (int64_t)(100 * run->disks.most_stored / run->disks.stored);
@@ -358,7 +356,7 @@ attempt_needs_messages(const struct test_case *line, const struct workload *work
 		const struct workload_figure *own = find_own(workload, line->figures[i].name);
 		int place = find_figure(line->figures[i].name);
 
-		if ((place >= MESSAGE_BYTES && place <= LIN_KV) || (own != NULL && own->needs_messages))
+		if ((place >= MESSAGE_BYTES && place <= SERVICES) || (own != NULL && own->needs_messages))
 			return true;
 	}
 	return false;
@@ -366,16 +364,14 @@ attempt_needs_messages(const struct test_case *line, const struct workload *work
 
 /* Returns NULL if the budget is kept, and otherwise the figure and its bound in words. */
 static const char *
-compare(struct arena *arena, struct figure *budget, const struct workload_figure *own, const struct value *results)
+compare(
+    struct arena *arena, const struct figure *budget, const struct workload_figure *own, const struct value *results)
 {
 	int place = find_figure(budget->name);
 	const char *meaning = place >= 0 ? figures[place].meaning : budget->name;
-	struct buffer missed = {0};
-	bool kept = case_figures(&(struct test_case){.figures = budget, .figure_count = 1}, results, &missed);
 	double number;
 
-	buffer_free(&missed);
-	if (kept)
+	if (figure_is_met(budget, results))
 		return NULL;
 	if (!results_number(results, budget->name, &number))
 		return arena_printf(arena, "the results have no %s", budget->name);
@@ -419,13 +415,14 @@ tell_missed(struct finding *finding, const struct figure *budget, const char *wh
 		tell_place(finding, &measured[place]);
 }
 
-/* A budget for one service allows only that one. */
+/* A budget for one service allows only that one. Without any there may be no trace, so `all` is the network's count. */
 static void
-check_services(struct finding *finding, const struct test_case *line, const struct measured measured[MEASURES])
+check_services(
+    struct finding *finding, const struct test_case *line, const struct measured measured[MEASURES], int64_t all)
 {
 	bool seq_kv = has_budget(line, SEQ_KV), lin_kv = has_budget(line, LIN_KV);
-	int64_t others =
-	    measured[SERVICES].number - seq_kv * measured[SEQ_KV].number - lin_kv * measured[LIN_KV].number;
+	int64_t others = (seq_kv || lin_kv ? measured[SERVICES].number : all) - seq_kv * measured[SEQ_KV].number -
+			 lin_kv * measured[LIN_KV].number;
 
 	if (others <= 0 || has_budget(line, SERVICES))
 		return;
@@ -442,26 +439,43 @@ check_services(struct finding *finding, const struct test_case *line, const stru
 	tell_place(finding, &measured[SERVICES]);
 }
 
+/* Budgets are for the test itself. So copies of a run and its trace lose the inspection, as the results have. */
+static void
+keep_test(struct run *run, struct trace *trace)
+{
+	size_t count = 0;
+	double sent;
+
+	while (count < run->history.count && !review_is_question(&run->history.ops[count]))
+		count++;
+	run->history.count = count;
+	if (results_number(run->results, "all.send-count", &sent))
+		trace->message_count = MIN(trace->message_count, (size_t)sent);
+}
+
 bool
 attempt_budgets(struct finding *finding, const struct test_case *line, const struct test_options *test,
-    const struct run *run, const struct trace *trace)
+    const struct run *whole_run, const struct trace *whole_trace)
 {
 	struct value *results = value_collection(finding->arena, VALUE_MAP);
 	struct measured measured[MEASURES] = {0};
+	struct run run = *whole_run;
+	struct trace trace = *whole_trace;
 
-	measure_all(measured, finding->arena, test, run, trace);
-	for (size_t i = 0; i < run->results->count; i++)
-		value_push(finding->arena, results, run->results->items[i]);
+	keep_test(&run, &trace);
+	measure_all(measured, finding->arena, test, &run, &trace);
+	for (size_t i = 0; i < run.results->count; i++)
+		value_push(finding->arena, results, run.results->items[i]);
 	for (int i = 0; i < MEASURES; i++)
 		value_put_int(finding->arena, results, figures[i].name, measured[i].number);
-	check_services(finding, line, measured);
+	check_services(finding, line, measured, (int64_t)run.net.to_services);
 	for (size_t i = 0; i < line->figure_count; i++) {
 		const struct workload_figure *own = find_own(test->workload, line->figures[i].name);
 		struct finding example = {.arena = finding->arena};
 		const char *why;
 
 		if (own != NULL && value_get(results, own->name) == NULL)
-			value_put_int(finding->arena, results, own->name, own->measure(&example, run, trace));
+			value_put_int(finding->arena, results, own->name, own->measure(&example, &run, &trace));
 		if ((why = compare(finding->arena, &line->figures[i], own, results)) != NULL)
 			tell_missed(finding, &line->figures[i], why, measured, &example);
 	}

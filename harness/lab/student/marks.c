@@ -51,7 +51,8 @@ struct row {
 	const struct stage *stage;
 	enum { ROW_PASSED, ROW_FAILED, ROW_LOCKED } outcome;
 	const char *reason, *details;
-	const char *cause; /* the explanation of its shrunk run; NULL: there is none */
+	const char *cause;    /* the explanation of its shrunk run; NULL: there is none */
+	const char *warnings; /* of its valid runs, as lines */
 	bool timed_out;
 };
 
@@ -148,7 +149,9 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	*a = (struct attempt){.submission = &placed, .stage = stage, .fn = attempts[stage->task], .output = DETAILS};
 	status_set(STATUS_TASK, "%d point%s so far, now stage %d", sheet->points, sheet->points == 1 ? "" : "s",
 	    stage->number);
+	s->shared->warnings[0] = '\0';
 	status = in_child_run(attempt_in_child, a, false);
+	row.warnings = printable(s->arena, s->shared->warnings, false);
 	status_clear(STATUS_TASK);
 	details = folder_text(s->arena, placed.out, DETAILS, &why);
 	row.details = printable(s->arena, details != NULL ? details : why, false);
@@ -173,7 +176,7 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 /* ---- the sheet -------------------------------------------------------------------- */
 
 static void
-print_row(const struct sheet *sheet, const struct row *row, int points)
+print_row(struct arena *arena, const struct sheet *sheet, const struct row *row, int points)
 {
 	const struct stage *stage = row->stage;
 	const char *remark = row->outcome == ROW_FAILED ? row->reason
@@ -182,6 +185,9 @@ print_row(const struct sheet *sheet, const struct row *row, int points)
 
 	printf("%2d %-*s %3d/%d%s%s\n", stage->number, sheet->width, stage->title, points, stage->points,
 	    *remark != '\0' ? "   " : "", remark);
+	for (char *rest = arena_printf(arena, "%s", row->warnings), *line; (line = strsep(&rest, "\n")) != NULL;)
+		if (*line != '\0')
+			printf("   %s\n", line);
 	fflush(stdout);
 }
 
@@ -208,7 +214,7 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 	if (row->outcome == ROW_LOCKED)
 		buffer_printf(&sheet->locked, "%s%s (%d)", sheet->locked.length > 0 ? ", " : "", name, stage->points);
 	else
-		print_row(sheet, row, points);
+		print_row(s->arena, sheet, row, points);
 	value_put_int(s->arena, map, "stage", stage->number);
 	value_put_keyword(s->arena, map, "title", value_string(s->arena, stage->title));
 	value_put_keyword(s->arena, map, "outcome", value_string(s->arena, outcomes[row->outcome]));
@@ -224,7 +230,7 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 				     .name = name,
 				     .outcome = for_junit[row->outcome],
 				     .message = failed ? row->reason : NULL,
-				     .details = failed ? row->details : NULL});
+				     .details = failed ? row->details : row->warnings});
 }
 
 /*
@@ -432,7 +438,7 @@ submission_mark(struct submission *s)
 
 	folder_create(s->out, 0777);
 	confinement_create_builds(s, builds);
-	s->failed = in_child_memory(sizeof(*s->failed));
+	s->shared = in_child_memory(sizeof(*s->shared));
 	for (stage = s->lab->stages; stage < end; stage++)
 		sheet.width = MAX(sheet.width, (int)strlen(stage->title));
 	for (stage = s->lab->stages; stage < end; stage++) {
@@ -442,7 +448,7 @@ submission_mark(struct submission *s)
 			continue;
 		if (!sheet.locks || stage->task != TASK_BUILD)
 			row = run_stage(&sheet, s, stage);
-		if (s->minimise_s > 0 && sheet.failures == 0 && s->failed->stage == stage)
+		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage)
 			find_cause(s, &row);
 		record(&sheet, s, &row);
 	}
@@ -451,8 +457,8 @@ submission_mark(struct submission *s)
 	if (s->confine != NULL)
 		confinement_remove_builds(s, builds);
 	buffer_free(&sheet.locked);
-	in_child_free(s->failed, sizeof(*s->failed));
-	s->failed = NULL;
+	in_child_free(s->shared, sizeof(*s->shared));
+	s->shared = NULL;
 	s->stuck = sheet.failures > 0 ? sheet.shown.stage->number : 0;
 	return sheet.failures == 0;
 }

@@ -70,7 +70,7 @@ parse(const struct check *c, struct options *options, enum command command, cons
 
 /* Returns the line to blame for a mistake in the flags: the line `flags`, if it has the same one by itself. */
 static int
-blame(const struct check *c, const struct series *series, const char *mistake)
+blame(const struct check *c, const struct run_line *series, const char *mistake)
 {
 	struct options options = {0};
 	const char *shared = series->shared != NULL ? parse(c, &options, COMMAND_SIM, series->shared) : NULL;
@@ -112,7 +112,7 @@ trial_results(struct run *run, const struct options *options)
 }
 
 static void
-check_budgets(const struct check *c, const struct series *series, const struct options *options)
+check_budgets(const struct check *c, const struct run_line *series, const struct options *options)
 {
 	const struct workload *workload = options->test.workload;
 	const struct value *results = NULL;
@@ -137,7 +137,7 @@ check_budgets(const struct check *c, const struct series *series, const struct o
 }
 
 static void
-check_series(const struct check *c, const struct series *series)
+check_series(const struct check *c, const struct run_line *series)
 {
 	struct options options = {0};
 	struct swarm swarm = {0};
@@ -213,8 +213,8 @@ check_stages(void *arg)
 
 	outside_look_in(c->lab->folder);
 	for (const struct stage *stage = c->lab->stages; stage < c->lab->stages + c->lab->stage_count; stage++) {
-		for (int i = 0; i < stage->series_count; i++)
-			check_series(c, &stage->series[i]);
+		for (int i = 0; i < stage->line_count; i++)
+			check_series(c, &stage->lines[i]);
 		if (stage->task == TASK_JUDGE) {
 			check_model(c, stage->allows, stage->allows_line);
 			check_model(c, stage->forbids, stage->forbids_line);

@@ -8,11 +8,17 @@
 #define SUBMISSION_RESULTS "eddy-results" /* the folder that each run makes anew */
 #define SUBMISSION_MARKS   "marks.json"   /* in that folder */
 
-/* The first run that the checkers have failed. It is in memory that the stages' processes share. */
-struct failed_run {
-	const struct stage *stage; /* NULL: there is none */
-	const struct series *series;
-	int number; /* in the series, from 0 on */
+#define SUBMISSION_WARNINGS_MAX 4096 /* bytes for one stage */
+
+/* What the processes of the stages tell their parent, in memory that they share. */
+struct stage_news {
+	/* The first run that the checkers have failed. */
+	struct failed_run {
+		const struct stage *stage; /* NULL: there is none */
+		const struct run_line *line;
+		uint64_t number; /* among the runs of that line, from 1 on */
+	} failed;
+	char warnings[SUBMISSION_WARNINGS_MAX]; /* the lines of totals_warnings() for the last stage */
 };
 
 /* All texts are borrowed. NULL and 0 stand for flags that were not given. */
@@ -38,7 +44,7 @@ struct submission {
 	int series;                /* with it: only this line, from 1 on */
 	int minimise_s;            /* time for finding the cause of the first failure; 0: none is looked for */
 	bool minimise_by_clock;    /* otherwise that time is counted in work (struct shrink_limits) */
-	struct failed_run *failed; /* while the stages are marked; otherwise NULL */
+	struct stage_news *shared; /* while the stages are marked; otherwise NULL */
 
 	/* From the notes. */
 	int stuck; /* the stage that failed last; 0: none */

@@ -231,7 +231,7 @@ class Exam {
       row.show(result, outcome.words ?? "");
       setText(row.details, [outcome.bounds ?? bounds, outcome.warnings].filter(Boolean).join("\n"));
       if (outcome.costs) showCosts(outcome);
-      if (outcome.warnings) verdict = ["unknown", "PASSED, but with a warning"];
+      if (outcome.warnings && decides) verdict = ["unknown", "PASSED, but with a warning"];
       if (result === "passed") open.delete(row.test);
       if (![...open].some((test) => test.decides)) earn(open.size === 0 ? MARKS.all : MARKS.deciding);
       if (result === "passed") continue;

@@ -10,6 +10,7 @@
 
 #include "encode.h"
 #include "harness/shell/shell_words.h"
+#include "harness/shell/variables.h"
 #include "memory.h"
 
 #define TICK_NS    (20 * MS_NS)       /* how soon the console shows an operation */
@@ -224,15 +225,18 @@ say_beginning(struct jepsen_log *log)
 {
 	const struct test_options *o = log->options;
 	struct buffer command = {0}, program = {0};
+	struct arena arena = {0};
 
 	if (test_repeat(o, REPEAT_STORED, &command))
-		say(log, "INFO", RUNNER, "jepsen.core", "Command line:\n%s", buffer_string(&command));
+		say(log, "INFO", RUNNER, "jepsen.core", "Command line:\n%s",
+		    variables_hide(&arena, buffer_string(&command)));
 	say_of_nodes(log, "Setting up");
 	buffer_append_string(&program, o->cluster.node.bin != NULL ? o->cluster.node.bin : o->program_name);
 	shell_words_quote_all(&program, (const char *const *)o->cluster.node.args);
 	say(log, "INFO", RUNNER, "maelstrom.process", "launching %s", buffer_string(&program));
 	buffer_free(&command);
 	buffer_free(&program);
+	arena_free(&arena);
 }
 
 struct jepsen_log *

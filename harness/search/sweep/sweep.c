@@ -8,23 +8,26 @@
 
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
+#include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
-#include "harness/present/present.h"
 #include "harness/report/summary.h"
 #include "harness/run/budget.h"
 #include "harness/run/store/store.h"
 #include "harness/screen/closing.h"
+#include "harness/search/series/series.h"
 #include "memory.h"
 #include "sweep.h"
 #include "sweep_journal.h"
+
+#define LAST_LINES 6 /* below the screen of a pass: the totals, notes on stderr, and the shell's prompt */
 
 struct sweep {
 	const struct options *options;
 	pid_t process;
 	struct journal journal;
-	struct totals totals;
+	struct series series;
 	uint64_t finished;     /* seeds from the first one on, up to one that real time has cut short */
 	uint64_t new_messages; /* of the runs that were not in the journal */
 	double started;
@@ -41,36 +44,17 @@ is_part(const struct options *o)
 
 /* ---- one run ---------------------------------------------------------------------- */
 
-static struct options
-options_of_seed(const struct sweep *sweep, uint64_t seed)
-{
-	struct options one = *sweep->options;
-
-	one.test.seed = seed;
-	one.test.is_short = true;
-	return one;
-}
-
-/* Runs in a worker. */
-static int
-run_seed(void *arg, struct seed_result *result)
+static void
+run_seed(void *arg, struct shown_run *shown, struct record *record)
 {
 	const struct sweep *sweep = arg;
-	const struct options one = options_of_seed(sweep, result->seed);
-	struct shown_run shown;
-	int status;
 
-	if (!shown_run_init(&shown, &one, SHOWN_SWEEP))
-		return EXIT_ARGUMENTS;
-	shown_run_do_checked(&shown, checked_run_extent(sweep->options, result->seed));
-	if ((status = seed_loop_measure(&result->figures, &shown.run, &shown.options->test)) != 0)
-		present_report(&shown, &result->explanation);
-	result->figures.is_plain = shown.options != &shown.checked && shown.run.cut == CUT_NONE;
-	if (shown.run.store_path.length > 0)
-		strlcpy(result->figures.stored, strrchr(buffer_string(&shown.run.store_path), '/') + 1,
-		    sizeof(result->figures.stored));
-	shown_run_free(&shown);
-	return status;
+	shown_run_do_checked(shown, checked_run_extent(sweep->options, shown->given->test.seed));
+	record_of_run(record, &shown->run, &shown->options->test);
+	if (record->status == 0 || record->cut != CUT_NONE)
+		return;
+	record->is_plain = shown->options != &shown->checked && shown->run.cut == CUT_NONE;
+	present_report(shown, &record->explanation);
 }
 
 /* ---- output ------------------------------------------------------------------------- */
@@ -88,34 +72,33 @@ report_drawn(const struct options *options, uint64_t seed)
 
 /* Prints the report of a seed, and the command that repeats it. */
 static void
-print_seed(const struct sweep *sweep, struct seed_result *result, bool explains)
+print_seed(const struct sweep *sweep, struct record *record, bool explains)
 {
-	fwrite(buffer_string(&result->report), 1, result->report.length, stdout);
+	fwrite(buffer_string(&record->report), 1, record->report.length, stdout);
 	if (explains)
-		fputs(buffer_string(&result->explanation), stdout);
-	if (result->status == EXIT_ARGUMENTS)
+		fputs(buffer_string(&record->explanation), stdout);
+	if (record->status == EXIT_ARGUMENTS)
 		return;
-	if (result->status == WORKERS_CRASHED && sweep->options->swarm)
-		report_drawn(sweep->options, result->seed);
-	totals_print_failing(&sweep->totals, result->seed);
+	if (record->status == RECORD_DIED && sweep->options->swarm)
+		report_drawn(sweep->options, record->seed);
+	totals_print_failing(&sweep->series.totals, record->seed);
 }
 
 static bool
-is_reported_at_once(const struct sweep *sweep, const struct seed_result *result)
+is_reported_at_once(const struct sweep *sweep, const struct record *record)
 {
-	return !present_is_only_screen(sweep->options) || result->status == EXIT_ARGUMENTS ||
-	       result->figures.workload_failed;
+	return !present_is_only_screen(sweep->options) || record->status == EXIT_ARGUMENTS || record->workload_failed;
 }
 
 /* The explanation of the first failure waits for the end of the sweep. A terminal gets nothing else. */
 static void
-report_seed(const struct sweep *sweep, struct seed_result *result)
+report_seed(const struct sweep *sweep, struct record *record)
 {
 	status_erase();
-	if (is_reported_at_once(sweep, result))
-		print_seed(sweep, result, sweep->totals.failed.count > 0);
+	if (is_reported_at_once(sweep, record))
+		print_seed(sweep, record, sweep->series.totals.failed.count > 0);
 	else if (sweep->options->failures > 1)
-		totals_print_failing(&sweep->totals, result->seed);
+		totals_print_failing(&sweep->series.totals, record->seed);
 }
 
 static void
@@ -126,7 +109,7 @@ summarize(const struct sweep *sweep)
 
 	buffer_printf(
 	    &speed, ", %.1f s (%.0f messages/s)", elapsed, (double)sweep->new_messages / (elapsed > 0 ? elapsed : 1));
-	totals_print(&sweep->totals, buffer_string(&speed));
+	totals_print(&sweep->series.totals, buffer_string(&speed));
 	buffer_free(&speed);
 }
 
@@ -162,62 +145,57 @@ on_early_exit(void)
 /* ---- the sweep -------------------------------------------------------------------------- */
 
 static bool
-recall(void *arg, uint64_t seed, struct seed_result *result)
+recall(void *arg, uint64_t seed, struct record *record)
 {
 	struct sweep *sweep = arg;
 
-	return journal_get(&sweep->journal, seed, result);
+	return journal_get(&sweep->journal, seed, record);
 }
 
 static void
-tick(void *arg, const struct seed_result *result)
+tick(void *arg, const struct record *record)
 {
 	struct sweep *sweep = arg;
 
-	if (result != NULL) {
-		sweep->new_messages += result->figures.messages;
-		journal_put(&sweep->journal, result);
+	if (record != NULL) {
+		sweep->new_messages += record->messages;
+		journal_put(&sweep->journal, record);
 	}
 	journal_tick(&sweep->journal);
 }
 
-static bool
-take(void *arg, struct seed_result *result)
+static void
+take(void *arg, struct record *record)
 {
 	struct sweep *sweep = arg;
-	struct totals *totals = &sweep->totals;
+	const struct totals *totals = &sweep->series.totals;
 
-	if (sweep->finished == totals->taken && result->figures.cut != CUT_TIME)
+	if (sweep->finished == totals->taken && record->cut != CUT_TIME)
 		sweep->finished++;
-	if (result->status != 0)
-		report_seed(sweep, result);
-	totals_add(totals, result);
-	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", result->seed + 1, totals->runs);
-	return !totals_are_final(totals);
+	if (record->status != 0)
+		report_seed(sweep, record);
+	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", record->seed + 1,
+	    totals->runs + (record->cut == CUT_NONE));
+}
+
+/* From here on a signal may end eddy at once. */
+static void
+ended(void *arg)
+{
+	struct sweep *sweep = arg;
+
+	if (sweep->journal.file != NULL || sweep->series.totals.signal != 0)
+		journal_save(&sweep->journal);
 }
 
 static void
 run_all(struct sweep *sweep)
 {
-	const struct options *o = sweep->options;
-	struct seed_loop loop = {.first = o->test.seed,
-	    .last = o->last_seed,
-	    .jobs = (int)o->jobs,
-	    .run = run_seed,
-	    .take = take,
-	    .recall = recall,
-	    .tick = tick,
-	    .arg = sweep};
-	struct totals *totals = &sweep->totals;
+	struct totals *totals = &sweep->series.totals;
 
-	status_set(STATUS_STEP, "seed %" PRIu64 ", 0 done", loop.first);
-	seed_loop_run(&loop);
-	totals->signal = loop.signal;
-	/* From here on a signal may end eddy at once. */
-	if (sweep->journal.file != NULL || totals->signal != 0)
-		journal_save(&sweep->journal);
+	status_set(STATUS_STEP, "seed %" PRIu64 ", 0 done", totals->first_seed);
 	/* A sanitizer finds leaks when a worker ends. No seed has that failure, so a merge of them would pass. */
-	if (!seed_loop_end(&loop) && totals->status == 0) {
+	if (!series_run(&sweep->series) && totals->status == 0) {
 		totals->status = EXIT_CRASH;
 		journal_discard(&sweep->journal);
 	}
@@ -228,21 +206,20 @@ run_all(struct sweep *sweep)
 
 /* Does present_run() for the first failing seed, unless no more runs can be made. */
 static enum presented
-present_first(const struct sweep *sweep, struct screen *screen)
+present_first(const struct sweep *sweep, struct record *again)
 {
-	const struct totals *totals = &sweep->totals;
-	const struct options one = options_of_seed(sweep, totals->failed.first);
-	struct shown_run shown;
+	const struct totals *totals = &sweep->series.totals;
+	struct series_seed one;
 	enum presented presented;
 
 	if (totals->status == EXIT_ARGUMENTS || totals->signal != 0 || totals->workload_failed ||
-	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
+	    !series_open(&sweep->series, totals->failed.first, SHOWN_SWEEP, &one))
 		return PRESENTED_NOTHING;
-	shown.ends_process = totals->first_failure.status == WORKERS_CRASHED;
-	if (!totals->first_failure.figures.is_plain)
-		shown_run_check(&shown, CHECK_ALL);
-	presented = present_run(&shown, screen);
-	shown_run_free(&shown);
+	one.shown.ends_process = totals->first_failure.status == RECORD_DIED;
+	if (!totals->first_failure.is_plain)
+		shown_run_check(&one.shown, CHECK_ALL);
+	presented = present_run(&one.shown, again);
+	shown_run_free(&one.shown);
 	return presented;
 }
 
@@ -250,10 +227,10 @@ present_first(const struct sweep *sweep, struct screen *screen)
 static void
 link_first(const struct sweep *sweep)
 {
-	const char *name = sweep->totals.first_failure.figures.stored;
+	const char *name = sweep->series.totals.first_failure.stored;
 	struct buffer error = {0};
 
-	if (*name != '\0' && !store_point_at(&sweep->options->test, name, &error))
+	if (name != NULL && !store_point_at(&sweep->options->test, name, &error))
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
 }
@@ -262,68 +239,101 @@ link_first(const struct sweep *sweep)
 static void
 explain_first(struct sweep *sweep)
 {
-	struct seed_result *first = &sweep->totals.first_failure;
+	struct record *first = &sweep->series.totals.first_failure;
 	const bool is_reported = is_reported_at_once(sweep, first);
-	struct screen screen = {0};
-	const enum presented presented = present_first(sweep, &screen);
+	struct record again = {0};
+	const enum presented presented = present_first(sweep, &again);
 
 	if (presented == PRESENTED_SHRUNK) {
-		screen_write(&sweep->totals.screen, &screen);
+		buffer_append_string(&sweep->series.totals.screen, buffer_string(&again.explanation));
 	} else if (presented == PRESENTED_NOTHING && is_reported) {
 		fputs(buffer_string(&first->explanation), stdout);
 	} else if (presented == PRESENTED_NOTHING) {
 		print_seed(sweep, first, true);
-		screen_print(&screen, stdout);
+		fputs(buffer_string(&again.explanation), stdout);
 	}
 	if (!is_reported && presented == PRESENTED_NOTHING)
 		putchar('\n');
-	screen_free(&screen);
+	record_free(&again);
 }
 
 /* Renders the operations that failed in a seed which counts as valid, or the messages of one that had too many. */
 static struct screen
 render_unsuccessful(struct sweep *sweep, uint64_t seed)
 {
-	const struct options one = options_of_seed(sweep, seed);
-	struct totals *totals = &sweep->totals;
+	struct totals *totals = &sweep->series.totals;
 	struct screen screen = {0};
-	struct shown_run shown;
+	struct series_seed one;
 
-	if (one.test.quiet || totals->failed.count > 0 || (totals->cut.count > 0 && totals->outgrown.count == 0) ||
-	    !shown_run_init(&shown, &one, SHOWN_SWEEP))
+	if (sweep->options->test.quiet || totals->failed.count > 0 ||
+	    (totals->cut.count > 0 && totals->outgrown.count == 0) ||
+	    !series_open(&sweep->series, seed, SHOWN_SWEEP, &one))
 		return screen;
-	present_add_unsuccessful(&screen, &shown.options->test, present_has_source(&one));
-	shown_run_add_command(&shown, &screen);
+	present_add_unsuccessful(&screen, &one.shown.options->test, present_has_source(&one.given));
+	shown_run_add_command(&one.shown, &screen);
 	if (seed == totals_shown_seed(totals))
 		screen_write(&totals->screen, &screen);
-	shown_run_free(&shown);
+	shown_run_free(&one.shown);
 	return screen;
 }
 
-/* `word` is the verdict for the last lines, or NULL if the sweep has passed. */
+/* `word` is the verdict for the last lines. */
 static void
 explain_unsuccessful(struct sweep *sweep, uint64_t seed, enum screen_mood mood, const char *word)
 {
 	struct screen screen = render_unsuccessful(sweep, seed);
-	struct arena arena = {0};
 
-	if (word != NULL && screen.lines.length > 0) {
-		closing_set_verdict(
-		    &(struct screen_verdict){summary_subject(&arena, &sweep->options->test), mood, word, ""});
+	if (screen.lines.length > 0) {
+		closing_set_verdict(&(struct screen_verdict){
+		    summary_subject(&sweep->series.totals.arena, &sweep->options->test), mood, word, ""});
 		putchar('\n');
 		(present_is_only_screen(sweep->options) ? closing_show : closing_show_whole)(&screen);
-	} else {
-		screen_print_apart(&screen);
 	}
 	screen_free(&screen);
-	arena_free(&arena);
+}
+
+/* Prints as much of a screen as the window still has room for. At least that is its finding and its command. */
+static void
+print_in_window(struct arena *arena, struct screen *screen)
+{
+	const int window = screen_window_height(stdout), room = window - safe_output_lines() - LAST_LINES;
+	struct screen least = {0};
+
+	if (window > 0)
+		screen_fit(screen, room, false, stdout);
+	screen_add(&least, SCREEN_TITLE, screen_text(arena, screen, SCREEN_TITLE));
+	screen_add(&least, SCREEN_REPLAY, screen_text(arena, screen, SCREEN_REPLAY));
+	screen_print(window > 0 && screen_height(screen, stdout) > room ? &least : screen, stdout);
+	if (screen->lines.length > 0)
+		putchar('\n');
+	screen_free(&least);
+}
+
+/* A sweep that has passed also shows its first time-out that no fault explains. */
+static void
+print_passed(struct sweep *sweep)
+{
+	const struct options *o = sweep->options;
+	struct totals *totals = &sweep->series.totals;
+	struct screen screen = {0};
+
+	if (totals->silent.count > 0)
+		screen = render_unsuccessful(sweep, totals->silent.first);
+	if (present_is_only_screen(o)) {
+		present_passed_sweep(o, &totals->tried, totals->warned.count > 0);
+		print_in_window(&totals->arena, &screen);
+	} else {
+		screen_print_apart(&screen);
+		tried_print(&totals->tried, &o->test);
+	}
+	screen_free(&screen);
 }
 
 /* Other parts may try in vain what this one has not tried at all. Their merge then shows the first seed. */
 static void
 render_for_merge(struct sweep *sweep)
 {
-	const struct totals *totals = &sweep->totals;
+	const struct totals *totals = &sweep->series.totals;
 	struct screen screen = {0};
 	int kind = 0;
 
@@ -338,7 +348,7 @@ static void
 judge_all(struct sweep *sweep)
 {
 	const struct options *o = sweep->options;
-	struct totals *totals = &sweep->totals;
+	struct totals *totals = &sweep->series.totals;
 
 	totals_judge(totals, o->test.quiet ? stderr : stdout);
 	if (totals->signal != 0) {
@@ -349,12 +359,7 @@ judge_all(struct sweep *sweep)
 		if (is_part(o))
 			closing_printf("That holds for this part alone. `eddy merge` judges all parts together.\n");
 	} else if (totals->status == 0 && !o->test.quiet) {
-		if (totals->silent.count > 0)
-			explain_unsuccessful(sweep, totals->silent.first, SCREEN_DOUBTFUL, NULL);
-		if (present_is_only_screen(o))
-			present_passed_sweep(o, &totals->tried, totals->warned.count > 0);
-		else
-			tried_print(&totals->tried, &o->test);
+		print_passed(sweep);
 		if (is_part(o))
 			render_for_merge(sweep);
 	}
@@ -363,7 +368,7 @@ judge_all(struct sweep *sweep)
 static int
 conclude(struct sweep *sweep)
 {
-	struct totals *totals = &sweep->totals;
+	struct totals *totals = &sweep->series.totals;
 
 	if (totals->failed.count > 0) {
 		link_first(sweep);
@@ -391,9 +396,18 @@ run_sweep(const struct options *options)
 	sweep->options = options;
 	sweep->process = getpid();
 	sweep->started = stopwatch_seconds();
-	sweep->totals = (struct totals){.subject = &sweep->journal.head.subject,
-	    .first_seed = options->test.seed,
-	    .failures_max = (uint64_t)options->failures};
+	sweep->series = (struct series){.options = options,
+	    .last_seed = options->last_seed,
+	    .jobs = (int)options->jobs,
+	    .run = run_seed,
+	    .recall = recall,
+	    .take = take,
+	    .tick = tick,
+	    .ended = ended,
+	    .arg = sweep,
+	    .totals = {.subject = &sweep->journal.head.subject,
+		.first_seed = options->test.seed,
+		.failures_max = (uint64_t)options->failures}};
 	if (!is_registered)
 		is_registered = atexit(on_early_exit) == 0;
 	if (journal_open(&sweep->journal, options)) {
@@ -404,8 +418,8 @@ run_sweep(const struct options *options)
 		status = conclude(sweep);
 		running = NULL;
 	}
-	journal_close(&sweep->journal, sweep->totals.signal == 0);
-	totals_free(&sweep->totals);
+	journal_close(&sweep->journal, sweep->series.totals.signal == 0);
+	totals_free(&sweep->series.totals);
 	free(sweep);
 	return status;
 }

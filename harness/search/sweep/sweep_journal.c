@@ -254,7 +254,7 @@ journal_open(struct journal *journal, const struct options *o)
 }
 
 bool
-journal_get(struct journal *journal, uint64_t seed, struct seed_result *result)
+journal_get(struct journal *journal, uint64_t seed, struct record *result)
 {
 	const struct part_entry *entry = part_find(&journal->part.results, seed);
 
@@ -262,17 +262,17 @@ journal_get(struct journal *journal, uint64_t seed, struct seed_result *result)
 		return false;
 	if (part_get_result(fileno(journal->file), entry, result) && result->status == 0)
 		return true;
-	seed_result_free(result);
+	record_free(result);
 	return false;
 }
 
 /* ---- new results -------------------------------------------------------------------- */
 
 void
-journal_put(struct journal *journal, const struct seed_result *result)
+journal_put(struct journal *journal, const struct record *result)
 {
-	if (journal->keeps && result->figures.cut != CUT_TIME)
-		part_put_result(&journal->unsaved, result);
+	if (journal->keeps && result->cut != CUT_TIME)
+		record_json_put(&journal->unsaved, result);
 }
 
 void

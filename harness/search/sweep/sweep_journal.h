@@ -39,10 +39,10 @@ bool journal_open(struct journal *, const struct options *);
  * Gets an earlier result, which the caller frees. A failure is not believed: its cause may be the interruption, a busy
  * machine, or a module that was missing.
  */
-bool journal_get(struct journal *, uint64_t seed, struct seed_result *);
+bool journal_get(struct journal *, uint64_t seed, struct record *);
 
 /* Adds a result, unless real time has cut its run short. */
-void journal_put(struct journal *, const struct seed_result *);
+void journal_put(struct journal *, const struct record *);
 void journal_put_screen(struct journal *, uint64_t seed, const struct buffer *screen);
 /* Writes what was added. If the file of --part cannot take it, it notes trouble (trouble.h). */
 void journal_save(struct journal *);

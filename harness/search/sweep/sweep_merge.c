@@ -267,31 +267,30 @@ by_seed_and_path(const void *a, const void *b)
 }
 
 static bool
-get_result(struct merge *m, const struct line *line, struct seed_result *result)
+get_result(struct merge *m, const struct line *line, struct record *result)
 {
 	if (!open_part(m, line->path))
 		return false;
 	if (part_get_result(fileno(m->file), &line->entry, result))
 		return true;
-	seed_result_free(result);
+	record_free(result);
 	return refuse("%s has changed during the merge", line->path);
 }
 
 static bool
 check_twins(struct merge *m, const struct line twins[2])
 {
-	struct seed_result results[2];
+	struct record records[2] = {0};
+	const bool are_read = get_result(m, &twins[0], &records[0]) && get_result(m, &twins[1], &records[1]);
+	const bool agree = records[0].status == records[1].status && records[0].messages == records[1].messages;
 
-	for (int i = 0; i < 2; i++) {
-		if (!get_result(m, &twins[i], &results[i]))
-			return false;
-		seed_result_free(&results[i]);
-	}
-	if (results[0].status == results[1].status && results[0].figures.messages == results[1].figures.messages)
-		return true;
+	record_free(&records[0]);
+	record_free(&records[1]);
+	if (!are_read || agree)
+		return are_read;
 	return refuse("%s and %s do not belong together: they have different results for seed %" PRIu64
 		      ". The program has changed, or its runs do not repeat",
-	    twins[0].path, twins[1].path, results[0].seed);
+	    twins[0].path, twins[1].path, twins[0].entry.seed);
 }
 
 /* Parts may overlap. This leaves one result for each seed. */
@@ -322,7 +321,7 @@ load_screen(struct merge *m, uint64_t seed)
 }
 
 static void
-print_failure(struct merge *m, struct seed_result *result)
+print_failure(struct merge *m, struct record *result)
 {
 	struct buffer *explanation = &result->explanation;
 
@@ -350,20 +349,21 @@ add_results(struct merge *m)
 	uint64_t next = m->totals.first_seed;
 
 	for (size_t i = 0; i < m->results.count; i++) {
-		struct seed_result result;
+		const uint64_t seed = m->results.items[i].entry.seed;
+		struct record result;
 
 		if (!get_result(m, &m->results.items[i], &result))
 			return false;
-		if (result.seed > next)
-			add_missing(m, next, result.seed - 1);
-		if (result.figures.cut != CUT_NONE)
-			printf("no verdict for seed %" PRIu64 "\n", result.seed);
+		if (seed > next)
+			add_missing(m, next, seed - 1);
+		if (result.cut != CUT_NONE)
+			printf("no verdict for seed %" PRIu64 "\n", seed);
 		if (result.status != 0)
 			print_failure(m, &result);
 		totals_add(&m->totals, &result);
-		if (totals_are_final(&m->totals) || result.seed == m->last_seed)
+		if (totals_are_final(&m->totals) || seed == m->last_seed)
 			return true;
-		next = result.seed + 1;
+		next = seed + 1;
 	}
 	add_missing(m, next, m->last_seed);
 	return true;

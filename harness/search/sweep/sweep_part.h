@@ -4,7 +4,7 @@
  *	{"part":1,...}		first: what is swept, by which eddy, and where
  *	{"failures":N}		the sweep stops after so many
  *	{"input":NAME,...}	the digest of something that the results after it depend on (sweep_inputs.h)
- *	{"seed":"7",...}	a result; they come in any order
+ *	{"seed":"7",...}	a record (record_json.h); they come in any order
  *	{"shown":"7",...}	the screen of a seed (struct totals)
  *
  * So every beginning of a part is a part, once its torn last line is ignored. A later result replaces an earlier one.
@@ -12,12 +12,10 @@
 #ifndef SWEEP_PART_H
 #define SWEEP_PART_H
 
-#include <jansson.h>
+#include "harness/report/record_json.h"
+#include "harness/search/series/totals.h"
 
-#include "sweep_totals.h"
-
-#define PART_FORMAT   1
-#define PART_LINE_MAX (64 << 20) /* bytes */
+#define PART_FORMAT 1
 
 struct part_head {
 	const char *version; /* of eddy */
@@ -54,7 +52,6 @@ struct part {
 void part_put_head(struct buffer *, const struct part_head *);
 void part_put_failures(struct buffer *, uint64_t failures_max);
 void part_put_input(struct buffer *, const char *name, const char *digest);
-void part_put_result(struct buffer *, const struct seed_result *);
 void part_put_screen(struct buffer *, uint64_t seed, const struct buffer *screen);
 
 /* Reads and checks a whole file. Returns NULL, or words that can follow its name. Call part_free() in either case. */
@@ -64,7 +61,7 @@ void part_free(struct part *);
 /* Returns NULL if the seed is not there. */
 const struct part_entry *part_find(const struct part_index *, uint64_t seed);
 /* Both read an entry of that file, and the caller frees what they give. They fail if the file has changed. */
-bool part_get_result(int fd, const struct part_entry *, struct seed_result *);
+bool part_get_result(int fd, const struct part_entry *, struct record *);
 bool part_get_screen(int fd, const struct part_entry *, struct buffer *screen);
 
 #endif

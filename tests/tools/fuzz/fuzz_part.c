@@ -22,13 +22,13 @@ static void
 judge_and_copy(const struct part *part, FILE *file, struct buffer *copy)
 {
 	struct totals totals = {.subject = &part->head.subject};
-	struct seed_result result;
+	struct record result;
 
 	part_put_head(copy, &part->head);
 	for (size_t i = 0; i < part->results.count; i++) {
 		if (!part_get_result(fileno(file), &part->results.entries[i], &result))
 			abort();
-		part_put_result(copy, &result);
+		record_json_put(copy, &result);
 		totals_add(&totals, &result);
 	}
 	for (size_t i = 0; i < part->screens.count; i++)

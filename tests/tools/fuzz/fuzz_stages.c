@@ -19,9 +19,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 		assert(stage->points > 0 && stage->hints[LAB_HINTS - 1] != NULL);
 		assert(stage->task == TASK_JUDGE ? stage->allows != NULL && stage->forbids != NULL
-						 : stage->series_count > 0);
-		for (int k = 0; k < stage->series_count; k++)
-			assert(stage->series[k].run != NULL && stage->series[k].seeds > 0);
+						 : stage->line_count > 0);
+		for (int k = 0; k < stage->line_count; k++)
+			assert(stage->lines[k].run != NULL && stage->lines[k].seeds > 0);
 	}
 	buffer_free(&error);
 	arena_free(&arena);

@@ -85,8 +85,8 @@ rows_below() { sed -n "/^#* $1\$/,/^#/"'s,^| `\(harness/[a-z/]*\)/` |.*,\1,p' ha
 layers=$(for top in $(rows_below 'The folders' | grep -x 'harness/[a-z]*'); do
 	rows_below 'Layers inside a folder' | grep -E "^$top(/|\$)" || echo "$top"
 done | xargs)
-# Three folders may use less than their top folders. So the rules must also hold in an order that has them earlier.
-searches='harness/search/seeds harness/search/explore'
+# Two folders may use less than their top folders. So the rules must also hold in an order that has them earlier.
+searches=harness/search/explore
 lower_layers=$(echo "$layers" | sed "s, harness/cluster/compile,,; s,harness/network,harness/cluster/compile &,
 	s, $searches,,; s,harness/shrink ,$searches &,")
 # For awk: a file is in the layer of the nearest folder that has one. If none has, its layer is 0.

@@ -14,7 +14,7 @@ is_quiet() { says 0 'all valid' sweep "$@" && lacks 'in flight'; }
 warning='a request from n. to lin-kv was in flight .* Maelstrom may crash'
 check 'a lease gets a warning' says 0 "$warning" sweep lin-kv-chain --latency 100
 check 'which does not fail --strict' says 0 "$warning" sweep lin-kv-chain --latency 100 --strict
-check 'another warning does not hide it' says 0 'a request to a service was in flight' sweep lin-kv-bigtable --latency 50 --rate 20
+check 'another warning does not hide it' says 0 'a request from n. to .* was in flight' sweep lin-kv-bigtable --latency 50 --rate 20
 
 for node in g-counter-seq-kv kafka-isr kafka-lin-kv lin-kv-proxy; do
 	for latency in 0 100 250 500; do

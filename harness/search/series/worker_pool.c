@@ -1,7 +1,7 @@
 /*
  * Runs seeds in worker processes. A parent and each worker are connected by a pair of sockets. The parent sends the
- * number of a task, the worker its outcome. What the task prints goes to a nameless file. When a worker ends, for
- * whatever reason, its socket closes.
+ * number of a task, the worker the line of its record. What the task prints goes to a nameless file. When a worker
+ * ends, for whatever reason, its socket closes.
  */
 #include "worker_pool.h"
 #include "harness/exit.h"
@@ -20,6 +20,7 @@
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/report/record_json.h"
 #include "memory.h"
 
 struct worker {
@@ -68,19 +69,23 @@ set_up(const struct worker_pool *pool, const struct worker *worker)
 static void
 work(const struct worker_pool *pool, int socket)
 {
-	struct seed_result result = {0};
 	uint64_t task;
 
-	while (result.status == 0 && child_socket_receive(socket, &task, sizeof(task), 0)) {
+	for (int status = 0; status == 0 && child_socket_receive(socket, &task, sizeof(task), 0);) {
+		struct record record = {.seed = task};
+		struct buffer line = {0};
+
 		if (ftruncate(STDOUT_FILENO, 0) == -1 || lseek(STDOUT_FILENO, 0, SEEK_SET) == -1)
 			trouble_err("output of a worker");
-		result = (struct seed_result){.seed = task};
-		result.status = pool->run(pool->arg, &result);
+		pool->run(pool->arg, task, &record);
 		fflush(NULL);
-		if (!child_socket_send(socket, &result, sizeof(result)) ||
-		    !child_socket_send(socket, result.explanation.bytes, result.explanation.length))
+		record_json_put(&line, &record);
+		if (!child_socket_send(socket, &line.length, sizeof(line.length)) ||
+		    !child_socket_send(socket, line.bytes, line.length))
 			_exit(EXIT_CRASH);
-		buffer_free(&result.explanation);
+		status = record.status;
+		record_free(&record);
+		buffer_free(&line);
 	}
 	/* Unlike _exit() this lets a sanitizer look for leaks. */
 	exit(0);
@@ -113,57 +118,55 @@ await_end(struct worker *worker)
 	return status;
 }
 
-/* Appends to the output how the worker ended. */
+/* Appends the output of a worker that has ended with this wait status, and how it has ended unless that was well. */
 static void
-write_end(int output, int status)
-{
-	if (WIFSIGNALED(status))
-		dprintf(
-		    output, "The run was ended by signal %d (%s).\n", WTERMSIG(status), strsignal(WTERMSIG(status)));
-	else
-		dprintf(output, "The run ended the process with status %d.\n", WEXITSTATUS(status));
-}
-
-/* Appends the output of a task, and closes it. */
-static void
-read_output(struct buffer *to, int output)
+read_output(struct buffer *to, int output, int status)
 {
 	char text[65536];
 	ssize_t length;
-	off_t at = 0;
 
-	while ((length = pread(output, text, sizeof(text), at)) > 0) {
+	for (off_t at = 0; (length = pread(output, text, sizeof(text), at)) > 0; at += length)
 		buffer_append(to, text, (size_t)length);
-		at += length;
-	}
-	close(output);
+	if (WIFSIGNALED(status))
+		buffer_printf(
+		    to, "The run was ended by signal %d (%s).\n", WTERMSIG(status), strsignal(WTERMSIG(status)));
+	else if (status != 0)
+		buffer_printf(to, "The run ended the process with status %d.\n", WEXITSTATUS(status));
 }
 
-/*
- * Receives the outcome of a worker's task, or finds that the worker has died. Replaces it if the task did not return 0.
- */
-static void
-receive(struct worker_pool *pool, struct worker *worker, struct seed_result *result)
+static bool
+receive_record(int socket, struct record *record)
 {
-	const bool received = child_socket_receive(worker->socket, result, sizeof(*result), 0);
-	const size_t length = received ? result->explanation.length : 0;
+	json_auto_t *parsed = NULL;
+	struct buffer line = {0};
+	size_t length;
+
+	if (child_socket_receive(socket, &length, sizeof(length), 0) && length <= RECORD_JSON_MAX &&
+	    child_socket_receive(socket, buffer_reserve(&line, length), length, 0)) {
+		line.length = length;
+		parsed = record_json_parse(&line);
+	}
+	buffer_free(&line);
+	return record_json_get(parsed, record);
+}
+
+/* Receives the record of a worker's task, or finds that the worker has died. Replaces it unless the status is 0. */
+static void
+receive(struct worker_pool *pool, struct worker *worker, struct record *record)
+{
 	int end;
 
-	if (!received && !worker->busy)
+	if (!worker->busy)
 		trouble_errx("an idle worker has ended");
 	worker->busy = false;
-	result->explanation = (struct buffer){0};
-	if (length > 0 && child_socket_receive(worker->socket, buffer_reserve(&result->explanation, length), length, 0))
-		result->explanation.length = length;
-	if (!received)
-		*result = (struct seed_result){.seed = worker->task, .status = WORKERS_CRASHED};
-	if (result->status == 0)
+	if (!receive_record(worker->socket, record))
+		*record = (struct record){.seed = worker->task, .status = RECORD_DIED};
+	if (record->status == 0)
 		return;
 	end = await_end(worker);
 	trouble_check_child(end);
-	if (end != 0)
-		write_end(worker->output, end);
-	read_output(&result->report, worker->output);
+	read_output(&record->report, worker->output, end);
+	close(worker->output);
 	start(pool, worker);
 }
 
@@ -216,7 +219,7 @@ workers_give(struct worker_pool *pool, uint64_t task)
 }
 
 enum workers_event
-workers_wait(struct worker_pool *pool, int timeout_ms, struct seed_result *result)
+workers_wait(struct worker_pool *pool, int timeout_ms, struct record *record)
 {
 	int came;
 
@@ -225,13 +228,13 @@ workers_wait(struct worker_pool *pool, int timeout_ms, struct seed_result *resul
 		pool->fds[i] = (struct pollfd){.fd = pool->workers[i].socket, .events = POLLIN};
 	if ((came = os_wait(pool->fds, pool->count, &pool->signals, timeout_ms)) != 0) {
 		interrupt_note(came);
-		*result = (struct seed_result){.status = came};
+		*record = (struct record){.status = came};
 		return WORKERS_SIGNAL;
 	}
 	for (int i = 0; i < pool->count; i++) {
 		if (pool->fds[i].revents == 0)
 			continue;
-		receive(pool, &pool->workers[i], result);
+		receive(pool, &pool->workers[i], record);
 		return WORKERS_RESULT;
 	}
 	return WORKERS_TIMEOUT;
@@ -241,7 +244,7 @@ bool
 workers_stop(struct worker_pool *pool)
 {
 	struct buffer output = {0};
-	bool clean = true;
+	bool clean;
 
 	for (int i = 0; i < pool->count; i++)
 		if (pool->workers[i].busy)
@@ -250,16 +253,13 @@ workers_stop(struct worker_pool *pool)
 		struct worker *worker = &pool->workers[i];
 		int end = await_end(worker);
 
-		if (end == 0 || worker->busy) {
-			close(worker->output);
-			continue;
-		}
-		clean = false;
-		write_end(worker->output, end);
-		read_output(&output, worker->output);
-		fputs(buffer_string(&output), stdout);
-		buffer_free(&output);
+		if (end != 0 && !worker->busy)
+			read_output(&output, worker->output, end);
+		close(worker->output);
 	}
+	clean = output.length == 0;
+	fputs(buffer_string(&output), stdout);
+	buffer_free(&output);
 	status_clear(STATUS_RUN);
 	sigprocmask(SIG_SETMASK, &pool->before, NULL);
 	free(pool->workers);

@@ -1,12 +1,12 @@
 /*
- * The one judge of sweeps. It takes the results of seeds in their order, and gives the verdict, the summary and JUnit's
- * report. It runs nothing, and does not know whether a result comes from a worker or from a file.
+ * The one judge of series. It takes the records of seeds in their order, and gives the verdict, the summary and JUnit's
+ * report. It runs nothing, and does not know whether a record comes from a worker or from a file.
  */
-#ifndef SWEEP_TOTALS_H
-#define SWEEP_TOTALS_H
+#ifndef TOTALS_H
+#define TOTALS_H
 
 #include "harness/report/junit.h"
-#include "harness/search/seeds/seed_loop.h"
+#include "harness/report/record.h"
 
 /* What is swept, as far as the reports name it. All texts are borrowed. */
 struct sweep_subject {
@@ -18,42 +18,48 @@ struct sweep_subject {
 /* The seeds that have something in common. */
 struct seed_count {
 	uint64_t count, first;
-	struct buffer remark; /* the warning of the first one */
 };
 
 struct totals {
 	/* The caller sets these, and zeroes the rest. */
-	const struct sweep_subject *subject;
+	const struct sweep_subject *subject; /* NULL: the series is only counted */
 	uint64_t first_seed, failures_max;
 
 	/* And these when it learns them. */
 	int signal;           /* the signal that interrupted the sweep; 0: none */
-	uint64_t missing;     /* seeds that should have a result, and have none */
+	uint64_t missing;     /* seeds that should have a record, and have none */
 	struct buffer screen; /* from further runs of totals_shown_seed(); it may stay empty */
 
-	uint64_t taken, runs;    /* all results, and those that were not cut short */
+	uint64_t taken, runs;    /* all records, and those that were not cut short */
 	uint64_t messages, most; /* messages delivered in all runs, and the most in one run */
 	struct tried tried;
-	struct seed_count late, silent, in_flight, warned; /* valid, but as in struct workers_figures */
-	struct seed_count cut;                             /* by a budget: neither valid nor failures */
-	struct seed_count outgrown;                        /* of them, by the limit on messages, which may hide a bug */
+	struct seed_count late, silent, warned;  /* valid, but as in struct record */
+	struct ranked_list warnings;             /* of valid runs: the first of each kind, in the order of the seeds */
+	struct seed_count warned_of[RANKED_MAX]; /* for each of these */
+	struct seed_count cut;                   /* by a budget: neither valid nor failures */
+	const char *cut_reason;                  /* of the first one */
+	struct seed_count outgrown;              /* of them, by the limit on messages, which may hide a bug */
 	struct seed_count failed;
-	struct seed_result first_failure;
+	struct record first_failure;
 	struct junit later_failures;
 	bool workload_failed;  /* in the last seed; further ones would tell nothing of the node */
+	const char *reason;    /* for that */
 	struct buffer in_vain; /* what succeeded in no seed, and the command that shows it */
 	int status;            /* the verdict so far, as an exit status */
+	struct arena arena;
 };
 
 /* Returns whether further seeds no longer count. */
 bool totals_are_final(const struct totals *);
-/* Adds the result of the next seed, and leaves it empty. */
-void totals_add(struct totals *, struct seed_result *);
+/* Adds the record of the next seed, and leaves it empty. */
+void totals_add(struct totals *, struct record *);
 /*
  * Applies the rules that hold for all seeds together, and prints the warnings. One short run may have no success of
  * some kind. All of them together must, or nothing was put to the test.
  */
 void totals_judge(struct totals *, FILE *warnings);
+/* Returns a line for each kind of warning. Each says how many runs had it, and may name the first seed. */
+const char *totals_warnings(struct totals *, bool names_seed);
 /* Returns the seed that shows best why a sweep has not passed. */
 uint64_t totals_shown_seed(const struct totals *);
 

@@ -1,5 +1,5 @@
 /* Counts, judges, and words the outcome. */
-#include "sweep_totals.h"
+#include "totals.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/run/run.h"
+#include "harness/explain/words.h"
 #include "harness/screen/closing.h"
 
 static void
@@ -29,67 +29,97 @@ last_seed(const struct totals *totals)
 
 /* Adds a failing seed to a report, with the end of its output and the command that repeats it. */
 static void
-report_failure(struct junit *report, const struct totals *totals, struct seed_result *result, const char *explanation)
+report_failure(struct junit *report, const struct totals *totals, struct record *record, const char *explanation)
 {
 	const size_t most = JUNIT_TEXT_MAX / 2;
 	struct buffer name = {0}, text = {0};
 
-	buffer_printf(&text, "%s%s", buffer_string(&result->report), explanation);
+	buffer_printf(&text, "%s%s", buffer_string(&record->report), explanation);
 	if (text.length > most)
 		buffer_consume(&text, text.length - most);
 	buffer_append_string(&text, "again with: ");
-	put_command(&text, totals, result->seed);
-	buffer_printf(&name, "%s seed %" PRIu64, totals->subject->program, result->seed);
-	junit_add_run(report, totals->subject->workload, buffer_string(&name), result->status, buffer_string(&text));
+	put_command(&text, totals, record->seed);
+	buffer_printf(&name, "%s seed %" PRIu64, totals->subject->program, record->seed);
+	junit_add_run(report, totals->subject->workload, buffer_string(&name), record->status, buffer_string(&text));
 	buffer_free(&name);
 	buffer_free(&text);
 }
 
 static void
-count_if(bool condition, struct seed_count *seeds, const struct seed_result *result)
+count_if(bool condition, struct seed_count *seeds, uint64_t seed)
 {
-	if (!condition || seeds->count++ > 0)
-		return;
-	seeds->first = result->seed;
-	buffer_append_string(&seeds->remark, result->figures.warning);
+	if (condition && seeds->count++ == 0)
+		seeds->first = seed;
 }
 
 static void
-add_failure(struct totals *totals, struct seed_result *result)
+add_warning(struct totals *totals, const struct ranked *finding, uint64_t seed)
 {
-	totals->workload_failed = result->figures.workload_failed;
-	if (totals->failed.count > 1) {
-		report_failure(&totals->later_failures, totals, result, buffer_string(&result->explanation));
-		return;
+	struct ranked_list *list = &totals->warnings;
+	const struct ranked *known = ranks_find(list, finding);
+
+	if (known == NULL && list->count < RANKED_MAX) {
+		known = &list->items[list->count];
+		list->items[list->count++] =
+		    (struct ranked){.title = arena_printf(&totals->arena, "%s", finding->title),
+			.kind = finding->kind != NULL ? arena_printf(&totals->arena, "%s", finding->kind) : NULL};
 	}
-	totals->status = result->status == WORKERS_CRASHED ? EXIT_CRASH : result->status;
-	totals->first_failure = *result;
-	result->report = result->explanation = (struct buffer){0};
+	if (known != NULL)
+		count_if(true, &totals->warned_of[known - list->items], seed);
+}
+
+static void
+add_valid(struct totals *totals, const struct record *record)
+{
+	const struct ranked_list *list = &record->findings;
+	bool is_warned = false;
+
+	for (const struct ranked *finding = list->items; finding < list->items + list->count; finding++) {
+		if (!record_warns_of(finding))
+			continue;
+		add_warning(totals, finding, record->seed);
+		is_warned = true;
+	}
+	count_if(is_warned, &totals->warned, record->seed);
+	count_if(record->late, &totals->late, record->seed);
+	count_if(record->silent, &totals->silent, record->seed);
+}
+
+static void
+add_failure(struct totals *totals, struct record *record)
+{
+	count_if(true, &totals->failed, record->seed);
+	if ((totals->workload_failed = record->workload_failed) && record->reason != NULL)
+		totals->reason = arena_printf(&totals->arena, "%s", record->reason);
+	if (totals->failed.count == 1) {
+		totals->status = record->status == RECORD_DIED ? EXIT_CRASH : record->status;
+		totals->first_failure = *record;
+		*record = (struct record){0};
+	} else if (totals->subject != NULL) {
+		report_failure(&totals->later_failures, totals, record, buffer_string(&record->explanation));
+	}
 }
 
 void
-totals_add(struct totals *totals, struct seed_result *result)
+totals_add(struct totals *totals, struct record *record)
 {
-	const struct workers_figures *figures = &result->figures;
-	const bool is_whole = figures->cut == CUT_NONE, is_valid = is_whole && result->status == 0;
-
 	totals->taken++;
-	totals->runs += is_whole;
-	totals->messages += figures->messages;
-	if (totals->most < figures->messages)
-		totals->most = figures->messages;
-	if (is_whole)
-		tried_add(&totals->tried, &figures->tried);
-	count_if(!is_whole, &totals->cut, result);
-	count_if(figures->cut == CUT_MESSAGES, &totals->outgrown, result);
-	count_if(is_valid && figures->warning[0] != '\0', &totals->warned, result);
-	count_if(is_valid && figures->late, &totals->late, result);
-	count_if(is_valid && figures->silent, &totals->silent, result);
-	count_if(is_valid && figures->in_flight, &totals->in_flight, result);
-	count_if(result->status != 0, &totals->failed, result);
-	if (result->status != 0)
-		add_failure(totals, result);
-	seed_result_free(result);
+	totals->messages += record->messages;
+	if (totals->most < record->messages)
+		totals->most = record->messages;
+	if (record->cut == CUT_NONE) {
+		totals->runs++;
+		tried_add(&totals->tried, &record->tried);
+	} else if (totals->cut.count == 0) {
+		totals->cut_reason = arena_printf(&totals->arena, "%s", record->reason != NULL ? record->reason : "");
+	}
+	count_if(record->cut != CUT_NONE, &totals->cut, record->seed);
+	count_if(record->cut == CUT_MESSAGES, &totals->outgrown, record->seed);
+	if (record->status != 0)
+		add_failure(totals, record);
+	else if (record->cut == CUT_NONE)
+		add_valid(totals, record);
+	record_free(record);
 }
 
 /* ---- judging ------------------------------------------------------------------------ */
@@ -100,27 +130,19 @@ totals_are_final(const struct totals *totals)
 	return totals->signal != 0 || totals->workload_failed || totals->failed.count >= totals->failures_max;
 }
 
-static void
-print_warning(const struct totals *totals, const struct seed_count *seeds, const char *text, FILE *out)
+const char *
+totals_warnings(struct totals *totals, bool names_seed)
 {
-	fprintf(out, "warning in %" PRIu64 " of %" PRIu64 " runs, first in seed %" PRIu64 ": %s\n", seeds->count,
-	    totals->runs, seeds->first, text);
-}
+	struct buffer lines = {0};
 
-/* A run that ends with a request in flight has often timed out, too, and that warning comes first. */
-static void
-print_warnings(struct totals *totals, FILE *out)
-{
-	struct seed_count *warned = &totals->warned, *cut = &totals->cut;
-
-	if (warned->count > 0)
-		print_warning(totals, warned, buffer_string(&warned->remark), out);
-	if (totals->in_flight.count > 0 && strstr(buffer_string(&warned->remark), RUN_IN_FLIGHT) == NULL)
-		print_warning(totals, &totals->in_flight, "a request to a service " RUN_IN_FLIGHT, out);
-	if (cut->count > 0)
-		fprintf(out, "%" PRIu64 " %s seed %" PRIu64 ": %s\n", cut->count,
-		    cut->count == 1 ? "run has no verdict;" : "runs have no verdict; the first is", cut->first,
-		    buffer_string(&cut->remark));
+	for (size_t i = 0; i < totals->warnings.count; i++) {
+		buffer_printf(
+		    &lines, "warning in %" PRIu64 " of %" PRIu64 " runs", totals->warned_of[i].count, totals->runs);
+		if (names_seed)
+			buffer_printf(&lines, ", first in seed %" PRIu64, totals->warned_of[i].first);
+		buffer_printf(&lines, ": %s\n", totals->warnings.items[i].title);
+	}
+	return words_take(&totals->arena, &lines);
 }
 
 void
@@ -129,7 +151,11 @@ totals_judge(struct totals *totals, FILE *warnings)
 	const struct workload kinds = {.liveness.kinds = totals->subject->kinds};
 	const bool is_undecided = totals->status == verdict_exit_status(VERDICT_UNKNOWN); /* by a seed */
 
-	print_warnings(totals, warnings);
+	fputs(totals_warnings(totals, true), warnings);
+	if (totals->cut.count > 0)
+		fprintf(warnings, "%" PRIu64 " %s seed %" PRIu64 ": %s\n", totals->cut.count,
+		    totals->cut.count == 1 ? "run has no verdict;" : "runs have no verdict; the first is",
+		    totals->cut.first, totals->cut_reason);
 	if (totals->status == 0 && (totals->runs == 0 || totals->outgrown.count > 0 || totals->missing > 0))
 		totals->status = verdict_exit_status(VERDICT_UNKNOWN);
 	if ((totals->status != 0 && !is_undecided) || totals->signal != 0 || totals->missing > 0)
@@ -201,8 +227,10 @@ totals_remove_summary(const char *path)
 }
 
 static void
-put_summary(FILE *file, const struct totals *totals)
+put_summary(FILE *file, struct totals *totals)
 {
+	const char *signature = totals->first_failure.signature;
+
 	fprintf(file,
 	    "{\"first_seed\": %" PRIu64 ", \"runs\": %" PRIu64 ", \"messages\": %" PRIu64 ", \"failures\": %" PRIu64,
 	    totals->first_seed, totals->runs, totals->messages, totals->failed.count);
@@ -212,6 +240,12 @@ put_summary(FILE *file, const struct totals *totals)
 		fprintf(file, ", \"too_many_messages\": %" PRIu64, totals->outgrown.count);
 	if (totals->failed.count > 0)
 		fprintf(file, ", \"first_failing_seed\": %" PRIu64, totals->failed.first);
+	if (signature != NULL) {
+		struct buffer text = {0};
+
+		json_write(&text, value_string(&totals->arena, signature));
+		fprintf(file, ", \"signature\": %s", words_take(&totals->arena, &text));
+	}
 	if (totals->late.count > 0)
 		fprintf(file, ", \"first_late_seed\": %" PRIu64, totals->late.first);
 	if (totals->warned.count > 0)
@@ -227,7 +261,7 @@ put_summary(FILE *file, const struct totals *totals)
 
 /* Returns false, after one line on stderr, if that fails. */
 static bool
-write_summary(const struct totals *totals, const char *path)
+write_summary(struct totals *totals, const char *path)
 {
 	FILE *file = fopen(path, "w");
 
@@ -250,7 +284,8 @@ report_whole(struct junit *report, struct totals *totals, int status)
 	if (totals->missing > 0)
 		buffer_printf(&text, "no part has %" PRIu64 " of these seeds", totals->missing);
 	else
-		buffer_printf(&text, "%s%s", buffer_string(&totals->screen), buffer_string(&totals->in_vain));
+		buffer_printf(&text, "%s%s%s", totals_warnings(totals, true),
+		    status != 0 ? buffer_string(&totals->screen) : "", buffer_string(&totals->in_vain));
 	junit_add_run(report, totals->subject->workload, buffer_string(&name),
 	    totals->missing > 0 ? EXIT_CRASH : status, buffer_string(&text));
 	buffer_free(&name);
@@ -261,7 +296,7 @@ report_whole(struct junit *report, struct totals *totals, int status)
 static bool
 write_junit(struct totals *totals, int status, const char *path)
 {
-	struct seed_result *first = &totals->first_failure;
+	struct record *first = &totals->first_failure;
 	struct junit report = totals->later_failures;
 
 	report.cases = (struct buffer){0};
@@ -287,11 +322,9 @@ totals_save(struct totals *totals, const char *summary, const char *junit)
 void
 totals_free(struct totals *totals)
 {
-	struct buffer *const texts[] = {&totals->screen, &totals->in_vain, &totals->later_failures.cases,
-	    &totals->late.remark, &totals->silent.remark, &totals->in_flight.remark, &totals->warned.remark,
-	    &totals->cut.remark, &totals->outgrown.remark, &totals->failed.remark, NULL};
-
-	for (struct buffer *const *text = texts; *text != NULL; text++)
-		buffer_free(*text);
-	seed_result_free(&totals->first_failure);
+	buffer_free(&totals->screen);
+	buffer_free(&totals->in_vain);
+	buffer_free(&totals->later_failures.cases);
+	record_free(&totals->first_failure);
+	arena_free(&totals->arena);
 }
