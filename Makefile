@@ -46,7 +46,7 @@ clean:
 
 CC	?= cc
 warnings = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
-override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) $(earlier_nodes:%=-iquote %) -I$(BUILD)/gen $(system_flags)
+override CPPFLAGS += -D_GNU_SOURCE -I. $(public:%=-I%) -I$(BUILD)/gen $(system_flags)
 compile  = $(CC) -std=c11 $(warnings) $(usual_headers) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) -MMD -MP -c -o $@ $<
 link     = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(program_libs)
 

@@ -33,7 +33,7 @@ $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/g
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
-	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home") $(earlier_nodes:%=-I"$$home"/%)' \
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
 # ---- pages and scripts in eddy -------------------------------------------------

@@ -7,6 +7,6 @@ set -eu
 here=$(pwd -P)
 
 printf '%s\n' 'eddy origin 1' "$here" "$1" "$3" "$4" "$5"
-tr ' ' '\n' <"$2" | grep -E '^(\./)?(nodes|tests|common/compat/(nodes|tests))/.*[^:]$' | while read -r file; do
+tr ' ' '\n' <"$2" | grep -E '^(\./)?(nodes|tests)/.*[^:]$' | while read -r file; do
 	cksum "$here/$file"
 done

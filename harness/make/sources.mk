@@ -10,10 +10,7 @@ folders_of = $(sort $(patsubst %/,%,$(dir $(1))))
 topics	:= $(call folders_of,$(shell grep -s -l '^const struct program ' nodes/*/*.c))
 algorithms_h := $(filter-out $(wildcard $(topics:%=%/*.h)),$(wildcard nodes/*/*.h $(topics:%=%/*/*.h)))
 algorithms := $(call folders_of,$(algorithms_h))
-public	:= common common/compat $(algorithms)
-# All algorithms and programs once lay in nodes/ itself. Links keep the includes of that time working, such as
-# "raft/raft.h", "lin-kv.c" and "../../nodes/lin-kv.c".
-earlier_nodes := common/compat/nodes common/compat/tests/broken
+public	:= common $(algorithms)
 
 # A file of yours in nodes/ itself takes the place of a topic's program with the same name.
 own_c	  := $(wildcard nodes/*.c)

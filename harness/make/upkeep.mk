@@ -10,7 +10,7 @@ tidy: all
 ## formats the C files
 format:
 	@./run.sh --deps tidy >&2
-	clang-format -i $$(git ls-files '*.c' '*.h' ':!common/compat/nodes')
+	clang-format -i $$(git ls-files '*.c' '*.h')
 
 # ONLY='PART...', or NAME='one another' for planted bugs, chooses some of it.
 ## regenerates all that a change has outdated; read the difference

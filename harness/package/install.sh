@@ -80,13 +80,6 @@ install_libraries() {
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
-	mkdir -p "$to/include/eddy/common/compat/nodes"
-	cp -R -P $(find common/compat/nodes -type l ! -name '*.c') "$to/include/eddy/common/compat/nodes"
-	# A build that was configured with an earlier release has -I for each algorithm's folder in nodes/ itself.
-	for link in common/compat/nodes/*; do
-		earlier=$to/include/eddy/nodes/${link##*/}
-		[ ! -d "$to/include/eddy/$link" ] || [ -e "$earlier" ] || ln -s "$(readlink "$link" | sed 's,^.*/nodes/,,')" "$earlier"
-	done
 }
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.

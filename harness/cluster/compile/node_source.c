@@ -261,7 +261,7 @@ leave_if_newer(struct build *b)
 static bool
 may_claim(struct build *b)
 {
-	const char *algorithms = arena_printf(&b->arena, "%s/*nodes/*/*.h", home_path(HOME_HEADERS));
+	const char *algorithms = arena_printf(&b->arena, "%s/nodes/*/*.h", home_path(HOME_HEADERS));
 
 	for (size_t i = 0; i < b->program.files.count; i++)
 		if (fnmatch(algorithms, b->program.files.items[i], 0) == 0)

@@ -50,7 +50,7 @@ checked() {
 		--suppress=funcArgOrderDifferent --suppress='nullPointer:tests/*' $in_old_headers \
 		--language=c -D__linux__ '-D_Noreturn=__attribute__((noreturn))' -I"$scratch/include" \
 		$(echo " $flags" | sed 's/ -isystem */ -I/g') \
-		-icommon/compat/nodes common harness nodes workloads $new_tests
+		common harness nodes workloads $new_tests
 }
 
 shell_checked() { shellcheck $scripts .ci/run; }
@@ -100,10 +100,10 @@ layer_of='
 	}'
 
 # Headers in the same folder and public ones (in common/ and the algorithms' folders) are included by their bare names,
-# others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The headers in
-# common/compat/ are for nodes outside this tree. The argument is an order of layers, as it is for the next rule.
+# others by their path from the root. Nodes never include the harness, and common/ knows no algorithm. The argument
+# is an order of layers, as it is for the next rule.
 layer_rules() {
-	current=$(printf '%s\n' $sources | grep -v -e '^tests/' -e '^common/compat/')
+	current=$(printf '%s\n' $sources | grep -v '^tests/')
 	grep -n '^#include "' $current |
 		awk -F '[:"]' -v layers="$1" -v algorithms=" $(printf '%s\n' nodes/*/*/*.h | sed 's,.*/,,' | xargs) " "$layer_of"'
 	function rank(path) { return path ~ "^workloads/" ? ranks["harness/run"] : layer_of(path) }
@@ -112,9 +112,7 @@ layer_rules() {
 	$1 ~ "^harness/.*/" && rank($1) == 0 { complain("its folder has no row in harness/README.md"); next }
 	{
 		folder = $1; sub("/[^/]*$", "", folder)
-		if (exists("common/compat/" $4))
-			complain($4 " is an earlier name: include the header by its bare name")
-		else if ($1 ~ "^nodes/([^/]*/)?[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
+		if ($1 ~ "^nodes/([^/]*/)?[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
 			complain("a program includes only public headers, by their bare names")
 		else if ($4 ~ "^nodes/" || (index(algorithms, " " $4 " ") && $1 !~ "^nodes/"))
 			complain("only nodes include the header of an algorithm, and by its bare name")

@@ -59,20 +59,6 @@ check 'its scenario fails' says 1 Invalid eddy sim --replay scenario-echo-1 --ju
 cp "$tree/nodes/echo.c" .
 check 'and passes once the file is mended' says 0 Valid eddy sim --replay scenario-echo-1
 
-# ---- nodes that were written for earlier versions -----------------------------
-
-# Each line of that file has a header's earlier path, and a name that nodes got from it.
-earlier_paths_compile() {
-	mkdir earlier && while read -r path name; do
-		printf '#include "%s"\nunsigned long size = sizeof(%s);\n' "$path" "$name" >"earlier/${path##*/}.c"
-	done <"$tree/tests/recorded/data/earlier-headers" &&
-		${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only earlier/*.c
-}
-
-check 'the earlier paths of headers' earlier_paths_compile
-check 'a node with such paths' says 0 'all valid' eddy sim -w lin-kv --node "$tree/tests/recorded/data/earlier-node.c" \
-	--node-count 3 --concurrency 2n --seeds 1..3
-
 # ---- mistakes ---------------------------------------------------------------
 
 cp echo.c other.c && cp echo.c 2pc.c && echo 'int unfinished = ;' >unfinished.c && cp good.xml stale.xml

@@ -55,19 +55,6 @@ for compiler in gcc clang; do
 	check "a program may define _GNU_SOURCE with $compiler" defines_gnu_source $compiler
 done
 
-# Earlier releases had -I for each algorithm's folder in nodes/ itself, and CMake keeps these flags.
-takes_earlier_flags() {
-	set -- -D_GNU_SOURCE "-I$prefix/include/eddy" "-I$prefix/include/eddy/common" "-I$prefix/include/eddy/common/compat"
-	for folder in bank bigtable broadcast_star calvin caspaxos chain chord epaxos event_store fugue gfs hotstuff isr \
-		kademlia kv_log mapreduce paxos pbft percolator plumtree pn_counter raft spanner swim tendermint three_phase zab \
-		zookeeper; do
-		test -d "$prefix/include/eddy/nodes/$folder" || return
-		set -- "$@" "-I$prefix/include/eddy/nodes/$folder"
-	done
-	printf '#include "%s.h"\n' node raft paxos swim | "${CC:-cc}" "$@" -fsyntax-only -x c -
-}
-check 'the flags of an earlier release still work' takes_earlier_flags
-
 if [ -x "$built/eddy-symbols" ] && ! lacks_tracer; then
 	cp "$tree/tests/programs/source/third.c" .
 	pkg-config --cflags --libs eddy-node | xargs "${CC:-cc}" -g -o third third.c

@@ -304,8 +304,7 @@ eddy=$scratch/eddy-handout/bin/eddy
 check 'no file in it has the code of the chapters on Raft' expect 1 grep -r -l -F -e 'advance_commit_index(struct' \
 	-e 'start_election(struct node *n' "$scratch/eddy-handout"
 check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-handout" &&
-	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes \
-		! -path ./include/eddy/common/compat/nodes -o \
+	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes -o \
 		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'nor the tutorial, whose pages have solutions' test -z "$(find "$scratch/eddy-handout" -name tutorial)"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \

@@ -71,28 +71,14 @@ check 'the list has its reach' says 0 'up to 3 nodes .*a perch is short' unwrapp
 check 'it says what a kill does' has_line 'after a kill it stays dead'
 check 'it says what breaks it' has_line ' --node parrot --nemesis kill '
 
-# ---- written for the layout of earlier releases ---------------------------------
+# ---- files of your own in nodes/ ------------------------------------------------
 
 mkdir nodes/perch && echo 'int perch(void);' >nodes/perch/perch.h
 printf '#include "perch.h"\nint perch(void) { return 1; }\n' >nodes/perch/perch.c
-printf '#include "%s"\n' perch.h raft/raft.h nodes/raft/raft.h raft.h | cat - parrot.c.in >nodes/parrot.c
-check 'a folder in nodes/ is an algorithm, and earlier includes work' make all
+printf '#include "%s"\n' perch.h raft.h | cat - parrot.c.in >nodes/parrot.c
+check 'a folder in nodes/ is an algorithm' make all
 check 'also in the checked build' says 0 '^Valid' "$eddy" sim echo nodes/parrot.c --time-limit 1
 
-# including FILE PATH: writes a program that includes the source of the node g-set-plain by this path.
-including() {
-	name=$(basename "$1" .c)
-	printf '#define g_set_plain_program %s_program\n#include "%s"\n' "$name" "$2" >"$1"
-}
-including nodes/beside.c g-set-plain.c
-including tests/broken/above.c ../../nodes/g-set-plain.c
-including outside.c nodes/g-set-plain.c
-check 'a program may include a node by its earlier path' make all
-for source in nodes/beside.c tests/broken/above.c outside.c; do
-	check "eddy builds $source, too" says 0 '^Valid' "$eddy" sim g-set "$source" --time-limit 1
-done
-rm nodes/beside.c tests/broken/above.c
-check 'the earlier path of a node leads to it' says 0 '^Valid' "$eddy" sim g-set nodes/g-set-plain.c --time-limit 1
 sed 's/summary = "/&mine: /' nodes/crdts/g-set-plain.c >nodes/g-set-plain.c
 check "a file in nodes/ replaces a topic's" make all
 check 'in eddy, too' says 0 'mine: ' "$eddy" list g-set-plain

@@ -1,2 +1,0 @@
-/* An earlier name of "branch.h", for nodes that still use it. */
-#include "nodes/transactions/bank/branch.h"

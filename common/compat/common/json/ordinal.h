@@ -1,2 +1,0 @@
-/* An earlier name of "ordinal.h", for nodes that still use it. */
-#include "common/ordinal.h"

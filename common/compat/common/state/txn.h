@@ -1,2 +1,0 @@
-/* An earlier name of "txn.h", for nodes that still use it. */
-#include "common/txn.h"

@@ -1,2 +1,0 @@
-/* An earlier name of "rtt.h", for nodes that still use it. */
-#include "common/rtt.h"

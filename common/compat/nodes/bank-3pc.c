@@ -1,1 +1,0 @@
-../../../nodes/transactions/bank-3pc.c

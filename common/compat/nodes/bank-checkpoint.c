@@ -1,1 +1,0 @@
-../../../nodes/transactions/bank-checkpoint.c

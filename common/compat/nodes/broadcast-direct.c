@@ -1,1 +1,0 @@
-../../../nodes/gossip/broadcast-direct.c

@@ -1,1 +1,0 @@
-../../../nodes/gossip/broadcast-plumtree.c

@@ -1,1 +1,0 @@
-../../../nodes/clocks/causal-matrix.c

@@ -1,1 +1,0 @@
-../../../nodes/clocks/clock-sync.c

@@ -1,1 +1,0 @@
-../../../nodes/one-decision/consensus-floodset.c

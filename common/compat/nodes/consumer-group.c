@@ -1,1 +1,0 @@
-../../../nodes/systems/consumer-group.c

@@ -1,1 +1,0 @@
-../../../nodes/elections/election-bully.c

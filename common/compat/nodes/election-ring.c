@@ -1,1 +1,0 @@
-../../../nodes/elections/election-ring.c

@@ -1,1 +1,0 @@
-../../../nodes/systems/g-counter-retry.c

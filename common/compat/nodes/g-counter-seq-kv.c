@@ -1,1 +1,0 @@
-../../../nodes/services/g-counter-seq-kv.c

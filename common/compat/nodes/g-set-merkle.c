@@ -1,1 +1,0 @@
-../../../nodes/crdts/g-set-merkle.c

@@ -1,1 +1,0 @@
-../../../nodes/crdts/g-set-plain.c

@@ -1,1 +1,0 @@
-../../../nodes/partitioning/index-by-term.c

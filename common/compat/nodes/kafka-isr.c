@@ -1,1 +1,0 @@
-../../../nodes/quorums/kafka-isr.c

@@ -1,1 +1,0 @@
-../../../nodes/services/kafka-lin-kv.c

@@ -1,1 +1,0 @@
-../../../nodes/systems/limit-window.c

@@ -1,1 +1,0 @@
-../../../nodes/systems/lin-kv-bigtable.c

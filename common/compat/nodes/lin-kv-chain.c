@@ -1,1 +1,0 @@
-../../../nodes/quorums/lin-kv-chain.c

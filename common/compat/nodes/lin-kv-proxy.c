@@ -1,1 +1,0 @@
-../../../nodes/services/lin-kv-proxy.c

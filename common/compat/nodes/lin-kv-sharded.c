@@ -1,1 +1,0 @@
-../../../nodes/partitioning/lin-kv-sharded.c

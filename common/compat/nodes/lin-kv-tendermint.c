@@ -1,1 +1,0 @@
-../../../nodes/byzantine/lin-kv-tendermint.c

@@ -1,1 +1,0 @@
-../../../nodes/consensus/lin-kv.c

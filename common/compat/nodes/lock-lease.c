@@ -1,1 +1,0 @@
-../../../nodes/elections/lock-lease.c

@@ -1,1 +1,0 @@
-../../../nodes/elections/lock-redlock.c

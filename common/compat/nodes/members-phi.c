@@ -1,1 +1,0 @@
-../../../nodes/failure-detection/members-phi.c

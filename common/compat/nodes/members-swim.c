@@ -1,1 +1,0 @@
-../../../nodes/failure-detection/members-swim.c

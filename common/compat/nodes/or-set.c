@@ -1,1 +1,0 @@
-../../../nodes/crdts/or-set.c

@@ -1,1 +1,0 @@
-../../../nodes/crdts/pn-counter.c

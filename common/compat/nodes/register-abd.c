@@ -1,1 +1,0 @@
-../../../nodes/quorums/register-abd.c

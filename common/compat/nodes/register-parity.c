@@ -1,1 +1,0 @@
-../../../nodes/partitioning/register-parity.c

@@ -1,1 +1,0 @@
-../../../nodes/crdts/text-fugue.c

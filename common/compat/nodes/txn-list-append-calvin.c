@@ -1,1 +1,0 @@
-../../../nodes/transactions/txn-list-append-calvin.c

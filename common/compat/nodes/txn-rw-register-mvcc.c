@@ -1,1 +1,0 @@
-../../../nodes/transactions/txn-rw-register-mvcc.c
