@@ -1,13 +1,12 @@
 #!/bin/sh
 # build.sh SOURCE PROGRAM. Checks the syntax, and writes a script that starts the node. A simulated node gets no
-# arguments: its disk is eddy's. The folder of an earlier release has nothing to preload.
+# arguments: its disk is eddy's.
 # shellcheck disable=SC2016 # the quotes hold JavaScript
 set -e
 node --check "$1"
 node -p '
 const quoted = (file) => `"${path.resolve(file).replace(/["$`\\]/g, "\\$&")}"`;
-const preload = fs.existsSync("helper_preload.js") ? `--require ${quoted("helper_preload.js")} ` : "";
-`#!/bin/sh\n[ -z "$EDDY_SEED" ] || set --\nexec node ${preload}${quoted(process.argv[1])} "$@"`' "$1" >"$2"
+`#!/bin/sh\n[ -z "$EDDY_SEED" ] || set --\nexec node --require ${quoted("helper_preload.js")} ${quoted(process.argv[1])} "$@"`' "$1" >"$2"
 chmod 755 "$2"
 source=$1
 
@@ -20,7 +19,3 @@ warn() {
 warn 'process\.stdin' 'is not simulated. Use helper.run'
 warn '(require\(|from ).(node:)?(child_process|dgram|fs|fs/promises|https?|net|worker_threads)[^[:alnum:]_/-]\)?' \
 	'is not simulated. Wait only for messages and timers, and use helper.store for a disk'
-if [ -e helper.js ] && ! grep -q helper_host helper.js; then
-	warn 'await|Promise|setTimeout|setInterval|setImmediate|Date' \
-		'is not simulated by this earlier helper.js. Copy helper*.js from a new `eddy lab start`'
-fi

@@ -114,9 +114,6 @@ if command -v node >/dev/null; then
 	check 'and a pass does not show it' lacks Warning
 	check "a program for Maelstrom's library passes" demo_echo
 	check 'a file is named' says 1 '^Warning: node.js:3: require\("fs"\) is not' js_echo 'return require("fs")'
-	cp tests/recorded/data/earlier-helper "$scratch/echo-javascript/helper.js"
-	check 'an earlier helper still works' js_echo ''
-	check 'and what it lacks is named' says 1 '^Warning: node.js:.* by this earlier helper' js_echo 'await new Promise(() => {})'
 else
 	echo 'skipped the helper for JavaScript: no node'
 fi

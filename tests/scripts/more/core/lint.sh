@@ -44,14 +44,14 @@ typed_node_js() {
 	typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts \
 		$(find_files -name '*.js' | not_old |
 			grep -v -E '^harness/((report|play|playground)/page/|playground/([^/]*$|interpreter/))' |
-			grep -v -e /exercises/ -e /solutions/ -e ^tests/recorded/data/programs/)
+			grep -v -e /exercises/ -e /solutions/)
 }
 
-# The code of the playground's editor finds the helper beside itself, and so do the programs of earlier releases.
+# The code of the playground's editor finds the helper beside itself.
 typed_exercises() {
 	mkdir "$scratch/exercises"
 	cp workloads/lab-kit/javascript/helper*.js harness/playground/exercises/*.js harness/playground/solutions/*.js \
-		tests/recorded/data/programs/*/*.js "$scratch/exercises"
+		"$scratch/exercises"
 	typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts "$scratch"/exercises/*.js
 }
 
