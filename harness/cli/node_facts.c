@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "finding_words.h"
 #include "harness/explain/words.h"
 #include "harness/run/faults/lasting.h"
 #include "harness/run/workload/promise.h"
@@ -88,16 +87,6 @@ reach(struct arena *arena, const struct node_about *about)
 	return words_take(arena, &text);
 }
 
-/* Returns a part of the finding that ends the run, or NULL. Scripts look for it in the run's output. */
-static const char *
-words_of(const struct node_break *b)
-{
-	for (size_t i = 0; b->says == NULL && i < sizeof(finding_words) / sizeof(finding_words[0]); i++)
-		if (strcmp(finding_words[i].finding, b->finding) == 0)
-			return finding_words[i].words;
-	return b->says;
-}
-
 /* The long form of the command gives the node neither its own model nor a disk. */
 static json_t *
 breaks(struct arena *arena, const char *node, const struct node_about *about)
@@ -107,7 +96,7 @@ breaks(struct arena *arena, const char *node, const struct node_about *about)
 	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++)
 		if (b->assumes != NULL && b->flags != NULL && (b->says != NULL || b->finding != NULL))
 			json_array_append_new(all,
-			    json_pack("{s:s, s:s*, s:s*, s:s}", "assumes", b->assumes, "says", words_of(b), "finding",
+			    json_pack("{s:s, s:s*, s:s*, s:s}", "assumes", b->assumes, "says", b->says, "finding",
 				b->finding, "command",
 				arena_printf(arena, "eddy sim -w %s --node %s %s", about->workload, node, b->flags)));
 	return all;

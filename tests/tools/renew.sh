@@ -109,8 +109,7 @@ write_table() {
 
 begin_suite "$@"
 checksums >"$scratch/before"
-tests/tools/sentences/reword.py && tests/tools/sentences/words.py >"$scratch/words" || exit
-cmp -s "$scratch/words" harness/cli/finding_words.h || cp "$scratch/words" harness/cli/finding_words.h
+tests/tools/sentences/reword.py || exit
 checksums >"$scratch/reworded"
 outdated_parts >"$scratch/outdated"
 echo "$(grep -c . "$scratch/outdated") of $(grep -c . "$scratch/chosen") parts may be outdated."

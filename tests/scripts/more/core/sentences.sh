@@ -8,10 +8,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 . tests/scripts/lib.sh
 about='sentences: '
 
-are_pinned() {
-	tests/tools/sentences/sentences.sh list | diff tests/tools/sentences/pinned - &&
-		tests/tools/sentences/words.py | diff harness/cli/finding_words.h -
-}
+are_pinned() { tests/tools/sentences/sentences.sh list | diff tests/tools/sentences/pinned -; }
 
 # shellcheck disable=SC2016 # no command
 check 'they are as pinned; after a rewording: `make renew`' are_pinned
@@ -40,9 +37,6 @@ check 'with its facts' says_text 0 '<<lost node=n1 value=8>>.' cat title
 check 'and with no others' lacks '<<lost value=7>>|<<lost node=n2>>' title
 check 'a fact may be a pattern' has_line '<<lost value=[0-9] node=n...>>' title
 check 'eddy may have wrapped the sentence' has_line '<<lost value=8 node=n1>>' wrapped
-echo '.finding = "lost node=n1"' >workloads/record.c
-check 'a record gets the longest words' says_text 0 '{"lost node=n1", "is utterly and completely lost at"},' \
-	tests/tools/sentences/words.py
 check 'an unknown name is an error' expect 2 grep_sentences -E '<<found>>' title
 check 'so is an unknown fact' expect 2 grep_sentences -E '<<lost key=8>>' title
 
