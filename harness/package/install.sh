@@ -84,10 +84,8 @@ install_libraries() {
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md workloads/README.md $(find nodes -name README.md) \
+	copy "$to/share/eddy" README.md examples workloads/README.md $(find nodes -name README.md) \
 		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
-	# docs/ has links to the examples. In one call, tar would make hard links of the two copies.
-	copy "$to/share/eddy" examples
 }
 
 # generate WHAT PATH: writes a manual page or a completion to this path under the prefix.

@@ -86,6 +86,8 @@ read_run(struct scenario_reader *r)
 	if (count < 0)
 		return line_bad(r, "an unclosed quote, or more than %d words", SHELL_WORDS_MAX);
 	r->cursor = r->end;
+	if (r->format < SCENARIO_FORMAT)
+		scenario_upgrade_paths(&scenario->arena, scenario->words);
 	names_bin = flag_is_among("bin", (const char *const *)scenario->words, IN_SIM);
 	if (!add_extra(r, &count) || !parse_words(r, count))
 		return false;

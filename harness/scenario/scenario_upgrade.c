@@ -1,6 +1,43 @@
 /* Formats 1 and 2 had defaults of their own. An upgraded scenario names them as flags when it is written again. */
+#include <fnmatch.h>
+#include <string.h>
+#include <unistd.h>
+
 #include "harness/options/flags.h"
+#include "harness/value/listing.h"
 #include "scenario_internal.h"
+
+/* Returns where a missing file of the project is now, or NULL. Examples lay in docs/, and all nodes in nodes/. */
+static const char *
+present_path(struct arena *arena, const char *path)
+{
+	const char *file = strrchr(path, '/');
+
+	if (file == NULL || access(path, F_OK) == 0)
+		return NULL;
+	if (fnmatch("*nodes/*.c", path, 0) == 0) {
+		char **found = listing_paths(
+		    arena, arena_copy(arena, path, (size_t)(file - path)), arena_printf(arena, "/*%s", file));
+
+		return found[0] != NULL && found[1] == NULL ? found[0] : NULL;
+	}
+	for (const char *docs = path; (docs = strstr(docs, "docs/")) != NULL; docs++) {
+		const char *moved =
+		    arena_printf(arena, "%.*sexamples/%s", (int)(docs - path), path, docs + strlen("docs/"));
+
+		if (access(moved, F_OK) == 0)
+			return moved;
+	}
+	return NULL;
+}
+
+void
+scenario_upgrade_paths(struct arena *arena, char **words)
+{
+	for (const char *path; *words != NULL; words++)
+		if ((path = present_path(arena, *words)) != NULL)
+			*words = arena_printf(arena, "%s", path);
+}
 
 static bool
 names(char *const *words, const char *flag)

@@ -11,6 +11,7 @@
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/report/last_failure.h"
 #include "harness/shell/shell_words.h"
+#include "scenario_internal.h"
 
 /* Returns the first folder, unless the second has a newer run. Runs are named after their start. */
 static const char *
@@ -80,6 +81,7 @@ parse_command(struct scenario *scenario, const char *command, struct buffer *err
 	char **words = arena_zero(&scenario->arena, (SHELL_WORDS_MAX + 1) * sizeof(*words));
 	const int count = shell_words_split(&scenario->arena, command, strlen(command), words, SHELL_WORDS_MAX);
 
+	scenario_upgrade_paths(&scenario->arena, words);
 	if (count > 2 && options_parse(&scenario->options, COMMAND_SIM, count - 2, words + 2, error) == PARSE_OK &&
 	    scenario->options.replay == NULL)
 		return true;

@@ -91,7 +91,7 @@ changes_are_noticed(void **state)
 	glob_t found;
 
 	(void)state;
-	assert_int_equal(glob("tests/recorded/golden/*/*", 0, NULL, &found), 0);
+	assert_int_equal(glob("tests/golden/*/*", 0, NULL, &found), 0);
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		read_run(&m, found.gl_pathv[i]);
 		if (worst_of(&m) == DIFFERENCE_REAL || verdict_of(m.theirs) != verdict_of(m.ours))

@@ -5,7 +5,7 @@
 
 #include "value_help.h"
 
-static const char *truth = "tests/recorded/golden/consistency.txt";
+static const char *truth = "tests/golden/consistency.txt";
 
 /* ---- names -------------------------------------------------------------------- */
 

@@ -119,8 +119,8 @@ static void
 events_are_those_of_maelstroms_reader(void **state)
 {
 	(void)state;
-	assert_journal("tests/recorded/maelstrom/echo-values");
-	assert_journal("tests/recorded/maelstrom/broadcast-lost");
+	assert_journal("tests/maelstrom/echo-values");
+	assert_journal("tests/maelstrom/broadcast-lost");
 }
 
 int

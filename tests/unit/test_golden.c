@@ -1,6 +1,6 @@
 /*
  * Histories and results that the real Maelstrom recorded. The checkers must return the same results,
- * key by key. The directory is the first argument, or $GOLDEN, or tests/recorded/golden.
+ * key by key. The directory is the first argument, or $GOLDEN, or tests/golden.
  */
 #include <glob.h>
 #include <stdio.h>
@@ -40,7 +40,7 @@ static const struct {
     {"txn-rw-register", check_rw_register, 9, ANOMALIES},
 };
 
-static const char *golden = "tests/recorded/golden";
+static const char *golden = "tests/golden";
 
 /* ---- files -------------------------------------------------------------------- */
 

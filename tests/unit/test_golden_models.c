@@ -1,7 +1,7 @@
 /*
  * What Elle says about each recorded history of transactions under a dozen consistency models. Our
  * checkers must say the same. Each line of elle-models.txt has a history, a model, and the pairs of
- * the result. The directory is the first argument, or $GOLDEN, or tests/recorded/golden.
+ * the result. The directory is the first argument, or $GOLDEN, or tests/golden.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include "elle_help.h"
 #include "harness/check/check.h"
 
-static const char *golden = "tests/recorded/golden";
+static const char *golden = "tests/golden";
 
 static const struct {
 	const char *workload;

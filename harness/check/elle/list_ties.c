@@ -3,8 +3,8 @@
  * key in one of bifurcan's sets, sorts them by length with a stable sort, and takes the last. A list's place in that
  * set depends on all the other lists, also on the shorter ones. Lists with the same hash stay in the history's order.
  *
- * Elle's source seems to convert the set to one of Clojure's first, but the results in tests/recorded/golden/ and
- * tests/recorded/corpus/ have bifurcan's order.
+ * Elle's source seems to convert the set to one of Clojure's first, but the results in tests/golden/ and
+ * tests/corpus/ have bifurcan's order.
  */
 #include <stdlib.h>
 

@@ -126,26 +126,12 @@ bin_source_is(const char *path)
 	return recipe_for(path) != NULL;
 }
 
-/* All nodes once lay in nodes/ itself, and commands and scenarios may still name them there. */
-static const char *
-find_in_topics(struct arena *arena, const char *path)
-{
-	const char *file = strrchr(path, '/');
-	const char *folder = arena_copy(arena, path, (size_t)(file - path));
-	char **found = listing_paths(arena, folder, arena_printf(arena, "/*%s", file));
-	const bool is_one = found[0] != NULL && found[1] == NULL;
-
-	return is_one && (matches("nodes", folder) || matches("*/nodes", folder)) ? found[0] : path;
-}
-
 const char *
 bin_source_expand(struct arena *arena, const char *word)
 {
 	struct c_list files = {0};
 	char **paths;
 
-	if (matches("*nodes/*.c", word) && access(word, F_OK) != 0)
-		return find_in_topics(arena, word);
 	if (!file_is_folder(word) || recipe_for(word) != NULL || why_not_built(word) != NULL ||
 	    *listing_paths(arena, word, "/Makefile") != NULL || *listing_paths(arena, word, "/CMakeLists.txt") != NULL)
 		return word;

@@ -43,7 +43,7 @@ void bin_source_advise(void);
 bool bin_source_is(const char *path);
 /*
  * Returns one word for all C files in a folder (c_program.h), beginning with the entry's file. Any other word stays
- * as it is, and so does a project of Go, Cargo, make or CMake. But the earlier path of a node becomes its present one.
+ * as it is, and so does a project of Go, Cargo, make or CMake.
  */
 const char *bin_source_expand(struct arena *, const char *word);
 /* Returns whether eddy can build `bin` with a race detector. For C that is only known after the plain build. */

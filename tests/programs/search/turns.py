@@ -1,1 +1,1 @@
-../../../docs/cooperation/turns.py
+../../../examples/cooperation/turns.py

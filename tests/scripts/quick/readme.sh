@@ -71,10 +71,6 @@ for page in $(find README.md docs examples harness nodes tests workloads -name '
 		check "$link, a link in $page" leads_somewhere "$page" "$link"
 	done
 done
-for folder in cooperation libraries queue servers specs; do
-	check "docs/$folder, the earlier path, has examples/$folder" diff -r -x __pycache__ docs/$folder/ examples/$folder
-done
-check 'docs/queue can be copied' sh -c "cp -R docs/queue '$scratch' && test -f '$scratch/queue/workload.py'"
 for target in $(grep -oh '`make [a-z-]*`' $pages | tr -d '`' | cut -d ' ' -f 2 | sort -u); do
 	check "make $target is there" grep -q "^[a-z -]*\b$target\b.*:" Makefile harness/make/*.mk
 done

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../../.." || exit 1
 . tests/scripts/lib.sh
 about="Maelstrom's store: "
 eddy=$(cd "$build/bin" && pwd)/eddy
-runs=$(pwd)/tests/recorded/maelstrom golden=$(pwd)/tests/recorded/golden
+runs=$(pwd)/tests/maelstrom golden=$(pwd)/tests/golden
 export XDG_CACHE_HOME="$scratch/cache"
 cd "$scratch" || exit 1
 
@@ -138,7 +138,7 @@ has_one_verdict() { # FOLDER
 		unwrapped "$eddy" compare "$1" | grep -E "[( ]$word for (both|eddy)|\($word (for|by) Maelstrom"
 }
 for folder in run "$runs"/*/ "$golden"/g-counter/*/; do
-	check "one verdict for ${folder#*recorded/}" has_one_verdict "$folder"
+	check "one verdict for ${folder#*tests/}" has_one_verdict "$folder"
 done
 { begins && for process in 0 1; do
 	entry 1100 jepsen.util "$process\t:invoke\t:generate\tnil" && entry 1100 jepsen.util "$process\t:ok\t:generate\t5"

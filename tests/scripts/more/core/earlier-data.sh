@@ -44,6 +44,11 @@ check 'a stored run is explained' says 0 'was acknowledged, but is missing at' "
 check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"
 check 'it is checked again' says 1 ':lost-count [1-9]' "$eddy" check "$run"
 check 'a played scenario' says 1 '<<missing-value value=1 node=n2>>' "$eddy" sim $stored/played
+
+# moved FLAGS: a scenario of format 2 with these flags must run.
+moved() { printf 'format 2\nrun %s --node-count 1 --turn-limit 600\nend 1\n' "$1" >"$scratch/moved" && "$eddy" sim "$scratch/moved"; }
+check 'a scenario with the earlier path of a node' says 2 '^Unknown' moved '-w g-set --node nodes/g-set-plain.c'
+! has python3 || check 'and of an example' says 0 ^Valid moved '-w docs/queue --bin ./docs/queue/one_owner.py'
 node -e DecompressionStream 2>/dev/null || skip_rest "the playground's links and saved code: no Node.js from 18 on"
 check 'its link' unpack_link
 check 'saved code is found' load_draft

@@ -25,7 +25,7 @@ status=$? run=$(readlink simulated/latest)
 exit 255
 END
 chmod +x "$scratch/bin/maelstrom"
-export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1 NODES="$PWD/nodes" DISGUISE="$PWD/tests/recorded/maelstrom/disguise.py"
+export PATH="$scratch/bin:$PATH" CFLAGS=-Werror NO_COLOR=1 NODES="$PWD/nodes" DISGUISE="$PWD/tests/maelstrom/disguise.py"
 
 # shellcheck disable=SC2046 # a list of flags
 check 'the program for charts builds' "${CC:-cc}" -I. -o "$scratch/bin/tutorial_chart" \

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 about='a program in C: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 needs_tracing
-cp nodes/echo.c nodes/crdts/g-set.c tests/recorded/data/linked/* "$scratch" && cp -R tests/recorded/maelstrom/echo-crash "$scratch" && cd "$scratch" || exit 1
+cp nodes/echo.c nodes/crdts/g-set.c tests/recorded/data/linked/* "$scratch" && cp -R tests/maelstrom/echo-crash "$scratch" && cd "$scratch" || exit 1
 export XDG_CACHE_HOME="$scratch/cache"
 
 # with_code CODE: node.c is echo.c with this code in line 12.

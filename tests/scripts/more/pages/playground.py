@@ -262,7 +262,7 @@ def test_names_in_a_link_stay_text(page: Page) -> None:
 
 def test_a_dropped_history_is_checked(page: Page) -> None:
     begin(page, "lose-a-broadcast")
-    golden = ROOT / "tests/recorded/golden/lin-kv"
+    golden = ROOT / "tests/golden/lin-kv"
     for text, words in (
         ((golden / "ok/history.edn").read_text(), "history.edn: VALID"),
         ((golden / "stale/history.edn").read_text(), "history.edn: INVALID"),

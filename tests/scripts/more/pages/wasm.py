@@ -22,7 +22,7 @@ SEEDS = range(1, 1 + int(os.environ.get("SEEDS") or 3))
 LOAD = "--concurrency 2n --rate 20 --time-limit 10 --latency 10 --latency-dist exponential --nemesis-interval 2"
 EXITS = "-- --mistake exit"  # for echo-crashes, whose usual mistake has no defined effect
 CRASH = re.compile(r"eddy: node .* of virtual time")
-STALE = Path("tests/recorded/golden/lin-kv/stale/history.edn")
+STALE = Path("tests/golden/lin-kv/stale/history.edn")
 
 # The first request is stopped as if it were late. The second must get a new worker.
 AFTER_TIMEOUT = """(async (head, request) => {
@@ -123,7 +123,7 @@ class Tests:
             self.compare_run(f"-w {workload} --node {node} {LOAD} --nemesis partition --seed {seed} {arguments}")
 
     def histories(self) -> None:
-        for path in sorted(Path("tests/recorded/golden").glob("*/*/history.edn")):
+        for path in sorted(Path("tests/golden").glob("*/*/history.edn")):
             self.compare_history("-".join(path.parts[2:]), path.read_bytes(), "--edn")
         packed = gzip.compress(STALE.read_bytes())
         self.compare_history("packed.gz", packed, "--json", "-w", "lin-kv")

@@ -75,8 +75,6 @@ check 'bad flags' is_refused --dir "$scratch/bad" --seeds 1..5 -- -w echo --node
 check 'a bad range' is_refused --dir "$scratch/bad" --seeds 5 -- -w echo --node echo
 check 'an empty range' is_refused --dir "$scratch/bad" --seeds 5..4 -- -w echo --node echo
 check 'no machine at all' sweep gone 2 --sshlogin 1/lost
-check 'all valid, by its old path' sh -c "tests/sweep.sh --dir '$scratch/valid' --seeds 1..20 --chunk 10 -- \
-	-w echo --node echo --time-limit 1 | grep -q '^seeds 1..20: 20 passed, 0 failed'"
 
 for seeds in ..5 1.. 1..2..3 -1..5 1..18446744073709551616 1..100000000000000000000 10000000000..9999999999; do
 	check "the seeds $seeds" is_refused --dir "$scratch/bad" --seeds $seeds -- -w echo --node echo

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 . tests/scripts/lib.sh
 about='after Maelstrom: '
 root=$(pwd) bin=$(cd "$build/bin" && pwd)
-eddy=$bin/eddy runs=$root/tests/recorded/maelstrom
+eddy=$bin/eddy runs=$root/tests/maelstrom
 export XDG_CACHE_HOME="$scratch/cache" NO_COLOR=1
 cd "$scratch" || exit 1
 has python3 || skip_rest 'all of it'
@@ -88,7 +88,7 @@ on_terminal() { unwrapped python3 "$root/tests/tools/terminal.py" 100 "$eddy" "$
 check 'check explains as why does' says 1 \
 	'INVALID <<missing-value value=1 node=n1>> .* lost .partition.* for Maelstrom, too' \
 	on_terminal check "$runs/broadcast-lost"
-check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/recorded/golden/g-counter/drop/history.edn"
+check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
 for command in check compare; do
 	check "$command sums up a pass" says 0 ': VALID .* operations succeeded.* Next: ' on_terminal $command "$runs/echo-values"
 done

@@ -5,7 +5,7 @@ Whatever a cause blames must be needed: this script takes its line out of the sc
 must part from the failing one where eddy says. tests/tools/gallery/rows.py checks the rows.
 
 It tries the runs of tests/programs/causes/mistakes, each broken node of the cases, each bug of the Raft in Python from its
-scenario, the examples of docs/reference/why.md, and the stores of Maelstrom in tests/recorded/golden/. PATTERN picks some by name.
+scenario, the examples of docs/reference/why.md, and the stores of Maelstrom in tests/golden/. PATTERN picks some by name.
 With `-` it checks the output of `eddy lab` on stdin instead, for `tests/programs/labs/prove.sh --causes`.
 """
 import glob
@@ -267,7 +267,7 @@ def all_trials():
     for patch in sorted(glob.glob(f"{ROOT}/tests/broken/raft/*.patch")):
         yield "Raft: " + os.path.basename(patch), raft_bug, patch
     yield "docs/reference/why.md", documented
-    for results in sorted(glob.glob(f"{ROOT}/tests/recorded/golden/*/*/results.edn")):
+    for results in sorted(glob.glob(f"{ROOT}/tests/golden/*/*/results.edn")):
         if re.search(r":valid\? false}\s*$", open(results).read()):
             yield os.path.relpath(results, ROOT), maelstrom_store, os.path.dirname(results)
 

@@ -51,7 +51,7 @@ check 'a real run has no causes' says 0 ' unknown [0-9]+ 100 % .* eddy knows cau
 check 'but its replies' has_line ' cas to lin-kv [^a-z]* k?B [0-9]+ cas_ok'
 check 'and says so' lacks ' timers '
 if has_python 8; then
-	"$root/tests/recorded/maelstrom/disguise.py" real/latest disguised "$@"
+	"$root/tests/maelstrom/disguise.py" real/latest disguised "$@"
 	check 'so does one of Maelstrom' says 0 '^Servers sent [0-9]+ messages.* unknown.* The slowest request' \
 		unwrapped "$eddy" why disguised
 fi
