@@ -84,7 +84,7 @@ install_libraries() {
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
 install_data() {
-	copy "$to/share/eddy" README.md examples workloads/README.md $(find nodes -name README.md) \
+	copy "$to/share/eddy" README.md CHANGELOG.md examples workloads/README.md $(find nodes -name README.md) \
 		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
 }
 
