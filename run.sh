@@ -50,23 +50,13 @@ processors=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
 run_make() { MAKEFLAGS='' $make -j "$processors" BUILD="$build" V= "$@"; }
 
 # A node that does not build is no reason not to run the others.
-make_eddy() { run_make "$@" || run_make "$eddy" 2>/dev/null; }
+make_eddy() { run_make || run_make "$eddy" 2>/dev/null; }
 
-# compile [TARGET]
 compile() {
 	deps build
 	[ -x "$build/bin/eddy" ] || say "building"
-	files=$(run_make -n "$@" 2>/dev/null | grep -c "echo 'CC ")
-	{ make_eddy "$@" && echo 'done'; } | harness/make/progress.sh "$files" || fail "the build failed"
-}
-
-# The first run tests the six workloads while the other nodes still compile: see harness/make/first.mk.
-run_while_building() {
-	eddy=$build/first/eddy
-	compile "$eddy"
-	export BUILD="$build" MAKEFLAGS=''
-	# After a signal eddy waits only for this one process. That must be make, which removes its half-written files.
-	run_cases --bin-dir "$build/bin" --build "exec nice -n 5 $make -k -s -j $processors V="
+	files=$(run_make -n 2>/dev/null | grep -c "echo 'CC ")
+	{ make_eddy && echo 'done'; } | harness/make/progress.sh "$files" || fail "the build failed"
 }
 
 node_binary() {
@@ -169,6 +159,5 @@ done
 # ---- the job ----------------------------------------------------------------
 
 [ $harness = test ] || [ -n "$list" ] || find_maelstrom
-[ -x "$eddy" ] || [ -n "$all$list$workload$node" ] || [ $harness != test ] || run_while_building
 compile
 if [ $# -gt 0 ]; then run_one "$@"; else run_cases; fi

@@ -1,4 +1,14 @@
-# The parts of eddy that need rules of their own.
+# eddy, and those of its parts that need rules of their own.
+
+$(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+	$(mkdir)
+	$(call say,LD,$@)$(link)
+
+# It has the harness and the workloads in it, and each node that builds, so that it can simulate the node.
+$(BUILD)/libharness.a: $(BUILD)/obj/harness/main.o $(harness_o) $(nodes_o) $(programs)
+	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $< $(harness_o) $$(ls $(nodes_o) 2>/dev/null)
+
+$(BUILD)/obj/harness/main.o $(harness_o): $(BUILD)/config.mk $(precompiled)
 
 # eddy copies this code into traced programs. So it must call no library, no sanitizer and no counter of coverage, must
 # have no tables, and must not touch the vector registers.

@@ -5,7 +5,7 @@ $(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(BUILD)/config.mk $(precompiled)
 
 # ---- what eddy knows of its build ----------------------------------------------
 
-nodes_in_order = $(foreach node,$(nodes),$(patsubst nodes/%.c,%,$(filter %/$(node).c,$(nodes_c))))
+nodes_in_order = $(nodes_c:nodes/%.c=%)
 # The programs and workloads that eddy knows. The file is only rewritten when the lists change.
 $(BUILD)/gen/registry.c: $(programs) FORCE
 	$(mkdir)
@@ -24,8 +24,8 @@ $(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy
 	@$< list --json >$@
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = -I$(1) $(public:%=-I$(1)/%) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
-	$(if $(portable),-I$(1)/$(compat) -ffp-contract=off) $(call on_target,$(pkg_cflags))
+node_cflags = $(patsubst %,-I$(1)/%,common $(algorithms)) -I$(1) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
+	$(if $(portable),-I$(1)/common/portable -ffp-contract=off) $(call on_target,$(pkg_cflags))
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o

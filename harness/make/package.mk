@@ -12,7 +12,6 @@ commands = $(filter-out echo,$(nodes))
 
 # What harness/package/install.sh needs to know of the build.
 installing = VERSION='$(version)' NODES='$(nodes)' COMMANDS='$(commands)' ALGORITHM_HEADERS='$(algorithms_h)' \
-	COMPAT_HEADERS='$(if $(portable),$(compat)/sys/tree.h)' \
 	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'

@@ -4,14 +4,14 @@
 # and workloads that eddy knows (harness/run/workload/registry.h). A node that did not build has no object, and is left out.
 # A node of a topic is named with its folder: consensus/lin-kv.
 # Further arguments are C files that count as nodes: a/b-1.c must define a_b_1_c_program.
-# EDITED has the names of the nodes that are not as they were shipped. REGISTRY names another file to write.
+# EDITED has the names of the nodes that are not as they were shipped.
 # shellcheck disable=SC2046,SC2086 # lists of names are words
 
 set -eu
 build=$1 nodes=$2 broken=$3 labs=$4 workloads=$5
 shift 5
 files=$*
-file=${REGISTRY:-$build/gen/registry.c}
+file=$build/gen/registry.c
 
 # each TEMPLATE NAME...: prints the template for each name. NAME stands for the name, and SYMBOL for its form in C.
 each() {

@@ -1,9 +1,9 @@
-# What makes the build quick: less optimisation where it gains nothing, and a precompiled header.
+# What makes the build quick: less optimisation where it gains nothing, a precompiled header, and a faster linker.
 
 # Without it the build takes a little less time.
 DEBUG_INFO ?= -g
 # CFLAGS that you give apply to every file as they are. Without them, or with SAVINGS=yes, the build saves what time it can.
-ifeq ($(origin CFLAGS),undefined)
+ifeq ($(origin CFLAGS),file)
 CFLAGS	 = -O2 $(DEBUG_INFO)
 SAVINGS	 = yes
 endif
@@ -18,14 +18,15 @@ savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
 savings	+= -pipe
 # gcc parses the usual system headers only once, if they come first. Other compilers just include them.
-usual_headers = -include usual_headers.h
 precompiled = $(BUILD)/gen/usual_headers.h.gch
+compile	 = $(CC) -std=c11 $(warnings) -include usual_headers.h $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) \
+	-MMD -MP -c -o $@ $<
 node_linker = $(fast_linker)
 endif
 
 sanitizers = $(filter -fsanitize=% --coverage,$(CFLAGS))
 
-$(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),$(compat)/compat.h)
+$(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),common/portable/compat.h)
 	$(mkdir)
 	@printf '#include <%s.h>\n' $(if $(portable),compat) assert inttypes jansson stdarg stdbool stddef stdio stdlib \
 	    string >$(basename $@)

@@ -1,27 +1,15 @@
-# What there is to build. All of it is found by wildcard.
-
-object	   = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
+# What there is to build, beyond the lists of the Makefile. All of it is found by wildcard.
 
 # ---- nodes and the runtime -----------------------------------------------------
 
-# A folder of nodes/ that has programs is a topic. Any other one with a header, there or in a topic, is an algorithm.
-# Programs include that header by its bare name, as they do those of common/.
-folders_of = $(sort $(patsubst %/,%,$(dir $(1))))
-topics	:= $(call folders_of,$(shell grep -s -l '^const struct program ' nodes/*/*.c))
-algorithms_h := $(filter-out $(wildcard $(topics:%=%/*.h)),$(wildcard nodes/*/*.h $(topics:%=%/*/*.h)))
-algorithms := $(call folders_of,$(algorithms_h))
-public	:= common $(algorithms)
-
-# A file of yours in nodes/ itself takes the place of a topic's program with the same name.
-own_c	  := $(wildcard nodes/*.c)
-nodes_c	  := $(own_c) $(filter-out $(addprefix %/,$(notdir $(own_c))),$(wildcard $(topics:%=%/*.c)))
-nodes	  := $(basename $(sort $(notdir $(nodes_c))))
-algorithms_c := $(filter-out $(wildcard $(topics:%=%/*.c)),$(wildcard nodes/*/*.c $(topics:%=%/*/*.c)))
+algorithms_h := $(filter %.h,$(inner_files))
+algorithms_c := $(filter %.c,$(inner_files))
+nodes_c	  := $(foreach node,$(nodes),$(call node_source,$(node)))
 broken	  := $(patsubst tests/broken/%.c,%,$(wildcard tests/broken/*.c))
 # The nodes that you have added or changed. eddy treats them like any source of yours.
 edited	  := $(filter %.c,$(shell cksum $(nodes_c) tests/broken/*.c | grep -v -x -F -f harness/make/shipped))
 
-common_o  := $(call object,$(filter-out common/runtime/%main.c,$(wildcard common/*/*.c)) $(algorithms_c))
+common_o  := $(call object,$(library_c))
 nodes_o	  := $(call object,$(nodes_c) $(wildcard tests/broken/*.c))
 programs  := $(nodes:%=$(BUILD)/bin/%) $(broken:%=$(BUILD)/broken/%)
 

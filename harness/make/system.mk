@@ -1,12 +1,5 @@
 # What differs between systems, and how the libraries are found.
 
-# The side of harness/os/. On Linux PORTABLE=yes builds the one for macOS and the BSDs, in a directory of its own.
-SYSTEM	:= $(shell uname -s)
-linux	:= $(filter Linux,$(SYSTEM))
-portable := $(if $(linux),$(filter yes,$(PORTABLE)),yes)
-compat	:= harness/os/portable/include
-
-BUILD	?= build$(and $(linux),$(portable),/portable)
 OBJCOPY	?= objcopy
 STRIP	?= strip
 # They differ in a cross build: the compiler that `eddy build` will call, and an eddy that runs on this machine.
@@ -14,7 +7,7 @@ NODE_CC	?= $(CC)
 HOST_EDDY ?= $(BUILD)/bin/eddy
 
 # Fused multiplications would round otherwise on ARM, and a seed would give another run.
-system_flags = $(if $(portable),-DOS_PORTABLE -I$(compat) -include compat.h -ffp-contract=off)
+override CPPFLAGS += -I$(BUILD)/gen $(if $(portable),-DOS_PORTABLE -ffp-contract=off)
 
 # Without it eddy shows no source lines of compiled programs. It may be installed at any time.
 libdw	  := $(if $(portable),,$(shell pkg-config --cflags --libs libdw 2>/dev/null))
@@ -28,7 +21,6 @@ ifneq ($(filter-out clean uninstall dist help,$(or $(MAKECMDGOALS),all)),)
 include $(BUILD)/config.mk
 endif
 
-libraries = jansson $(if $(linux),libbsd-overlay) zlib
 # New rules may come with sources that were moved: dependencies that were noted before could name what is gone.
 # Builds in subfolders lose theirs, too, so they must also begin anew.
 $(BUILD)/config.mk: $(building_makefiles) harness/make/deps.sh harness/make/config.sh

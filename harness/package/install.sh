@@ -7,7 +7,6 @@
 #	NODES		the names of all nodes
 #	COMMANDS	those that get a link in bin/
 #	ALGORITHM_HEADERS  the headers in the folders of the algorithms
-#	COMPAT_HEADERS	headers that stand in for those that the system lacks
 #	NODE_CFLAGS	the flags that compile a node; ${home} is the folder of the headers
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
@@ -79,7 +78,7 @@ install_libraries() {
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
 	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
-	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h') $COMPAT_HEADERS
+	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h')
 }
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.

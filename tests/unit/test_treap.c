@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-#include "harness/os/portable/include/sys/tree.h"
+#include "common/portable/sys/tree.h"
 
 #include <cmocka.h>
 

@@ -86,9 +86,10 @@ special_rules_come_first() {
 
 # make 3.81 ignores a -r that the Makefile sets. Its built-in rules would then link each NAME.d from a NAME.d.o.
 needs_no_flag_r() {
-	sed '/^MAKEFLAGS += -r$/d' Makefile >without-r &&
-		MAKEFLAGS='' BUILD=build make -f without-r -n -p help >output && has_line '^build/main/%.o:' output &&
-		! grep '^%: %.o' output
+	mkdir -p without-r && sed '/^MAKEFLAGS += -r$/d' harness/make/main.mk >without-r/main.mk &&
+		sed 's,^-include harness/make/,-include without-r/,' Makefile >without-r/Makefile &&
+		MAKEFLAGS='' BUILD=build make -f without-r/Makefile -n -p help >output && has_line '^build/main/%.o:' output &&
+		has_line '^test:' output && ! grep '^%: %.o' output
 }
 
 help_has_every_target() {
