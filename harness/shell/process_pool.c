@@ -176,19 +176,11 @@ find_alone(const struct pool *pool)
 	return NULL;
 }
 
-bool
-job_is_held(const struct job *job)
-{
-	return job->after != NULL && job->after->state != JOB_DONE;
-}
-
 static bool
 may_start(const struct pool *pool, const struct job *job)
 {
 	const struct job *alone = find_alone(pool);
 
-	if (job_is_held(job))
-		return false;
 	if (count_in(pool, JOB_RUNNING) == 0)
 		return alone == NULL || alone == job;
 	return alone == NULL && load(pool) + job->weight <= pool->capacity;

@@ -26,8 +26,6 @@ struct job {
 	int weight;            /* its share of the pool's capacity */
 	bool is_alone;         /* it waits until no job runs, and none starts until it has ended */
 	int64_t limit_ms;      /* it is terminated after this time */
-	/* It waits until this job of the same pool has ended; NULL: it waits for none. */
-	const struct job *after;
 	/* It is an eddy whose progress appears on the status line. After a signal pool_run_one() prints its output. */
 	bool is_watched;
 	void *arg;
@@ -62,9 +60,6 @@ int pool_run(struct pool *);
 void pool_run_one(struct job *);
 /* Exits in that way, after it has printed the output of a job. The job may be NULL. */
 _Noreturn void pool_exit(const struct job *, int signal);
-
-/* Returns whether a job still waits for its `after`. */
-bool job_is_held(const struct job *);
 
 /* Returns the time on the monotonic clock. */
 int64_t pool_now_ms(void);

@@ -287,7 +287,6 @@ case_table_tick(struct case_table *view)
 	struct winsize size = {0};
 	int64_t now = pool_now_ms();
 	size_t ended = 0, running = 0;
-	bool is_building = false;
 	int height;
 
 	if (!view->terminal || now - view->shown_ms < LIVE_MS)
@@ -302,12 +301,10 @@ case_table_tick(struct case_table *view)
 	for (size_t i = 0; i < view->count; i++) {
 		ended += row_ended(&view->rows[i]);
 		running += find_running(&view->rows[i]) != NULL;
-		is_building |= job_is_held(&view->rows[i].runs[0]->job);
 	}
 	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started_ms) / 1000);
 	if (ended + running < view->count)
-		printf("; %zu waiting %s", view->count - ended - running,
-		    is_building ? "for the rest of the build" : "until the machine has time");
+		printf("; %zu waiting until the machine has time", view->count - ended - running);
 	putchar('\n');
 	view->live++;
 	fflush(stdout);

@@ -12,7 +12,6 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "case_build.h"
 #include "case_store.h"
 #include "case_table.h"
 #include "cases_options.h"
@@ -30,7 +29,6 @@ struct batch {
 	struct case_table view;
 	struct pool pool;
 	struct pace pace;
-	struct job *build; /* NULL: all is built */
 };
 
 /* ---- selecting cases --------------------------------------------------------- */
@@ -308,7 +306,7 @@ make_runs(struct batch *b)
 	}
 	b->options.run.sweep_s = b->options.sweep_s * b->options.capacity / (double)cases;
 	b->view.rows = arena_zero(&b->arena, cases * sizeof(*b->view.rows));
-	b->pool.jobs = arena_zero(&b->arena, (cases * ROW_RUNS + 1) * sizeof(struct job *));
+	b->pool.jobs = arena_zero(&b->arena, cases * ROW_RUNS * sizeof(struct job *));
 	for (int challenge = 1; challenge <= last_challenge; challenge++)
 		add_rows(b, challenge);
 	b->view.first_group = b->view.count;
@@ -320,11 +318,6 @@ job_ended(void *arg, struct job *job)
 {
 	struct batch *b = arg;
 
-	if (job == b->build) {
-		case_table_wipe(&b->view);
-		case_build_ended(&b->pool, job, &b->options.run, &b->arena);
-		return false;
-	}
 	if (case_run_ended(job->arg))
 		return true;
 	case_table_update(&b->view);
@@ -361,8 +354,6 @@ run_cases(struct batch *b)
 		return EXIT_ARGUMENTS;
 	b->directory = case_store_create(&b->arena, b->options.store);
 	make_runs(b);
-	if (b->options.build != NULL)
-		b->build = case_build_add(&b->pool, b->options.build, b->directory, &b->arena);
 	b->view.compare = b->options.harness == HARNESS_COMPARE;
 	b->view.prefers_overview = b->options.brief && b->options.workload == NULL && b->options.node == NULL;
 	case_table_begin(&b->view);

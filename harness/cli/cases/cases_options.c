@@ -33,7 +33,6 @@ static const char usage[] =
     "  --workloads-dir DIR           the folder with the cases (default: workloads, or else eddy's own)\n"
     "  --bin-dir DIR                 the programs of the nodes (default: those that come with eddy)\n"
     "  --broken-dir DIR              those with planted bugs (default: broken/ beside that folder)\n"
-    "  --build COMMAND               meanwhile, let this command build the nodes that eddy lacks, and a new eddy\n"
     "  --store DIR                   keep the results of all runs there\n"
     "  --prune                       remove the runs that passed in earlier calls with --prune and this store\n"
     "  --junit FILE                  write the outcome as JUnit's XML, for CI\n"
@@ -146,7 +145,6 @@ static const struct command_flag flags[] = {
     {.name = "workloads-dir", .offset = AT(workloads_dir)},
     {.name = "bin-dir", .offset = AT(run.bin_dir)},
     {.name = "broken-dir", .offset = AT(run.broken_dir)},
-    {.name = "build", .offset = AT(build)},
     {.name = "store", .offset = AT(store)},
     {.name = "prune", .kind = FLAG_SWITCH, .offset = AT(prunes)},
     {.name = "junit", .offset = AT(junit)},

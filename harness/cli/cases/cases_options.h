@@ -12,7 +12,6 @@ struct cases_options {
 	const char *workload, *node; /* run only these cases; NULL: all */
 	const char *store;           /* the directory for results; NULL: keep them only after a failure */
 	const char *junit;           /* the file for a report in JUnit's XML; NULL: none */
-	const char *build;           /* the command of case_build.h; NULL: all is built */
 	bool list, no_broken, brief, prunes;
 	int capacity;     /* how much runs at a time, in the weights of case_run.h */
 	bool counts_runs; /* every run has the weight 1 */

@@ -216,15 +216,19 @@ has_overview() {
 		has_line '^ +planted bug +caught +broken:echo-wrong' && has_line '^1 other workload: 1 of 1 programs passed' &&
 		has_line '^To see a bug caught: .*eddy sim echo broken:echo-wrong' && lacks 'msgs/op'
 }
-# The case of g-set waits for a build, which in turn waits until the terminal has shown the line of echo.
+# The node of g-set runs until the terminal has shown the line of echo, and then dies, as its case expects.
 has_first_group_first() {
-	mkdir -p "$scratch/early/echo" "$scratch/early/g-set"
+	mkdir -p "$scratch/early/echo" "$scratch/early/g-set" "$scratch/early-bin" && cp "$build/bin/echo" "$scratch/early-bin"
 	echo "echo valid $short" >"$scratch/early/echo/cases"
-	echo "unbuilt crash $short" >"$scratch/early/g-set/cases"
+	echo 'waiter crash --node-count 1 --rate 1 --time-limit 3600' >"$scratch/early/g-set/cases"
+	cat >"$scratch/early-bin/waiter" <<-END && chmod +x "$scratch/early-bin/waiter"
+		#!/bin/sh
+		{ until grep -q 'echo  *1 program  *passed' '$scratch/early/screen'; do sleep 0.1; done; kill \$\$; } >/dev/null 2>&1 &
+		exec '$(cd "$build" && pwd)/bin/g-set'
+	END
 	TMPDIR=$scratch TERM=xterm timeout 300 python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)' \
-		"$build/bin/eddy" cases --workloads-dir "$scratch/early" --brief </dev/null >"$scratch/early/screen" \
-		--build "until grep -q 'echo  *1 program  *passed' '$scratch/early/screen'; do sleep 0.1; done" &&
-		has_line '1 waiting for the rest of the build' "$scratch/early/screen"
+		"$build/bin/eddy" cases --workloads-dir "$scratch/early" --bin-dir "$scratch/early-bin" --brief \
+		</dev/null >"$scratch/early/screen"
 }
 # A window of six rows has room for the overview's first three lines, and for no run under way.
 keeps_overview_in_window() {
@@ -242,23 +246,6 @@ if has python3; then
 	check 'the runs under way do not push it out of the window' keeps_overview_in_window
 	check 'the overview hides no failure' has_failures_in_overview
 fi
-
-# The build makes a node that eddy lacks, and an eddy that leaves a mark. It ends only after the case of echo has begun.
-later=$scratch/later
-mkdir "$later" && cp "$build/bin/echo" "$later"
-printf '#!/bin/sh\necho "$*" >>"%s/used"\nexec "%s/eddy" "$@"\n' "$later" "$(cd "$build/bin" && pwd)" >"$later/new"
-with_build() {
-	cases "$(printf '%s valid --node-count 1 --time-limit 1\n' unbuilt echo)" --harness test --bin-dir "$later" \
-		--store "$later/store" --build "$1"
-}
-waits_for_build() {
-	is 0 '^a warning$' with_build "cd '$later'; until [ -e store/cases/*/02-echo-echo/output ]; do sleep 0.1; done
-		echo a warning; cp echo unbuilt; cp new eddy; chmod +x eddy" &&
-		has_line '--bin .*/unbuilt ' "$later/used" && lacks '--bin .*/echo ' "$later/used"
-}
-check 'only the nodes that eddy lacks wait for the build' waits_for_build
-rm -f "$later/unbuilt"
-check 'a build that fails takes only their cases with it' is 1 '^1 passed, 1 failed' with_build 'exit 2'
 
 check 'a bad flag' is 1 'FAILED: exit status 254' cases 'echo valid --bogus 1'
 check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
