@@ -32,7 +32,7 @@ RUN go build bufio context encoding/json log math/rand os/signal && chmod -R a+r
 FROM tools AS build
 ARG CFLAGS=-O2
 COPY . /eddy
-RUN make -s -C /eddy install CFLAGS="$CFLAGS" SMALL=yes DESTDIR=/installed
+RUN make -s -C /eddy install CFLAGS="$CFLAGS" DESTDIR=/installed
 
 FROM tools
 COPY --from=build /installed/usr/local /usr/local

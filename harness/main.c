@@ -285,7 +285,7 @@ allow_descriptors(void)
 }
 
 /*
- * Returns the node that this program is called as, or NULL. eddy has all nodes in it, so a small installation has only
+ * Returns the node that this program is called as, or NULL. eddy has all nodes in it, so an installation has only
  * links to eddy in their place. A simulator that a user has built may have any name.
  */
 static const struct program *

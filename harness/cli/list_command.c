@@ -8,6 +8,7 @@
 #include "harness/check/models.h"
 #include "harness/exit.h"
 #include "harness/explain/words.h"
+#include "harness/options/bare_word.h"
 #include "harness/options/flags.h"
 #include "harness/os/home.h"
 #include "harness/run/workload/registry.h"
@@ -231,6 +232,7 @@ print_node(struct arena *arena, const char *node)
 		print_row("assumes", fact(one, "assumes"));
 		print_command("break it", fact(one, "command"));
 	}
+	print_command("program", bare_word_node(arena, node).bin);
 	print_command("test it", arena_printf(arena, "eddy sim %s --swarm --seeds 100", node));
 	print_command("watch it", arena_printf(arena, "eddy play %s", node));
 }

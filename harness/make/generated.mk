@@ -23,9 +23,10 @@ $(BUILD)/compile_commands.json: FORCE
 $(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy
 	@$< list --json >$@
 
-# What `eddy build` and pkg-config tell the compiler of a node outside this tree; $(1) is the folder of the headers.
-node_cflags = $(patsubst %,-I$(1)/%,common $(algorithms)) -I$(1) $(if $(linux),-isystem $(1)/common/glibc,-D_GNU_SOURCE) \
-	$(if $(portable),-I$(1)/common/portable -ffp-contract=off) $(call on_target,$(pkg_cflags))
+# What `eddy build` and pkg-config tell the compiler of a node outside this tree. eddy adds the folders under $home.
+foreign_cflags = $(if $(linux),,-D_GNU_SOURCE) $(if $(portable),-ffp-contract=off) $(call on_target,$(pkg_cflags))
+home_cflags    = $(patsubst %,-I"$$home"/%,common $(algorithms) $(if $(portable),common/portable)) -I"$$home" \
+	$(if $(linux),-isystem "$$home"/common/glibc)
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
 toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o
@@ -33,7 +34,7 @@ $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/g
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
-	@$< '$(NODE_CC)' '$(sanitizers)' '$(call node_cflags,"$$home")' \
+	@$< '$(NODE_CC)' '$(sanitizers)' '$(home_cflags) $(foreign_cflags)' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
 # ---- pages and scripts in eddy -------------------------------------------------

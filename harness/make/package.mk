@@ -7,23 +7,21 @@ PREFIX	?= /usr/local
 # The version of the finished build.
 version	 = $(shell cut -d '"' -f 2 $(BUILD)/gen/version.c)
 prefix	 = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
-# Nodes are commands, too. But `echo` would hide the system's.
-commands = $(filter-out echo,$(nodes))
 
 # What harness/package/install.sh needs to know of the build.
-installing = VERSION='$(version)' NODES='$(nodes)' COMMANDS='$(commands)' ALGORITHM_HEADERS='$(algorithms_h)' \
-	NODE_CFLAGS='$(call node_cflags,$${home})' NODE_LIBS='$(call on_target,$(pkg_libs))' \
+installing = VERSION='$(version)' NODES='$(nodes)' EDITED='$(edited)' ALGORITHM_HEADERS='$(algorithms_h)' \
+	SYSTEM_HEADERS='$(if $(linux),common/glibc/features.h) $(if $(portable),common/portable/sys)' \
+	NODE_CFLAGS='$(foreign_cflags)' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 
 ## installs under PREFIX (/usr/local), with DESTDIR before it
 install: all
-	$(call say,INSTALL,$(DESTDIR)$(prefix))$(installing) SMALL='$(SMALL)' \
-	    harness/package/install.sh $(BUILD) '$(DESTDIR)' '$(prefix)'
+	$(call say,INSTALL,$(DESTDIR)$(prefix))$(installing) harness/package/install.sh $(BUILD) '$(DESTDIR)' '$(prefix)'
 
 ## removes what install has put there
 uninstall:
-	$(call say,UNINSTALL,$(DESTDIR)$(prefix))harness/package/uninstall.sh '$(DESTDIR)$(prefix)' $(commands)
+	$(call say,UNINSTALL,$(DESTDIR)$(prefix))harness/package/uninstall.sh '$(DESTDIR)$(prefix)'
 
 # Students write these nodes themselves.
 solutions = broadcast-plain kafka-plain txn-rw-register-plain transactions/txn-list-append-plain

@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# `make archive`: archive.sh BUILD FOLDER PROCESSOR packs a small installation of a finished build into
+# `make archive`: archive.sh BUILD FOLDER PROCESSOR packs an installation of a finished build into
 # FOLDER/eddy-linux-PROCESSOR.tar.gz, and prints that path. It runs wherever it is unpacked, and needs no libraries.
 # The Makefile sets CC, and what install.sh needs.
 
@@ -19,7 +19,7 @@ above=$(mktemp -d)
 trap 'rm -rf "$above"' EXIT
 to=$above/$name
 
-SMALL=yes harness/package/install.sh "$build" "$to" ''
+harness/package/install.sh "$build" "$to" ''
 # A simulator needs all of the harness, but for two files that it replaces (harness/cluster/compile/node_source.c). As one
 # object, the library lists each name once, and not in every file that uses it.
 harness=$to/lib/libeddy.a

@@ -14,9 +14,8 @@ rm -rf "$build/deb"
 mkdir -p "$work/objects"
 cp -a "$build/config.mk" "$build/gen" "$build/obj" "$build/main" "$work/objects"
 find "$work" -name '*.d' -delete
-# Names such as `broadcast` are too common for /usr/bin, so nodes are no commands here.
 # shellcheck disable=SC2016 # for make
-${MAKE:-make} -s install BUILD="$work/objects" DESTDIR="$work/root" PREFIX=/usr commands= \
+${MAKE:-make} -s install BUILD="$work/objects" DESTDIR="$work/root" PREFIX=/usr \
 	program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)'
 rm -r "$work/objects"
 

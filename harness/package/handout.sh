@@ -26,7 +26,7 @@ rm -r "$handout/lib/eddy/broken" "$handout/share/eddy/docs/tutorial"
 left_out='broken:[^ "]*'
 for node in $SOLUTIONS; do
 	node=${node##*/}
-	rm "$handout/bin/$node" "$handout/lib/eddy/bin/$node"
+	rm "$handout/lib/eddy/bin/$node"
 	left_out="$left_out|$node"
 done
 for cases in workloads/*/cases; do
@@ -39,6 +39,9 @@ $AR qcs "$library" "$build/obj/harness/main.o" "$handout/table.o" "$@"
 rm "$handout/table.o"
 $STRIP -S "$library"
 $LINK -o "$handout/bin/eddy" "$build/gen/version.o" "$library" "$build/libcommon.a" $PROGRAM_LIBS
+for node in "$handout"/lib/eddy/bin/*; do # these were names of the other eddy
+	ln -f "$handout/bin/eddy" "$node"
+done
 
 cp LICENSE "$handout"
 cp workloads/lab-kit/handout.md "$handout/README.md"

@@ -5,16 +5,16 @@
 #
 #	VERSION		eddy's
 #	NODES		the names of all nodes
-#	COMMANDS	those that get a link in bin/
+#	EDITED		the sources of the nodes that are not as they were shipped
 #	ALGORITHM_HEADERS  the headers in the folders of the algorithms
-#	NODE_CFLAGS	the flags that compile a node; ${home} is the folder of the headers
+#	SYSTEM_HEADERS	the files and folders that stand in for headers of the system
+#	NODE_CFLAGS	the flags that compile a node, except for our folder of headers
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
 #	COMPILE, AR	the commands, with their flags
 #	OBJCOPY		the command that renames symbols; empty if the system has none
 #	STRIP		the command that takes symbols out of programs
 #	HOST_EDDY	an eddy that runs on this machine, which is asked for the flags in the manual
-#	SMALL		if "yes", the nodes are no programs of their own, but further names of eddy (harness/main.c)
 #
 # With an empty PREFIX the file for pkg-config goes by its own path, too.
 #
@@ -40,18 +40,18 @@ strip_files() {
 	[ -n "$SANITIZERS" ] || ! command -v "${STRIP%% *}" >/dev/null || $STRIP "$@"
 }
 
-# install_nodes FOLDER PROGRAM... The links are hard ones: harnesses follow a symbolic link, and its name is lost.
+# install_nodes FOLDER NAME... eddy has all nodes in it, so a node is only a further name of eddy (harness/main.c). The
+# links are hard ones: harnesses follow a symbolic link, and its name is lost. An edited node is a program of its own,
+# since only that leads back to its source.
 install_nodes() {
-	folder=$to/lib/eddy/$1
+	folder=$1
 	shift
-	if [ "${SMALL:-}" = yes ]; then
-		for program; do
-			ln "$to/bin/eddy" "$folder/${program##*/}"
-		done
-	else
-		install "$@" "$folder"
-		strip_files "$folder"/*
-	fi
+	for name; do
+		case "$EDITED " in
+		*"/$name.c "*) install "$build/$folder/$name" "$to/lib/eddy/$folder" ;;
+		*) ln "$to/bin/eddy" "$to/lib/eddy/$folder/$name" ;;
+		esac
+	done
 }
 
 install_programs() {
@@ -63,11 +63,8 @@ install_programs() {
 		strip_files "$to/lib/eddy/eddy-symbols"
 	fi
 	install harness/search/eddy-sweep.sh "$to/bin/eddy-sweep"
-	install_nodes bin $(for name in $NODES; do echo "$build/bin/$name"; done)
-	install_nodes broken $(for source in tests/broken/*.c; do echo "$build/broken/$(basename "$source" .c)"; done)
-	for name in $COMMANDS; do
-		ln -sf "../lib/eddy/bin/$name" "$to/bin"
-	done
+	install_nodes bin $NODES
+	install_nodes broken $(for source in tests/broken/*.c; do basename "$source" .c; done)
 }
 
 # eddy's own builds take libeddy-common.a, since the harness calls the runtime's private functions.
@@ -77,8 +74,15 @@ install_libraries() {
 	strip_files -S "$to/lib/libeddy-common.a" "$to/lib/libeddy.a"
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
-	[ "${SMALL:-}" != yes ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
+	strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
+}
+
+# eddy itself compiles with the folders of a checkout. For pkg-config, one folder has a link to each public header.
+install_headers() {
 	copy "$to/include/eddy" $(find common nodes -name '*.h' ! -name '*_internal.h')
+	for header in common/*.h $ALGORITHM_HEADERS $SYSTEM_HEADERS; do
+		[ ! -e "$to/include/eddy/$header" ] || ln -sf "$header" "$to/include/eddy"
+	done
 }
 
 # The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
@@ -103,11 +107,8 @@ install_manual() {
 	cat harness/package/eddy.bash >>"$to/$bash_completion"
 }
 
-# Prints NODE_CFLAGS with each of our folders as a system folder, which compilers search after the user's. They then
-# ignore its -I. That flag stays for tools that read no other, and because pkgconf does not quote two -isystem in a row.
-system_cflags() { printf '%s\n' "$NODE_CFLAGS" | sed -E 's,-(I|isystem )([$][{]home[^ ]*),-isystem\2 -I\2,g'; }
-
-# pkg-config needs an absolute prefix, with a backslash before each space.
+# pkg-config needs an absolute prefix, with a backslash before each space. Our headers are in a system folder, which
+# compilers search after the user's. They then ignore its -I. That flag stays for tools that read no other.
 install_pkg_config() {
 	case $prefix in
 	'') absolute="\${pcfiledir}/../.." ;;
@@ -121,7 +122,7 @@ install_pkg_config() {
 		Name: eddy-node
 		Version: $VERSION
 		Description: runtime for nodes that speak the protocol of Maelstrom
-		Cflags: $(system_cflags) -DNODE_LIBRARY_MAIN
+		Cflags: -isystem\${home} -I\${home} $NODE_CFLAGS -DNODE_LIBRARY_MAIN
 		Libs: $SANITIZERS -rdynamic -L\${prefix}/lib -leddy-node $NODE_LIBS
 	END
 }
@@ -131,6 +132,7 @@ for folder in $own_folders; do
 done
 install_programs
 install_libraries
+install_headers
 install_data
 install_manual
 install_pkg_config

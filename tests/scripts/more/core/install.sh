@@ -44,9 +44,15 @@ headers_compile() {
 	${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only -x c $(find "$prefix/include/eddy/common" "$prefix/include/eddy/nodes" -name '*.h')
 }
 
+bare_names_compile() {
+	sed -n 's/^\.It Pa \(.*\.h\)$/#include "\1"/p' "$tree/docs/man/eddy-node.3" >names.c && has_line '"raft.h"' names.c &&
+		${CC:-cc} $(pkg-config --cflags eddy-node) -fsyntax-only names.c
+}
+
 check 'eddy build' builds
 check 'cc with pkg-config' builds_by_hand
 check 'each header compiles alone' headers_compile
+check 'each public one has its bare name' bare_names_compile
 check 'a sweep of a C file' says 0 '100 runs.*all valid' eddy sim -w g-set --node ./my-node.c --seeds 1..100 --junit good.xml
 check 'a swarm' says 0 'all valid' eddy sim -w g-set --node ./my-node.c --swarm --seeds 1..5
 check 'it runs as the same node in eddy does' same_run eddy ./my-node.c
@@ -115,8 +121,11 @@ if command -v parallel >/dev/null; then
 	check 'eddy-sweep finds eddy, and files in this folder' says 0 '4 passed, 0 failed' \
 		eddy-sweep --seeds 1..4 --chunk 2 -- -w g-set --bin ./my-node --cooperative --time-limit 1
 fi
-check 'nodes are commands' answers_init lin-kv
-check "the system's echo is not hidden" test ! -e "$prefix/bin/echo"
+check "only eddy's commands are in bin" test "$(cd "$prefix/bin" && echo *)" = 'eddy eddy-sweep'
+check 'eddy list has the path of a node' answers_init "$(eddy list lin-kv | sed -n 's/^  program  *//p')"
+check 'pkg-config adds one folder of ours' \
+	test "$(pkg-config --cflags eddy-node | grep -o "${prefix}[^ ]*" | sort -u)" = "$prefix/include/eddy"
+check 'it takes at most 40 MB' test "$(du -s -k "$prefix" | cut -f 1)" -le 39000
 check 'an installation may be moved' moved
 check 'make uninstall leaves no file' uninstalls
 finish

@@ -11,7 +11,7 @@ tree=$PWD built=$(cd "$build" && pwd) prefix="$scratch/a prefix"
 eddy=$prefix/bin/eddy
 
 # Other tests use the build meanwhile, so it is taken as it is.
-check 'make install' "${MAKE:-make}" -s -o all BUILD="$build" PREFIX="$prefix" SMALL=yes install
+check 'make install' "${MAKE:-make}" -s -o all BUILD="$build" PREFIX="$prefix" install
 unset MAKEFLAGS MAKELEVEL
 export PKG_CONFIG_PATH="$prefix/lib/pkgconfig" XDG_CACHE_HOME="$scratch/cache"
 mkdir -p "$scratch/work/include" && cd "$scratch/work" || exit 1

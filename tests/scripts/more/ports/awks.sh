@@ -29,7 +29,7 @@ lists_uses() {
 }
 
 # Other tests use the build meanwhile, so it is taken as it is.
-installs() { ${MAKE:-make} -s -o all BUILD="$build" install PREFIX="$work/prefix" SMALL=yes STRIP=:; }
+installs() { ${MAKE:-make} -s -o all BUILD="$build" install PREFIX="$work/prefix" STRIP=:; }
 
 # Stand-ins take the place of the programs that need time: only the script itself runs.
 names_the_maintainer() {
