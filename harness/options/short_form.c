@@ -154,8 +154,8 @@ take_program_as(struct parsing *p, struct bare_program program)
 	struct shell_words script = {.arena = &o->arena};
 
 	p->short_node = program.node;
-	if (!linked && c_program_is_source(word) && c_program_mentions(word, "struct node_about") &&
-	    !is_given(p, "consistency-models"))
+	if (!linked && program.node != NULL && c_program_is_source(program.node) &&
+	    c_program_mentions(program.node, "struct node_about") && !is_given(p, "consistency-models"))
 		warnx("warning: %s runs as a process, so eddy cannot read its record. If that has a .model, give it "
 		      "with -c",
 		    word);
@@ -254,8 +254,8 @@ take_lone_program(struct parsing *p)
 		return false;
 	if (p->options->source != NULL)
 		return true;
-	if (p->short_node != NULL && promise_of_node(word) != NULL)
-		return take_workload_of(p, word);
+	if (p->short_node != NULL && promise_of_node(p->short_node) != NULL)
+		return take_workload_of(p, p->short_node);
 	if (promise_of_node(word) != NULL)
 		return flag_bad(p,
 		    "%s is both in this folder and one of eddy's nodes. For yours: `%s %s ./%s`; for "

@@ -44,6 +44,8 @@ draws_its_faults() {
 # ---- in the user's own folder -----------------------------------------------
 
 check 'a C file has its record' draws_its_faults ./parrot.c '1 2 3'
+mkdir folder && cp parrot.c folder/main.c
+check 'so has a folder with that file' says 0 '^Valid' "$eddy" sim folder
 mkdir random && sed 's/json_t \*value;/& srand(1);/' parrot.c >random/parrot.c
 check 'also if its nodes need processes' draws_its_faults random/parrot.c "$(seq 8)"
 mkdir typo && sed 's/loss,pause/loss,paws/' parrot.c >typo/parrot.c
