@@ -7,11 +7,13 @@ PREFIX	?= /usr/local
 # The version of the finished build.
 version	 = $(shell cut -d '"' -f 2 $(BUILD)/gen/version.c)
 prefix	 = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
+with_hash = -Wl,--hash-style=both
 
 # What harness/package/install.sh needs to know of the build.
 installing = VERSION='$(version)' NODES='$(nodes)' EDITED='$(edited)' ALGORITHM_HEADERS='$(algorithms_h)' \
 	SYSTEM_HEADERS='$(if $(linux),common/glibc/features.h) $(if $(portable),common/portable/sys)' \
 	NODE_CFLAGS='$(foreign_cflags)' NODE_LIBS='$(call on_target,$(pkg_libs))' \
+	EXPORTING='-rdynamic $(if $(linux),$(with_hash))' \
 	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 

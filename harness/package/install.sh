@@ -9,6 +9,7 @@
 #	ALGORITHM_HEADERS  the headers in the folders of the algorithms
 #	SYSTEM_HEADERS	the files and folders that stand in for headers of the system
 #	NODE_CFLAGS	the flags that compile a node, except for our folder of headers
+#	EXPORTING	the flags with which the library's main() can find a node's program
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
 #	COMPILE, AR	the commands, with their flags
@@ -123,7 +124,7 @@ install_pkg_config() {
 		Version: $VERSION
 		Description: runtime for nodes that speak the protocol of Maelstrom
 		Cflags: -isystem\${home} -I\${home} $NODE_CFLAGS -DNODE_LIBRARY_MAIN
-		Libs: $SANITIZERS -rdynamic -L\${prefix}/lib -leddy-node $NODE_LIBS
+		Libs: $SANITIZERS $EXPORTING -L\${prefix}/lib -leddy-node $NODE_LIBS
 	END
 }
 

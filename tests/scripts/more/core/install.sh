@@ -68,7 +68,14 @@ check 'and passes once the file is mended' says 0 Valid eddy sim --replay scenar
 # ---- mistakes ---------------------------------------------------------------
 
 cp echo.c other.c && cp echo.c 2pc.c && echo 'int unfinished = ;' >unfinished.c && cp good.xml stale.xml
-misnamed_by_hand() { with_pkg_config other.c && says 1 'named after the file' ./a.out; }
+# with_programs NAME...: builds other.c with these names for its program.
+with_programs() {
+	mkdir -p by-hand && { sed '/^const struct program /d' echo.c && for name; do
+		sed -n "/^const struct program /s/echo_program/$name/p" echo.c
+	done; } >by-hand/other.c && with_pkg_config by-hand/other.c
+}
+runs_with() { with_programs "$@" && answers_init ./a.out; }
+refuses() { wanted=$1 && shift && with_programs "$@" && says 1 "$wanted" ./a.out </dev/null; }
 shares() {
 	mkdir globals && { cat echo.c && echo 'int total = 1; int f(void) { static int calls; return calls++; }'; } >globals/echo.c &&
 		says 255 node_state eddy build --sim globals/echo.c && has_line 'variables:.* total' && has_line 'variables:.*calls'
@@ -78,7 +85,10 @@ copied_alone() { mkdir -p alone/bin && cp "$prefix/bin/eddy" alone/bin && alone/
 check 'no such file' says 254 'none.c: No such file' eddy sim --node none.c
 check 'an error in C' says 255 'unfinished.c:1:.*error' eddy sim --node unfinished.c --junit stale.xml
 check 'a program of another name' eddy build other.c
-check 'pkg-config needs the name of the file' misnamed_by_hand
+check 'also with pkg-config' runs_with echo_program
+check 'of several, it takes the one of the file' runs_with echo_program other_program
+check 'or else names them' refuses 'both [ab]_program and [ab]_program' a_program b_program
+check 'it needs the suffix' refuses 'no program' echo
 check 'a name that C does not allow' eddy build 2pc.c
 check 'a source is not overwritten' says 254 'no C file' eddy build -o other.c echo.c
 check 'nodes may not share variables' shares
