@@ -2,8 +2,9 @@
  * The main() of a checked build, and all that must not be in the library, since any program might take it from there:
  * the sanitizers' hooks, and functions that replace those of libc. eddy compiles it with these macros:
  *
- *	CHECKED_FILES		a variable with the real paths of the program's files, each between two newlines
- *	CHECKED_PROGRAM		the name of the struct program; without it, the build has only the sanitizers
+ *	CHECKED_FILES		a variable with the real paths of the program's files, each between two newlines;
+ *				NULL stands for all files outside the system's folders and eddy's
+ *	CHECKED_PROGRAM		a pointer to the struct program; without it, the build has only the sanitizers
  *	CHECKED_SEES_ALL	whether the program keeps its pointers only in variables and on the heap
  *	CHECKED_UNSEEDED	whether it calls rand(), but nothing that seeds it
  */
@@ -129,8 +130,6 @@ begin(void)
 }
 
 #ifdef CHECKED_PROGRAM
-extern const struct program CHECKED_PROGRAM;
-
 #define QUOTE_PREFIX(prefix)  #prefix
 #define SYMBOL_PREFIX(prefix) QUOTE_PREFIX(prefix)
 
@@ -159,7 +158,7 @@ rand(void)
 int
 main(int argc, char *argv[])
 {
-	return checked_main(&CHECKED_PROGRAM, argc, argv);
+	return checked_main(CHECKED_PROGRAM, argc, argv);
 }
 #endif
 

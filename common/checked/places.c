@@ -99,6 +99,9 @@ checked_is_users_file(const char *path)
 
 	if (realpath(path, real) == NULL)
 		return false;
+	if (checked_process.files == NULL)
+		return strncmp(real, "/usr/include/", strlen("/usr/include/")) != 0 &&
+		       strstr(real, "/include/eddy/") == NULL;
 	snprintf(line, sizeof(line), "\n%s\n", real);
 	return strstr(checked_process.files, line) != NULL;
 }

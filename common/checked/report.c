@@ -126,7 +126,8 @@ static void
 print_once(const char *prefix, uint64_t key, const char *site, const char *text, va_list arguments)
 {
 	static struct keys printed;
-	const char *end = strchr(checked_process.files + 1, '\n'), *name = end;
+	const char *files = checked_process.files != NULL ? checked_process.files : "\n/the program\n";
+	const char *end = strchr(files + 1, '\n'), *name = end;
 	struct buffer line = {0};
 
 	if (!add_key(&printed, key))

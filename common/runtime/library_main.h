@@ -6,6 +6,8 @@
 #ifndef LIBRARY_MAIN_H
 #define LIBRARY_MAIN_H
 
+struct program;
+
 /* Takes the program that is named after this file, if there is one. */
 void library_main_offer(const char *path);
 /* Returns that program, or else, with glibc, the only one whose name ends with _program. Exits if there is none. */
@@ -18,5 +20,9 @@ library_main_tell(void)
 {
 	library_main_offer(__BASE_FILE__);
 }
+
+#ifdef CHECKED_CALLER /* one of the flags of eddy-node-checked */
+#include "common/checked/checked.h"
+#endif
 
 #endif

@@ -13,7 +13,7 @@ with_hash = -Wl,--hash-style=both
 installing = VERSION='$(version)' NODES='$(nodes)' EDITED='$(edited)' ALGORITHM_HEADERS='$(algorithms_h)' \
 	SYSTEM_HEADERS='$(if $(linux),common/glibc/features.h) $(if $(portable),common/portable/sys)' \
 	NODE_CFLAGS='$(foreign_cflags)' NODE_LIBS='$(call on_target,$(pkg_libs))' \
-	EXPORTING='-rdynamic $(if $(linux),$(with_hash))' \
+	EXPORTING='-rdynamic $(if $(linux),$(with_hash))' CHECKED_LDFLAGS='$(if $(linux),-no-pie -uchecked_kind)' \
 	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(linux),$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 

@@ -10,6 +10,7 @@
 #	SYSTEM_HEADERS	the files and folders that stand in for headers of the system
 #	NODE_CFLAGS	the flags that compile a node, except for our folder of headers
 #	EXPORTING	the flags with which the library's main() can find a node's program
+#	CHECKED_LDFLAGS	further flags that link a checked node
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
 #	COMPILE, AR	the commands, with their flags
@@ -128,6 +129,24 @@ install_pkg_config() {
 	END
 }
 
+# The flags are those of harness/cluster/compile/checked_build.c. With -u, a program that has its own main() does not
+# link, where it would otherwise run without the checks' beginning.
+install_checked() {
+	sanitizers=-fsanitize=address,bounds,integer-divide-by-zero,shift,signed-integer-overflow,float-cast-overflow,builtin
+	$COMPILE -c -o "$to/lib/eddy/checked.o" common/runtime/library_checked_main.c || return
+	rm -f "$to/lib/libeddy-checked.a"
+	$AR qcs "$to/lib/libeddy-checked.a" "$to/lib/eddy/checked.o"
+	rm "$to/lib/eddy/checked.o"
+	cat >"$to/$checked_pkg_config_file" <<-END
+		Name: eddy-node-checked
+		Version: $VERSION
+		Description: the same runtime, which stops at a memory error or a misuse
+		Requires: eddy-node
+		Cflags: -g -fno-omit-frame-pointer $sanitizers -DCHECKED_CALLER
+		Libs: $sanitizers $CHECKED_LDFLAGS -leddy-checked
+	END
+}
+
 for folder in $own_folders; do
 	rm -rf "$to/${folder:?}"
 done
@@ -137,3 +156,4 @@ install_headers
 install_data
 install_manual
 install_pkg_config
+install_checked || echo 'install.sh: there is no eddy-node-checked, since the compiler lacks the sanitizers' >&2

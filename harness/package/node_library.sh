@@ -16,10 +16,11 @@ from=$1 to=$2
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 
-# Prints each word of the headers that nodes may include. node_main() is for a program with its own main().
+# Prints each word of the headers that nodes or their checked build may include.
+# node_main() is for a program with its own main().
 public_names() {
 	printf '#include "%s"\n' common/*.h common/json/*.h common/replication/*.h common/toolkit/*.h \
-		$ALGORITHM_HEADERS |
+		common/checked/checked.h common/checked/checked_main.h $ALGORITHM_HEADERS |
 		grep -v '_internal\.h' | $COMPILE -DNODE_LIBRARY_MAIN -w -E -P -dD -x c - >"$work/headers"
 	tr -c -s 'A-Za-z0-9_' '\n' <"$work/headers"
 	echo node_main

@@ -7,8 +7,8 @@ set -eu
 . harness/package/layout.sh
 from=$1
 
-files="bin/eddy bin/eddy-sweep lib/libeddy.a lib/libeddy-common.a lib/libeddy-node.a
-	$pkg_config_file $bash_completion $zsh_completion"
+files="bin/eddy bin/eddy-sweep lib/libeddy.a lib/libeddy-common.a lib/libeddy-node.a lib/libeddy-checked.a
+	$pkg_config_file $checked_pkg_config_file $bash_completion $zsh_completion"
 for page in docs/man/*; do
 	files="$files $(page_path "$page")"
 done

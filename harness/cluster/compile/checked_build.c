@@ -87,8 +87,9 @@ link_program(const struct c_object *o, const struct attempt *attempt, const char
 	buffer_printf(&linking.glue, "#define CHECKED_FILES checked_files\n#define CHECKED_SEES_ALL %d\n",
 	    c_object_calls(o, hiding_pointers) == NULL && has_hooks == o->program->uses_runtime);
 	if (has_hooks)
-		buffer_printf(&linking.glue, "#define CHECKED_PROGRAM %s\n#define CHECKED_UNSEEDED %d\n", o->entry,
-		    c_list_has(&o->imports, "rand") && c_object_calls(o, seeding) == NULL);
+		buffer_printf(&linking.glue,
+		    "extern const struct program %s;\n#define CHECKED_PROGRAM (&%s)\n#define CHECKED_UNSEEDED %d\n",
+		    o->entry, o->entry, c_list_has(&o->imports, "rand") && c_object_calls(o, seeding) == NULL);
 	else
 		c_linking_add_main(&linking, o);
 	buffer_append_string(&linking.glue, "#include \"common/checked/checked_main.h\"\n");

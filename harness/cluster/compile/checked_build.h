@@ -12,7 +12,7 @@ int checked_build(struct c_object *, const char *output);
 
 enum checked_kind {
 	CHECKED_KIND_UNKNOWN,    /* no checked build, or a script that starts one, or one of an earlier release */
-	CHECKED_KIND_RUNTIME,    /* it has hooks in eddy's runtime */
+	CHECKED_KIND_RUNTIME,    /* it has hooks in eddy's runtime; library_checked_main.c has this number */
 	CHECKED_KIND_SANITIZERS, /* it has only the sanitizers */
 };
 

@@ -25,6 +25,8 @@ cat >Makefile <<'END'
 made-by-$(CC): own-names.c own-header.c
 	$(CC) -std=c11 -Wall -Werror $(shell pkg-config --cflags eddy-node) -Iinclude -o $@ $^ \
 	    $(shell pkg-config --libs eddy-node)
+checked: main.c
+	$(CC) -Wall -Werror $(shell pkg-config --cflags eddy-node-checked) -o $@ $^ $(shell pkg-config --libs eddy-node-checked)
 END
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.16)
@@ -48,12 +50,23 @@ defines_gnu_source() {
 	done
 }
 
+# is_checked COMPILER 'SED SCRIPT' STATUS REGEX: edits our echo node, and simulates the checked build of the result.
+is_checked() {
+	sed "$2" "$tree/nodes/echo.c" >main.c && "${MAKE:-make}" -B CC="$1" checked &&
+		says "$3" "$4" "$eddy" sim echo ./checked --checked --cooperative --time-limit 2 --turn-limit 600 --minimise-budget 0 &&
+		lacks 'no effect'
+}
+
 for compiler in gcc clang; do
 	has $compiler || continue
 	check "a Makefile with $compiler" by_make $compiler
 	! has cmake || check "CMake with $compiler" by_cmake $compiler
 	check "a program may define _GNU_SOURCE with $compiler" defines_gnu_source $compiler
 done
+check 'the checked build passes a correct node' is_checked "${CC:-cc}" '' 0 '^Valid'
+check 'it finds a borrowed value' is_checked "${CC:-cc}" 's/s:O/s:o/' 255 'main\.c:[0-9]+: json_pack.. took over'
+check 'and the line of a bad index' is_checked "${CC:-cc}" \
+	'12s/.*/char *volatile bytes = malloc(2); bytes[2] = 1;/' 255 'main\.c:12: it was allocated here'
 
 if [ -x "$built/eddy-symbols" ] && ! lacks_tracer; then
 	cp "$tree/tests/programs/source/third.c" .
