@@ -127,6 +127,12 @@ owns_file(const struct image *image, const struct source_language *language, con
 	       (language->owns_file == NULL || language->owns_file(image, path));
 }
 
+bool
+image_owns_file(const struct image *image, const char *path)
+{
+	return image->language != NULL && owns_file(image, image->language, path);
+}
+
 static void
 add_address(struct image *image, uint64_t address)
 {

@@ -51,6 +51,8 @@ bool image_next(char **answer, const char *fields[IMAGE_FIELDS]);
 uint64_t image_number(struct image *, const char *question);
 /* Returns the path of the source of a function, or "". */
 const char *image_source_of(struct image *, const char *function);
+/* Returns whether a source of the program is the user's. */
+bool image_owns_file(const struct image *, const char *path);
 /* Returns the user's line at an address, or NULL. */
 struct code_line *image_line(struct image *, uint64_t address);
 /* Adds the user's frames at an address: several, if functions were inlined. */

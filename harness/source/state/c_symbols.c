@@ -304,14 +304,28 @@ find_named_type(struct image *image, const struct code_file *file, const struct 
 }
 
 static bool
-sets_state_size(struct image *image, const struct image_unit *unit)
+sets_state_size(const struct code_file *file)
 {
-	const struct code_file *file = execution_file(image->execution, unit->path);
-
 	for (int i = 1; i <= file->count; i++)
 		if (strstr(file->lines[i], ".state_size") != NULL)
 			return true;
 	return false;
+}
+
+/* Returns the unit's source if it sets .state_size, or else an included file with code that does; or NULL. */
+static const struct code_file *
+file_with_state_size(struct image *image, const struct image_unit *unit)
+{
+	const struct code_file *file = execution_file(image->execution, unit->path);
+	const char *fields[IMAGE_FIELDS];
+
+	if (sets_state_size(file))
+		return file;
+	for (char *answer = image_ask(image, "lines %" PRIu64, unit->number); image_next(&answer, fields);)
+		if (strcmp(fields[0], "0") == 0 && image_owns_file(image, fields[1]) &&
+		    sets_state_size(file = execution_file(image->execution, fields[1])))
+			return file;
+	return NULL;
 }
 
 /* Returns the index of the program's unit, or the count of units. A checked build runs a copy of the struct program. */
@@ -322,7 +336,7 @@ find_program(struct image *image, uint64_t program)
 		if (defines(image, &image->units[i], program))
 			return i;
 	for (size_t i = 0; i < image->unit_count && image->execution->linked == NULL; i++)
-		if (sets_state_size(image, &image->units[i]))
+		if (file_with_state_size(image, &image->units[i]) != NULL)
 			return i;
 	return image->unit_count;
 }
@@ -334,15 +348,17 @@ c_symbols_state(struct image *image, uint64_t program, uint64_t size)
 	struct c_type *bytes = arena_alloc(&image->execution->arena, sizeof(*bytes));
 	const struct c_variable unknown = {.name = "node_state()", .type = bytes};
 	const size_t own = find_program(image, program);
+	const struct code_file *file = NULL;
 	struct c_variable state;
 
 	*bytes = (struct c_type){.kind = C_UNKNOWN, .name = "", .size = size};
 	if (own == image->unit_count)
 		return unknown;
 	state = find_pointer(image, &image->units[own], size, false);
+	if (state.type == NULL && (file = file_with_state_size(image, &image->units[own])) == NULL)
+		file = execution_file(image->execution, image->units[own].path);
 	for (size_t i = 0; i < image->unit_count && state.type == NULL; i++)
-		state = find_named_type(image, execution_file(image->execution, image->units[own].path),
-		    &image->units[(own + i) % image->unit_count], size);
+		state = find_named_type(image, file, &image->units[(own + i) % image->unit_count], size);
 	if (state.type == NULL)
 		state = find_pointer(image, &image->units[own], size, true);
 	return state.type != NULL ? state : unknown;

@@ -76,6 +76,9 @@ under() { grep -A "$1" -E -e "$2" "$said" >under && has_line "^ {16,}$3" under; 
 about='state: '
 check 'a state that is no struct' echoes 1 --node third.c
 check 'has the name of its pointer' under 1 '^> ' 'n0: count = 3, was 2 +handle_echo, third.c:[0-9]+$'
+cp third.c third.h && echo '#include "third.h"' >included.c
+check 'a program in a header' echoes 1 --node included.c
+check 'has its state, too' under 1 '^> ' 'n0: count = 3, was 2 +handle_echo, third.h:[0-9]+$'
 check 'a program with its own main()' echoes 1 --bin count.c
 check 'shows its globals' under 2 '^> ' 'n0: texts\[2\] = "Please echo [0-9]+"'
 check 'and its static variables' under 2 '^> ' '.*count = 3, was 2'
