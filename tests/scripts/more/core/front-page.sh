@@ -15,12 +15,22 @@ picture=docs/failed-run.svg
 cut_out c README.md echo_program >"$scratch/echo.c"
 check 'it has all of echo.c' cmp "$scratch/echo.c" nodes/echo.c
 
+# A file that includes the header of another folder's algorithm only hands its work over.
+has_its_algorithm() {
+	for header in nodes/*/*/*.h; do
+		[ "${header%/*}" = "${1%/*}" ] || lacks "^#include \"${header##*/}\"" "$1" || return
+	done
+}
+
 for workload in echo unique-ids broadcast g-counter kafka txn-rw-register; do
 	row=$(grep "^| \[$workload\]" README.md)
 	flags=$(echo "$row" | sed -n 's,.*.maelstrom test \(.*\) --bin build/bin/[^ ]*\(.*\). |$,\1\2,p')
-	nodes=$(echo "$row" | grep -o '(nodes/[a-z-]*' | cut -d / -f 2)
+	nodes=$(echo "$row" | grep -o '[a-z-]*](nodes/' | cut -d ']' -f 1)
 	check "the command for $workload tests its plain node" \
 		grep -q -F "maelstrom test -w $workload --bin build/bin/$(echo "$nodes" | head -n 1) " README.md
+	for file in $(echo "$row" | grep -o '(nodes/[^)]*' | tr -d '('); do
+		check "$file has its algorithm" has_its_algorithm "$file"
+	done
 	for node in $nodes; do
 		check "$node is valid" "$eddy" sim --node "$node" $flags
 	done
