@@ -140,7 +140,7 @@ bool is_client(const char *id);
  * All functions that send steal `body`, which must be an object. json_pack(3)
  * returns NULL if its arguments do not fit its format or a text is not UTF-8; the
  * process aborts if you send that. A message longer than NODE_LINE_MAX is dropped
- * and logged.
+ * and logged. If it is a reply, error 13 is sent in its place.
  */
 
 /*

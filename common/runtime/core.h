@@ -258,10 +258,12 @@ void init_free(struct node *);
 
 /*
  * Sends a line. `id` becomes a member of the body under `key`, which is
- * "msg_id", "in_reply_to", or NULL for none. A NULL `src` means this node.
+ * "msg_id", or NULL for none. A NULL `src` means this node.
  * Borrows body, which must be an object.
  */
 void send_message(struct node *, const char *src, const char *dest, json_t *body, const char *key, int64_t id);
+/* The same for the reply to a request. If it is too long for a line, an error takes its place. */
+void send_answer(struct node *, const char *src, const char *dest, json_t *body, int64_t msg_id);
 /* Appends the same line, with its newline, to a buffer. */
 void send_write(
     struct node *, struct buffer *, const char *src, const char *dest, json_t *body, const char *key, int64_t id);

@@ -75,7 +75,7 @@ answer(struct request *request, json_t *body)
 	if (request->timed)
 		backlog_answered(node, request->oldest_ms);
 	if (request->msg_id != -1)
-		send_message(node, NULL, request->src, body, "in_reply_to", request->msg_id);
+		send_answer(node, NULL, request->src, body, request->msg_id);
 }
 
 static void

@@ -128,13 +128,33 @@ send_message(struct node *node, const char *src, const char *dest, json_t *body,
 	send_line(node, dest, start);
 }
 
+/* The request may have had its effect, so the error in place of a reply that is too long is indefinite. */
+void
+send_answer(struct node *node, const char *src, const char *dest, json_t *body, int64_t msg_id)
+{
+	size_t start = node->output.length, length;
+
+	if (node->phase == PHASE_ENDING)
+		return;
+	send_write(node, &node->output, src, dest, body, "in_reply_to", msg_id);
+	length = node->output.length - start - 1;
+	if (length > node->limits.line) {
+		json_auto_t *error = node_error_body(ERROR_CRASH, "a reply of %zu bytes is too long", length);
+
+		node_log(node, LOG_LEVEL_ERROR, "a reply to %s became an error: %zu bytes are too long", dest, length);
+		node->output.length = start;
+		send_write(node, &node->output, src, dest, error, "in_reply_to", msg_id);
+	}
+	send_line(node, dest, start);
+}
+
 /* Replies to the message that came last. */
 static void
 send_reply(struct node *node, const char *src, const struct message *message, json_t *body)
 {
 	if (is_client(message->src))
 		backlog_answered(node, backlog_sent_ms(node));
-	send_message(node, src, message->src, body, "in_reply_to", message->msg_id);
+	send_answer(node, src, message->src, body, message->msg_id);
 }
 
 void

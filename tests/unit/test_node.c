@@ -230,8 +230,12 @@ drops_a_line_over_the_limit(void **unused)
 	fake_from(&fake, "c1", "{'type':'grow','length':20,'msg_id':1}");
 	assert_int_equal(strlen(fake_next(&fake)), 96);
 	fake_from(&fake, "c1", "{'type':'grow','length':21,'msg_id':2}");
-	fake_expect_nothing(&fake);
-	assert_true(fake_logged(&fake, "dropped a message to c1: 97 bytes are too long"));
+	fake_expect_nothing(&fake); /* not even the error fits */
+	assert_true(fake_logged(&fake, "dropped a message to c1"));
+	fake.node->limits.line = 200;
+	fake_from(&fake, "c1", "{'type':'grow','length':125,'msg_id':3}");
+	fake_expect(&fake, "{\"src\":\"n0\",\"dest\":\"c1\",\"body\":{\"type\":\"error\",\"code\":13,"
+			   "\"text\":\"a reply of 201 bytes is too long\",\"in_reply_to\":3}}");
 	node_receive_oversized(fake.node, 12345);
 	assert_true(fake_logged(&fake, "skipped a line of 12345 bytes"));
 	fake_close(&fake);
