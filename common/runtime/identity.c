@@ -10,8 +10,6 @@
 #include "encode.h"
 #include "record_line.h"
 
-#define IDENTITY_KEY "eddy-store"
-
 json_t *
 identity_new(const struct node *node)
 {
@@ -19,8 +17,8 @@ identity_new(const struct node *node)
 
 	for (int i = 0; i < node->count; i++)
 		json_array_append_new(cluster, json_string(node->ids[i]));
-	return json_pack("{s:{s:o?, s:s, s:o}}", IDENTITY_KEY, "program", json_string(node->program->name), "node",
-	    node->id, "cluster", cluster);
+	return json_pack("{s:{s:o?, s:s, s:o}}", STORING_IDENTITY_KEY, "program", json_string(node->program->name),
+	    "node", node->id, "cluster", cluster);
 }
 
 json_t *
@@ -34,7 +32,7 @@ identity_read(const struct buffer *file, size_t *at)
 		return NULL;
 	line = record_line_next(file, &next);
 	record = decode_json(line.json, line.json_length);
-	if (json_object_get(record, IDENTITY_KEY) == NULL)
+	if (json_object_get(record, STORING_IDENTITY_KEY) == NULL)
 		return NULL;
 	*at = next;
 	return json_incref(record);
@@ -45,7 +43,7 @@ identity_read(const struct buffer *file, size_t *at)
 static json_t *
 member(const json_t *identity, const char *name)
 {
-	return json_object_get(json_object_get(identity, IDENTITY_KEY), name);
+	return json_object_get(json_object_get(identity, STORING_IDENTITY_KEY), name);
 }
 
 static void

@@ -7,8 +7,13 @@
  * The first write replaces the empty file. So a power failure never leaves a hole
  * in the first line, where no line before it could tell that from damage. And the
  * file gets its identity together with its first records, or neither.
+ *
+ * A file that has lost its end looks like one whose last write was not finished. So
+ * now and then, after a sync, the first line is told how long the file is. That write
+ * needs no sync of its own: the number is true whenever it reaches the disk.
  */
 #include <sys/file.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include <errno.h>
@@ -24,6 +29,10 @@
 #define READ_BYTES ((size_t)64 << 10)
 #define OPENS_MAX  16 /* attempts to open the file while another process keeps replacing it */
 
+/* The first line is updated when the file has grown by this fraction, or by so many bytes. */
+#define NOTE_FRACTION 16
+#define NOTE_BYTES    ((size_t)16 << 10)
+
 #define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
 struct record_file {
@@ -31,6 +40,10 @@ struct record_file {
 	bool is_empty;
 	char *path;        /* for error messages */
 	char *name, *temp; /* names in dir: the file, and the new one while it is written */
+
+	json_t *identity; /* of the first line, if this process has written one; or NULL */
+	enum record_kind first_kind;
+	size_t size, noted; /* the file's bytes, and how many of them the first line calls synced */
 };
 
 /* ---- system calls ------------------------------------------------------------ */
@@ -138,7 +151,7 @@ static bool
 open_locked(struct record_file *file, struct buffer *why)
 {
 	for (int i = 0; i < OPENS_MAX; i++) {
-		file->fd = openat(file->dir, file->name, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+		file->fd = openat(file->dir, file->name, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
 		if (file->fd == -1)
 			return failed(file, "cannot be opened", why);
 		if (!lock(file, why))
@@ -218,23 +231,51 @@ save_cut(struct record_file *file, const struct buffer *cut, struct buffer *why)
 	return saved;
 }
 
+/* To be called after a sync. */
+static bool
+note_synced(struct record_file *file)
+{
+	struct buffer line = {0};
+	bool written;
+
+	if (file->identity == NULL || file->size - file->noted <= MIN(file->noted / NOTE_FRACTION, NOTE_BYTES))
+		return true;
+	file->noted = file->size;
+	record_line_write_first(&line, file->first_kind, file->identity, file->noted);
+	line.length = MIN(line.length, RECORD_SYNCED_BYTES);
+	written = pwrite(file->fd, line.bytes, line.length, 0) == (ssize_t)line.length;
+	buffer_free(&line);
+	return written;
+}
+
 static bool
 append(struct record_file *file, const struct storing *storing, struct buffer *why)
 {
 	if (!write_all(file->fd, storing->bytes.bytes, storing->bytes.length))
 		return failed(file, "cannot be written", why);
-	return !storing->sync || sync_fd(file->fd, fdatasync) || failed(file, "cannot be synced", why);
+	file->size += storing->bytes.length;
+	if (!storing->sync)
+		return true;
+	if (!sync_fd(file->fd, fdatasync))
+		return failed(file, "cannot be synced", why);
+	return note_synced(file) || failed(file, "cannot be written", why);
 }
 
+/* The lines of a replaced file show by themselves that all of them were synced. */
 static bool
-write_identity(int fd, const struct storing *storing)
+write_identity(struct record_file *file, int fd, const struct storing *storing)
 {
 	struct buffer line = {0};
 	bool written;
 
-	if (storing->identity == NULL)
+	json_decref(file->identity);
+	file->identity = json_incref(storing->identity);
+	if (file->identity == NULL)
 		return true;
-	record_line_write(&line, storing->bytes.length > 0 ? RECORD_REPLACED : RECORD_REPLACED_LAST, storing->identity);
+	file->first_kind = storing->bytes.length > 0 ? RECORD_REPLACED : RECORD_REPLACED_LAST;
+	record_line_write_first(&line, file->first_kind, file->identity, 0);
+	file->size = line.length + storing->bytes.length;
+	file->noted = 0;
 	written = write_all(fd, line.bytes, line.length);
 	buffer_free(&line);
 	return written;
@@ -245,7 +286,7 @@ write_new(struct record_file *file, int fd, const struct storing *storing, struc
 {
 	if (flock(fd, LOCK_EX | LOCK_NB) == -1)
 		return failed(file, "what replaces it cannot be locked", why);
-	if (ftruncate(fd, 0) == -1 || !write_identity(fd, storing) ||
+	if (ftruncate(fd, 0) == -1 || !write_identity(file, fd, storing) ||
 	    !write_all(fd, storing->bytes.bytes, storing->bytes.length))
 		return failed(file, "what replaces it cannot be written", why);
 	if (!sync_fd(fd, fsync))
@@ -258,7 +299,7 @@ write_new(struct record_file *file, int fd, const struct storing *storing, struc
 static bool
 replace(struct record_file *file, const struct storing *storing, struct buffer *why)
 {
-	int fd = openat(file->dir, file->temp, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+	int fd = openat(file->dir, file->temp, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
 
 	if (fd == -1)
 		return failed(file, "what replaces it cannot be opened", why);
@@ -289,6 +330,7 @@ record_file_close(struct record_file *file)
 		close(file->fd);
 	if (file->dir != -1)
 		close(file->dir);
+	json_decref(file->identity);
 	free(file->path);
 	free(file->name);
 	free(file->temp);

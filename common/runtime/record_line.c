@@ -14,10 +14,19 @@
 
 #include "common/json/decode.h"
 #include "encode.h"
+#include "storing.h"
 
 #define HEAD_BYTES        9 /* the checksum and a space */
 #define SECTOR_BYTES      512
 #define FIRST_WRITE_BYTES 256 /* in formats 1 and 2 it was appended: a record or two, such as the incarnation */
+
+/* How the first line begins. */
+#define SYNCED_BEFORE "{\"synced\":\""
+#define SYNCED_DIGITS 16
+#define SYNCED_AFTER  "\",\"" STORING_IDENTITY_KEY "\":"
+
+_Static_assert(HEAD_BYTES + RECORD_REPLACED_LAST + sizeof(SYNCED_BEFORE) + SYNCED_DIGITS <= RECORD_SYNCED_BYTES,
+    "only a part of the number would be overwritten");
 
 /* ---- writing ---------------------------------------------------------------- */
 
@@ -59,6 +68,15 @@ record_line_write(struct buffer *bytes, enum record_kind kind, json_t *record)
 	encode_value(bytes, record);
 	end_line(bytes, start);
 	return bytes->length - 1 - json;
+}
+
+void
+record_line_write_first(struct buffer *bytes, enum record_kind kind, json_t *identity, size_t synced)
+{
+	json_auto_t *record = json_pack("{s:o}", "synced", json_sprintf("%0*zu", SYNCED_DIGITS, synced));
+
+	json_object_update(record, identity);
+	record_line_write(bytes, kind, record);
 }
 
 void
@@ -231,8 +249,8 @@ is_beginning_of_line(const struct buffer *file, const struct record_line *line)
 	       memchr(line->start, 0x00, line->length) == NULL && memchr(line->start, 0xff, line->length) == NULL;
 }
 
-struct record_survey
-record_line_survey(const struct buffer *file)
+static struct record_survey
+survey_lines(const struct buffer *file)
 {
 	struct record_survey survey = {0};
 	enum record_kind before = RECORD_UNMARKED;
@@ -253,5 +271,33 @@ record_line_survey(const struct buffer *file)
 	survey.is_shortened = before == RECORD_REPLACED;
 	if (survey.is_shortened)
 		survey.damage = "it is missing, but was there when the file got its name";
+	return survey;
+}
+
+/* Returns the number in an intact first line, or 0. A file that was repaired by hand has lost its indentation. */
+static uint64_t
+synced_bytes(const struct buffer *file)
+{
+	const size_t digits = strlen(SYNCED_BEFORE), after = digits + SYNCED_DIGITS;
+	const struct record_line line = record_line_next(file, &(size_t){0});
+
+	if (line.kind == RECORD_UNMARKED || line.json_length < after + strlen(SYNCED_AFTER) ||
+	    memcmp(line.json, SYNCED_BEFORE, digits) != 0 ||
+	    memcmp(line.json + after, SYNCED_AFTER, strlen(SYNCED_AFTER)) != 0)
+		return 0;
+	return strtoull(line.json + digits, NULL, 10);
+}
+
+struct record_survey
+record_line_survey(const struct buffer *file)
+{
+	struct record_survey survey = survey_lines(file);
+	const uint64_t synced = survey.lines > 0 ? synced_bytes(file) : 0;
+
+	if (survey.damage != NULL || survey.bytes >= synced)
+		return survey;
+	survey.is_shortened = file->length < synced;
+	survey.damage = survey.is_shortened ? "the file ends there, but more of it has been synced"
+					    : "it was whole when it was synced";
 	return survey;
 }

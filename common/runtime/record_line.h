@@ -4,6 +4,10 @@
  * Each record is one line: a CRC-32 in eight hexadecimal digits, a space, the text that the checksum covers, a newline.
  * That text is compact JSON, indented by a few spaces that say how the line was written. To JSON they mean nothing, so
  * a reader that does not know them still reads every record.
+ *
+ * The first line of a real file is its identity, and begins with the member "synced": so many bytes of the file have
+ * been on the disk, at least. The number has a fixed width, and lies in the same sector as the line's checksum. So it
+ * can be overwritten in place, and a power failure leaves the old line or the new one.
  */
 #ifndef RECORD_LINE_H
 #define RECORD_LINE_H
@@ -12,6 +16,8 @@
 #include <stdbool.h>
 
 #include "buffer.h"
+
+#define RECORD_SYNCED_BYTES 64 /* the checksum and the number lie within so many bytes of the first line */
 
 /* How a line was written. The value is its indentation. */
 enum record_kind {
@@ -31,6 +37,8 @@ struct record_line {
 
 /* Appends the line of a record. Returns the length of its JSON. */
 size_t record_line_write(struct buffer *, enum record_kind, json_t *record);
+/* Appends the first line of a file. Borrows the identity. */
+void record_line_write_first(struct buffer *, enum record_kind, json_t *identity, size_t synced);
 /* Appends a line with the record of another one. */
 void record_line_copy(struct buffer *, enum record_kind, const struct record_line *);
 /* Returns the line at *at, which must lie within the bytes, and moves *at to the next one. Checks nothing. */

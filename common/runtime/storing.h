@@ -7,6 +7,8 @@
 
 #include "buffer.h"
 
+#define STORING_IDENTITY_KEY "eddy-store" /* eddy also knows a program on this runtime by this text in its file */
+
 struct storing {
 	struct buffer bytes;
 	bool replace; /* false: append the bytes; true: replace all that is stored by them, completely or not at all */

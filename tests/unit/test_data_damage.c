@@ -188,7 +188,7 @@ static void
 test_store(void **state)
 {
 	FILE *in = fopen(*state, "r");
-	size_t replaced = 0, synced = 0, got;
+	size_t replaced = 0, synced = 0, noted, got;
 	char name[64];
 
 	assert_int_equal(sscanf(*state, "tests/recorded/data/%*[^/]/%63[^/]", name), 1);
@@ -208,6 +208,8 @@ test_store(void **state)
 		else if (kind != RECORD_OVERTAKING) /* the last write begins here */
 			synced = start > 0 ? start : at;
 	}
+	if (sscanf(buffer_string(&whole), "%*8x {\"synced\":\"%zu", &noted) == 1 && noted > synced)
+		synced = noted;
 	for (int i = 0; i < TRIALS; i++) {
 		flip_a_bit();
 		overwrite();

@@ -13,7 +13,7 @@
 #define THREE   "['n0','n1','n2']"
 
 #define IDENTITY(program) \
-	"{\"eddy-store\":{\"program\":\"" program "\",\"node\":\"n0\",\"cluster\":[\"n0\",\"n1\",\"n2\"]}}\n"
+	"\"eddy-store\":{\"program\":\"" program "\",\"node\":\"n0\",\"cluster\":[\"n0\",\"n1\",\"n2\"]}}\n"
 
 /* One start of the node n0. */
 struct start {
@@ -61,10 +61,12 @@ copy_store(const char *name)
 static void
 expect_identity(const char *identity)
 {
+	struct record_line line;
 	size_t at = 0;
 
 	read_file(path);
-	assert_memory_equal(record_line_next(&content, &at).json, identity, strlen(identity));
+	line = record_line_next(&content, &at);
+	assert_non_null(memmem(line.json, line.json_length + 1, identity, strlen(identity)));
 	assert_null(strstr(buffer_string(&content) + at, "eddy-store"));
 }
 
@@ -311,7 +313,7 @@ a_damaged_identity_is_damage(void **state)
 	write_content();
 	expect_start((struct start){.program = OWNER});
 	expect_identity(IDENTITY(OWNER));
-	content.length = second;
+	content.length = strcspn(buffer_string(&content), "\n") + 1;
 	write_content();
 	expect_refusal((struct start){.program = OWNER}, "line 2 is damaged");
 }
@@ -335,6 +337,78 @@ an_incomplete_identity_is_refused(void **state)
 	}
 }
 
+/* ---- how much was synced ------------------------------------------------------- */
+
+/* Lets `broadcast` store so many values, each with a sync of its own. */
+static void
+store_values(int count)
+{
+	struct fake fake;
+
+	begin(&fake, (struct start){.program = "broadcast", .cluster = "['n0']"});
+	assert_true(store(&fake));
+	for (int i = 0; i < count; i++) {
+		char request[64];
+
+		snprintf(request, sizeof(request), "{'type':'broadcast','message':%d,'msg_id':1}", 1000 + i);
+		fake_from(&fake, "c1", request);
+		assert_true(store(&fake));
+	}
+	end(&fake);
+	read_file(path);
+}
+
+static void
+a_file_that_lost_synced_records_is_refused(void **state)
+{
+	const struct start start = {.program = "broadcast", .cluster = "['n0']"};
+	size_t whole, second = 0;
+
+	(void)state;
+	store_values(200);
+	whole = content.length;
+	record_line_next(&content, &second);
+	for (struct buffer cut = content; cut.length > second; cut.length--)
+		if (cut.length < whole - whole / 16)
+			assert_true(record_line_survey(&cut).is_shortened);
+	content.length = whole / 2;
+	write_content();
+	expect_refusal(start, "more of it has been synced");
+}
+
+static void
+an_unfinished_write_behind_them_is_cut_off(void **state)
+{
+	(void)state;
+	for (int count = 0; count < 40; count++) {
+		remove_beside("");
+		store_values(count);
+		buffer_append_string(&content, "0123abcd  [12");
+		write_content();
+		expect_start((struct start){.program = "broadcast", .cluster = "['n0']"});
+		assert_true(remove_beside(".cut"));
+	}
+}
+
+/* The manual's repair computes all checksums anew, and removes the indentation. */
+static void
+a_repaired_file_may_be_shorter(void **state)
+{
+	struct buffer repaired = {0};
+
+	(void)state;
+	store_values(200);
+	for (size_t at = 0; at < content.length / 2;) {
+		struct record_line line = record_line_next(&content, &at);
+
+		record_line_copy(&repaired, RECORD_UNMARKED, &line);
+	}
+	buffer_free(&content);
+	content = repaired;
+	write_content();
+	expect_start((struct start){.program = "broadcast", .cluster = "['n0']"});
+}
+
 #define IN_A_DIRECTORY(test) cmocka_unit_test_setup_teardown(test, make_dir, remove_dir)
 
 int
@@ -350,6 +424,9 @@ main(void)
 	    IN_A_DIRECTORY(a_failed_adoption_leaves_the_owner),
 	    IN_A_DIRECTORY(a_damaged_identity_is_damage),
 	    IN_A_DIRECTORY(an_incomplete_identity_is_refused),
+	    IN_A_DIRECTORY(a_file_that_lost_synced_records_is_refused),
+	    IN_A_DIRECTORY(an_unfinished_write_behind_them_is_cut_off),
+	    IN_A_DIRECTORY(a_repaired_file_may_be_shorter),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -39,10 +39,11 @@ check 'a valid part' says 0 '^seeds 1\.\.2: 2 runs, 66 messages .*all valid$' me
 check 'its version is named' has_line 'results of eddy 0\.2\+20270102'
 check 'a part with a failure' says 1 '^Value 1 was acknowledged, but is missing at n1$' merge invalid
 cp -R tests/recorded/data/runs "$scratch"
-run=$scratch/runs/broadcast/a9c820c5
-check 'a stored run is explained' says 0 'was acknowledged, but is missing at' "$eddy" why "$run"
-check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"
-check 'it is checked again' says 1 ':lost-count [1-9]' "$eddy" check "$run"
+for run in "$scratch"/runs/broadcast/*; do
+	check "the run of ${run##*/} is explained" says 0 'was acknowledged, but is missing at' "$eddy" why "$run"
+	check 'it has its messages' says 0 'broadcast_ok' "$eddy" why --transcript "$run"
+	check 'it is checked again' says 1 ':lost-count [1-9]' "$eddy" check "$run"
+done
 check 'a played scenario' says 1 '<<missing-value value=1 node=n2>>' "$eddy" sim $stored/played
 
 # moved FLAGS: a scenario of format 2 with these flags must run.
