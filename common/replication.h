@@ -27,7 +27,8 @@
  *
  * With --data-dir entries are on disk before a client or a peer hears of them.
  * Without, a node that was killed comes back in another incarnation (durable.h),
- * with an empty log and memory. Its peers notice, and tell it everything.
+ * with an empty log and memory. Its peers notice, and tell it everything. A request
+ * that must not see less than they know waits for that in replication_answer().
  *
  * Sources: Almeida, Shoker and Baquero, Delta State Replicated Data Types (JPDC
  * 2018), algorithm 2, for logs with acknowledgements of their ends; Enes et
@@ -38,6 +39,8 @@
  */
 #ifndef REPLICATION_H
 #define REPLICATION_H
+
+#include <sys/queue.h>
 
 #include "durable.h"
 #include "node.h"
@@ -52,8 +55,20 @@
 #define REPLICATION_BYTES_MAX      ((size_t)1 << 20) /* about so much in the first message; the rest follows ... */
 #define REPLICATION_PART_BYTES_MAX ((size_t)8 << 20) /* ... in parts that double up to this size */
 #define REPLICATION_PROBE_BYTES    1024              /* more is not sent to a peer that may be out of reach */
-#define REPLICATION_UNSTORED_MAX   32 /* acknowledged entries that a restarted node may tell a peer again */
-#define REPLICATION_EARLY_MAX      64 /* messages of a peer that wait for one before them */
+#define REPLICATION_UNSTORED_MAX   32   /* acknowledged entries that a restarted node may tell a peer again */
+#define REPLICATION_EARLY_MAX      64   /* messages of a peer that wait for one before them */
+#define REPLICATION_INQUIRY_MS     2000 /* how long a node that has started empty waits for a peer's log */
+
+#define REPLICATION_RETIRED_TEXT "this node has lost its memory: it needs a --data-dir to survive a kill"
+
+/* Whether a node may act on its state. */
+enum replication_standing {
+	REPLICATION_UNINFORMED, /* it has started with an empty log, and its peers may know better */
+	REPLICATION_INFORMED,
+	REPLICATION_RETIRED, /* see `retires` below */
+};
+
+STAILQ_HEAD(held_requests, held_request);
 
 /* What apply() gets; all of it is borrowed. */
 struct replication_entry {
@@ -111,6 +126,13 @@ struct replication_program {
 	bool copies;
 
 	/*
+	 * With `copies`, for a program that must never use a place of its log twice. Each node remembers the first
+	 * incarnation of every peer, ignores any other, and tells that one so. The node that is told retires: it takes
+	 * no further part, and to its peers it is silent.
+	 */
+	bool retires;
+
+	/*
 	 * May be NULL: then entries wait for wait_ms. Returns how long an entry of our log may wait before that peer is
 	 * told. REPLICATION_NEVER: the peer does not need it. REPLICATION_AWAITED: somebody waits for it there, so the
 	 * peer is told at once, and again when a majority has it.
@@ -151,6 +173,11 @@ struct replication {
 	int64_t fed_until;                   /* ... unless its next part has not come by then */
 	struct prefixes *prefixes;           /* what a spoke has of other nodes' logs */
 	const struct log_message *answering; /* the peer's message, while we answer it */
+
+	enum replication_standing standing;
+	uint64_t inquiry;          /* while it is uninformed: the timer of its next questions, ... */
+	int questions;             /* ... and how often it has asked */
+	struct held_requests held; /* these wait meanwhile */
 };
 
 /* For start(). Loads what is stored, and links this node with every peer: linked nodes tell each other their logs. */
@@ -178,6 +205,8 @@ void replication_append(struct node *, json_t *entries);
  * an equal share for its own entries.
  */
 bool replication_admit(struct node *, const struct message *, json_t *entries);
+/* The same without a request. Returns NULL, or the body of that refusal. */
+json_t *replication_try(struct node *, json_t *entries);
 /* Stores a record that is no entry and concerns this node alone. Steals it. */
 void replication_store(struct node *, json_t *record);
 /* Tells the linked peers now what they lack, however long that could wait. */
@@ -192,6 +221,22 @@ json_t *replication_newest(struct node *, json_t *entry);
 /* Returns the number of this node's incarnation, which is above 0 and changes when the node loses its memory. */
 int64_t replication_incarnation(struct node *);
 
+/*
+ * Returns whether this node may act on its state. A node that has started with an empty log may not, until it has the
+ * logs of its linked peers, or has asked for them for REPLICATION_INQUIRY_MS. The first call starts these questions,
+ * and progress() is called at their end. Call it only for a client's request, which shows that all nodes exist.
+ */
+bool replication_is_informed(struct node *);
+/* Returns whether this node has retired (see `retires`). progress() is called when that happens. */
+bool replication_is_retired(struct node *);
+/* Performs a client's request, and returns the body of the reply. Borrows the argument. */
+typedef json_t *replication_answer_fn(struct node *, json_t *argument);
+/*
+ * Answers a request with answer(argument) as soon as this node is informed, and with error 11 if it is retired. Borrows
+ * the argument.
+ */
+void replication_answer(struct node *, const struct message *, replication_answer_fn *answer, json_t *argument);
+
 /* Nodes talk in messages of type "log": this goes into the table of routes. */
 void replication_receive(struct node *, const struct message *);
 #define REPLICATION_ROUTE                  \
@@ -200,8 +245,8 @@ void replication_receive(struct node *, const struct message *);
 	}
 
 /*
- * Adds to a description (shapes.h) the role, if the nodes form a star, and the peers that are silent. Returns that
- * same description.
+ * Adds to a description (shapes.h) the role, if the nodes form a star or this one has retired, and the peers that are
+ * silent. Returns that same description.
  */
 json_t *replication_describe(struct node *, json_t *description);
 

@@ -36,7 +36,10 @@
  * disk keeps all entries.
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node must not come back: it would give out offsets a second time.
+ * killed node forgets which offsets it has given out, and its peers may lack the last
+ * ones. So a node that starts empty asks all peers before it appends or answers. If one
+ * has met an earlier incarnation, the node retires: it refuses all requests, and counts
+ * as gone. It uses an offset twice only if no such peer answers within two seconds.
  *
  * Assumes: all nodes have been told of the same nodes.
  *
@@ -85,6 +88,7 @@ struct kafka {
 	struct waiting *waiting; /* by owner */
 	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
 	json_int_t last_number;  /* of a send in this incarnation */
+	json_t *held;            /* appends that wait until this node is informed (replication.h) */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
@@ -133,11 +137,29 @@ entry_unpack(json_t *json)
 	return e;
 }
 
-/* These two add an entry to this node's replicated log, which hands it to apply() at once. They borrow its members. */
+/* Adds the appends that have waited to this node's replicated log, if its peers have not objected. */
+static void
+log_held_appends(struct node *n)
+{
+	struct kafka *k = node_state(n);
+	json_t *appends = k->held;
+
+	if (json_array_size(appends) == 0 || !replication_is_informed(n))
+		return;
+	k->held = json_array();
+	replication_append(n, appends);
+}
+
+/* These two add an entry to this node's replicated log, which hands it to apply(). They borrow its members. */
 static void
 log_append(struct node *n, const char *key, json_t *message, json_t *origin)
 {
-	replication_append(n, json_pack("[[s, O, O]]", key, message, origin));
+	struct kafka *k = node_state(n);
+
+	if (replication_is_informed(n))
+		replication_append(n, json_pack("[[s, O, O]]", key, message, origin));
+	else
+		json_array_append_new(k->held, json_pack("[s, O, O]", key, message, origin));
 }
 
 static void
@@ -203,7 +225,7 @@ apply_forward(struct node *n, const struct entry *forward)
 {
 	const struct kafka *k = node_state(n);
 	int owner = rendezvous(n, forward->key);
-	bool from_disk = k->incarnation == 0; /* then its append is there, too: they were stored together */
+	bool from_disk = k->incarnation == 0; /* then its append is there, too, unless it was held and is lost */
 
 	if (node_find(n, forward->owner) != owner)
 		return REPLICATION_INVALID;
@@ -315,7 +337,6 @@ send_is_done(struct node *n, const struct send *send)
 	return !k->replication.majority || replication_is_safe(n, send->owner, send->place);
 }
 
-/* Called whenever entries or acknowledgements have come. */
 static void
 answer_sends(struct node *n)
 {
@@ -329,6 +350,34 @@ answer_sends(struct node *n)
 			request_reply(send->request, reply);
 			send_end(k, send);
 		}
+}
+
+/* This node has retired. A send that it has appended or forwarded may have happened, so its error is indefinite. */
+static void
+abandon_sends(struct node *n)
+{
+	struct kafka *k = node_state(n);
+	struct send *send;
+
+	json_array_clear(k->held);
+	for (int owner = 0; owner < node_count(n); owner++)
+		while ((send = TAILQ_FIRST(&k->waiting[owner].sends)) != NULL) {
+			bool was_held = owner == node_index(n) && !send->appended;
+
+			request_error(send->request, was_held ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_CRASH,
+			    REPLICATION_RETIRED_TEXT);
+			send_end(k, send);
+		}
+}
+
+/* Called whenever entries or acknowledgements have come, and when this node is informed or has retired. */
+static void
+progress(struct node *n)
+{
+	if (replication_is_retired(n))
+		abandon_sends(n);
+	log_held_appends(n);
+	answer_sends(n);
 }
 
 /* Forgets the oldest sends if their deadline has passed. The runtime has answered them already. */
@@ -371,6 +420,10 @@ handle_send(struct node *n, const struct message *m)
 	if (!partition_logs_unpack_send(n, m, &key, &message))
 		return;
 	owner = rendezvous(n, key);
+	if (replication_is_retired(n)) {
+		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, REPLICATION_RETIRED_TEXT);
+		return;
+	}
 	expire_sends(n);
 	reason = reason_to_refuse(n, owner);
 	if (reason != NULL) {
@@ -384,19 +437,30 @@ handle_send(struct node *n, const struct message *m)
 		log_forward(n, key, message, origin, owner);
 }
 
-/* ---- polls and committed offsets: any node answers at once -------------------------- */
+/* ---- polls and committed offsets: any informed node answers at once ----------------- */
+
+static json_t *
+poll_logs(struct node *n, json_t *offsets)
+{
+	struct kafka *k = node_state(n);
+
+	return json_pack("{s:s, s:o}", "type", "poll_ok", "msgs", partition_logs_poll(&k->logs, offsets));
+}
 
 static void
 handle_poll(struct node *n, const struct message *m)
 {
-	struct kafka *k = node_state(n);
 	json_t *offsets = partition_logs_unpack_offsets(n, m);
-	json_t *messages;
 
-	if (offsets == NULL)
-		return;
-	messages = partition_logs_poll(&k->logs, offsets);
-	node_reply(n, m, json_pack("{s:s, s:o}", "type", "poll_ok", "msgs", messages));
+	if (offsets != NULL)
+		replication_answer(n, m, poll_logs, offsets);
+}
+
+static json_t *
+commit_offsets(struct node *n, json_t *offsets)
+{
+	log_commit(n, offsets);
+	return json_pack("{s:s}", "type", "commit_offsets_ok");
 }
 
 static void
@@ -404,23 +468,26 @@ handle_commit_offsets(struct node *n, const struct message *m)
 {
 	json_t *offsets = partition_logs_unpack_offsets(n, m);
 
-	if (offsets == NULL)
-		return;
-	log_commit(n, offsets);
-	node_reply_type(n, m, "commit_offsets_ok");
+	if (offsets != NULL)
+		replication_answer(n, m, commit_offsets, offsets);
+}
+
+static json_t *
+list_committed_offsets(struct node *n, json_t *keys)
+{
+	struct kafka *k = node_state(n);
+	json_t *offsets = partition_logs_committed(&k->logs, keys);
+
+	return json_pack("{s:s, s:o}", "type", "list_committed_offsets_ok", "offsets", offsets);
 }
 
 static void
 handle_list_committed_offsets(struct node *n, const struct message *m)
 {
-	struct kafka *k = node_state(n);
 	json_t *keys = partition_logs_unpack_keys(n, m);
-	json_t *offsets;
 
-	if (keys == NULL)
-		return;
-	offsets = partition_logs_committed(&k->logs, keys);
-	node_reply(n, m, json_pack("{s:s, s:o}", "type", "list_committed_offsets_ok", "offsets", offsets));
+	if (keys != NULL)
+		replication_answer(n, m, list_committed_offsets, keys);
 }
 
 /* ---- the program ------------------------------------------------------------------ */
@@ -434,8 +501,9 @@ static const struct replication_forgetting forgetting = {
 static const struct replication_program replicated = {
     .apply = apply,
     .copies = true,
+    .retires = true,
     .wait = wait_of,
-    .progress = answer_sends,
+    .progress = progress,
     .forgetting = &forgetting,
 };
 
@@ -449,6 +517,7 @@ start(struct node *n)
 	if (!r->majority && strcmp(k->acks, "owner") != 0)
 		node_fail(n, "--acks is owner or majority, not %s", k->acks);
 	partition_logs_init(&k->logs);
+	k->held = json_array();
 	k->waiting = node_array(n, sizeof(*k->waiting));
 	for (int i = 0; i < node_count(n); i++)
 		TAILQ_INIT(&k->waiting[i].sends);
@@ -471,6 +540,7 @@ stop(struct node *n)
 			send_end(k, send);
 	replication_stop(n);
 	partition_logs_free(&k->logs);
+	json_decref(k->held);
 }
 
 static json_t *
@@ -537,10 +607,12 @@ static const struct node_about about = {
     .promise = "no acknowledged message is lost, moved or repeated, and no poll at any node skips one",
     .available = "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
 		 "majority of the nodes",
-    .without_disk = "the node must not be restarted, because it would assign offsets that it has already assigned",
+    .without_disk =
+	"messages that no other node had are lost. The restarted node refuses all requests once a peer remembers it, "
+	"and its keys are read-only. It assigns offsets twice only if it can reach no such peer",
     .state_limit = "none: it never sends its whole state",
     .play = "--node-count 3 --key-count 2",
-    .breaks = {{.assumes = "that an owner remembers its offsets",
+    .breaks = {{.assumes = "a disk",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	.finding = "kafka-lost"}},
 };

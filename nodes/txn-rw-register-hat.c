@@ -22,9 +22,10 @@
  * version (lost update) or read what the other writes (write skew).
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node forgets, and gets back what others have; until then its clients
- * may read older values, and what they write may lose against what they no
- * longer see. It stays read committed and read atomic.
+ * killed node forgets. So a node that starts empty lets its first transactions
+ * wait for what the others have, for two seconds at most. If it is cut off, its
+ * clients may read older values, and what they write may lose against what they
+ * no longer see. It stays read committed and read atomic.
  *
  * Costs: a transaction takes about half as much processor time again as in the plain
  * node. That buys the log of versions, in whose order causes arrive before effects.
@@ -108,9 +109,9 @@ apply(struct node *n, const struct replication_entry *entry)
 
 /* ---- clients ------------------------------------------------------------------------ */
 
-/* Appends all writes of a transaction together. Returns false if there is no room: the request has its answer then. */
-static bool
-commit(struct node *n, const struct message *m, json_t *changes)
+/* Appends all writes of a transaction together. Returns NULL, or the refusal if there is no room. */
+static json_t *
+commit(struct node *n, json_t *changes)
 {
 	const struct hat *hat = node_state(n);
 	struct version version = {.time = hat->clock + 1, .origin = replication_incarnation(n)};
@@ -118,23 +119,28 @@ commit(struct node *n, const struct message *m, json_t *changes)
 
 	json_object_foreach (changes, version.key, version.value)
 		json_array_append_new(versions, version_pack(&version));
-	return replication_admit(n, m, versions);
+	return replication_try(n, versions);
 }
 
+static json_t *
+perform(struct node *n, json_t *txn)
+{
+	struct hat *hat = node_state(n);
+	json_auto_t *changes = json_object();
+	json_auto_t *results = txn_try(hat->values, txn, changes);
+	json_t *refusal = txn_reads_only(txn) ? NULL : commit(n, changes);
+
+	return refusal != NULL ? refusal : txn_ok(json_incref(results));
+}
+
+/* A node that has started empty first gets its peers' versions. With a clock at 0 its writes would lose to them. */
 static void
 handle_txn(struct node *n, const struct message *m)
 {
-	struct hat *hat = node_state(n);
 	json_t *txn = txn_unpack(n, m, TXN_WRITE);
-	json_auto_t *changes = json_object();
-	json_auto_t *results = NULL;
 
-	if (txn == NULL)
-		return;
-	results = txn_try(hat->values, txn, changes);
-	if (!txn_reads_only(txn) && !commit(n, m, changes))
-		return;
-	node_reply(n, m, txn_ok(json_incref(results)));
+	if (txn != NULL)
+		replication_answer(n, m, perform, txn);
 }
 
 /* ---- the program -------------------------------------------------------------------- */
@@ -239,7 +245,8 @@ static const struct node_about about = {
     .algorithm = "highly available transactions, with Lamport clocks and deltas",
     .source = "Bailis et al. 2013",
     .promise = "read atomic and causal, but not snapshot isolation",
-    .without_disk = "transactions that no other node had heard of are lost",
+    .without_disk = "transactions that no other node had heard of are lost. A node that starts empty lets its first "
+		    "transactions wait up to two seconds for its peers",
     .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that a lost update does no harm",

@@ -2,8 +2,43 @@
  * What is stored by nodes that keep copies of their peers' logs. A record is an
  * array of entries, each as [writer, place, entry]. All that one message led to
  * is in one record, so a kill undoes all of it or nothing.
+ *
+ * A program that retires also stores {"node", "incarnation"}: its own incarnation,
+ * and the first one that it has met of each peer. {"retired": true} says that it has
+ * retired.
  */
 #include "replication_internal.h"
+
+/* The incarnation of a node that does not retire, or whose records name none. Drawn ones are greater, and short. */
+#define CONSTANT_INCARNATION 1
+#define DRAWN_INCARNATIONS   ((uint64_t)1 << 32)
+
+static int64_t *
+incarnation_of(struct node *n, int index)
+{
+	return index == node_index(n) ? &replication_of(n)->durable.incarnation : &link_of(n, index)->incarnation;
+}
+
+void
+replication_meet_first(struct node *n, int peer, int64_t incarnation)
+{
+	*incarnation_of(n, peer) = incarnation;
+	replication_store(
+	    n, json_pack("{s:s, s:I}", "node", node_peer(n, peer), "incarnation", (json_int_t)incarnation));
+}
+
+static bool
+load_incarnation(struct node *n, json_t *record)
+{
+	json_int_t incarnation;
+	const char *id;
+
+	if (json_unpack(record, "{s:s, s:I!}", "node", &id, "incarnation", &incarnation) == -1 || incarnation <= 0)
+		return false;
+	if (node_find(n, id) != -1) /* with --adopt-data it may be gone */
+		*incarnation_of(n, node_find(n, id)) = incarnation;
+	return true;
+}
 
 json_t *
 replication_copy(struct node *n, const struct replication_entry *entry)
@@ -47,6 +82,12 @@ load_record(struct node *n, json_t *record)
 	json_t *copy;
 	size_t i;
 
+	if (json_is_true(json_object_get(record, "retired"))) {
+		replication_of(n)->standing = REPLICATION_RETIRED;
+		return true;
+	}
+	if (json_is_object(record))
+		return load_incarnation(n, record);
 	if (json_is_string(json_array_get(record, 0)))
 		return load_copy(n, record);
 	json_array_foreach (record, i, copy)
@@ -58,10 +99,13 @@ load_record(struct node *n, json_t *record)
 void
 replication_load_copies(struct node *n)
 {
-	json_t *record;
+	json_t *record = node_next_record(n);
 
-	replication_of(n)->durable.incarnation = 1; /* for ever, as these nodes never lose their memory */
-	while ((record = node_next_record(n)) != NULL)
+	*incarnation_of(n, node_index(n)) = CONSTANT_INCARNATION;
+	if (record == NULL && replication_of(n)->program->retires)
+		replication_meet_first(
+		    n, node_index(n), CONSTANT_INCARNATION + 1 + (int64_t)node_random(n, DRAWN_INCARNATIONS));
+	for (; record != NULL; record = node_next_record(n))
 		if (!load_record(n, record)) {
 			node_fail(n, "a stored record is of no known form");
 			return;

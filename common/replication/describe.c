@@ -13,6 +13,8 @@ replication_describe(struct node *n, json_t *description)
 		json_object_set_new(description, "role", json_string(r->hub == node_index(n) ? "hub" : "spoke"));
 		shape_add_star(description, n, r->hub);
 	}
+	if (replication_is_retired(n))
+		json_object_set_new(description, "role", json_string("retired"));
 	for (int peer = 0; peer < node_count(n); peer++)
 		if (replication_is_silent(n, peer))
 			json_array_append_new(silent, shape_node(n, peer));

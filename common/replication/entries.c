@@ -88,8 +88,8 @@ replication_append(struct node *n, json_t *entries)
 	schedule_all(n);
 }
 
-bool
-replication_admit(struct node *n, const struct message *m, json_t *entries)
+json_t *
+replication_try(struct node *n, json_t *entries)
 {
 	const struct replication *r = replication_of(n);
 	size_t limit = node_state_limit(n, CAPACITY_MESSAGE_BYTES), added = 0, replaced = 0, i;
@@ -105,11 +105,20 @@ replication_admit(struct node *n, const struct message *m, json_t *entries)
 	}
 	if (added > replaced && r->log->bytes + (added - replaced) > limit) {
 		json_decref(entries);
-		node_reply(n, m, capacity_refusal(limit));
-		return false;
+		return capacity_refusal(limit);
 	}
 	replication_append(n, entries);
-	return true;
+	return NULL;
+}
+
+bool
+replication_admit(struct node *n, const struct message *m, json_t *entries)
+{
+	json_t *refusal = replication_try(n, entries);
+
+	if (refusal != NULL)
+		node_reply(n, m, refusal);
+	return refusal == NULL;
 }
 
 void
@@ -254,6 +263,7 @@ replication_start(struct node *n, const struct replication_program *program)
 	r->prefixes = prefixes_new();
 	r->hub = -1;
 	r->asked = node_index(n);
+	STAILQ_INIT(&r->held);
 	r->links = memory_zero((size_t)node_count(n) * sizeof(struct replication_link *));
 	for (int i = 0; i < node_count(n); i++)
 		replication_link(n, i, true);
@@ -261,6 +271,7 @@ replication_start(struct node *n, const struct replication_program *program)
 		replication_load_copies(n);
 	else
 		durable_start(&r->durable, n, load, program->key > 0 ? records : NULL);
+	empty_start_begin(n);
 	schedule_all(n);
 }
 
@@ -272,6 +283,7 @@ replication_stop(struct node *n)
 	for (int i = 0; i < node_count(n); i++)
 		link_free(r->links[i]);
 	free(r->links);
+	empty_start_free(n);
 	prefixes_free(r->prefixes);
 	entry_log_free(r->log);
 	json_decref(r->unwritten);

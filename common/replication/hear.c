@@ -135,6 +135,33 @@ hear(struct node *n, int peer, const struct log_message *m)
 	replication_of(n)->answering = m;
 	answer(n, peer, m, has_opened);
 	replication_of(n)->answering = NULL;
+	if (names_us(n, m))
+		empty_start_note(n, peer, m);
+}
+
+/* Returns whether the sender has more of our log than we do. */
+static bool
+is_ahead_of_us(struct node *n, const struct log_message *m)
+{
+	return names_us(n, m) && m->received > replication_of(n)->log->end;
+}
+
+/*
+ * For programs that retire: returns whether both nodes are in their first incarnations, and otherwise retires the one
+ * that is not. A retired node still does that, as it may be the last one that remembers a peer.
+ */
+static bool
+are_both_first(struct node *n, int peer, const struct log_message *m)
+{
+	const struct replication_link *link = link_of(n, peer);
+
+	if (link->incarnation == 0)
+		replication_meet_first(n, peer, m->incarnation);
+	if (is_mistaken(n, m) || is_ahead_of_us(n, m))
+		empty_start_retire(n, peer);
+	else if (link->incarnation != m->incarnation)
+		tell_known_incarnation(n, peer);
+	return link->incarnation == m->incarnation && !replication_is_retired(n);
 }
 
 void
@@ -146,8 +173,13 @@ replication_receive(struct node *n, const struct message *message)
 	if (peer == -1 || peer == node_index(n))
 		return;
 	if (!log_message_unpack(message->body, &m)) {
-		relay_receive(n, peer, message->body);
-	} else if (names_us(n, &m) && m.received > replication_of(n)->log->end) {
+		if (!replication_is_retired(n))
+			relay_receive(n, peer, message->body);
+		return;
+	}
+	if (replication_of(n)->program->retires && !are_both_first(n, peer, &m))
+		return;
+	if (is_ahead_of_us(n, &m)) {
 		node_log(n, LOG_LEVEL_ERROR, "%s has more of our log than we: our memory was lost", message->src);
 	} else {
 		hear(n, peer, &m);

@@ -33,7 +33,8 @@ enum link_event {
 /* Places are counted from 0. */
 struct replication_link {
 	enum link_state state;
-	bool linked; /* news go to the peer without a question */
+	bool linked;       /* news go to the peer without a question */
+	bool has_informed; /* since our start we have had the peer's whole log */
 
 	/* Our log, as far as the peer is concerned: stored <= acked <= sent <= next. */
 	int64_t stored;    /* our disk says that the peer has all before this place */

@@ -68,6 +68,10 @@ void tell_again(struct node *, int peer, bool hears_us);
 void tell_question(struct node *, int peer, enum link_event why);
 /* Shows the peer that this node is alive. The peer does not answer. */
 void tell_heartbeat(struct node *, int peer);
+/* Asks the peer for its log, and leaves the link's state and time-outs as they are. */
+void tell_inquiry(struct node *, int peer);
+/* Tells the peer nothing but which incarnation of it we know. */
+void tell_known_incarnation(struct node *, int peer);
 
 /* ---- schedule.c: when a node talks ------------------------------------------ */
 
@@ -77,6 +81,16 @@ void schedule_entry(struct node *, json_t *entry);
 void schedule_all(struct node *);
 /* Returns whether this node relies on the peer for news, and may not get them. */
 bool schedule_suspects(struct node *, int peer);
+
+/* ---- empty_start.c: a node that may have lost its memory -------------------- */
+
+/* To be called once the disk is read. */
+void empty_start_begin(struct node *);
+void empty_start_free(struct node *);
+/* A peer's message that names our incarnation has been taken. */
+void empty_start_note(struct node *, int peer, const struct log_message *);
+/* A peer has shown that this node has lost its memory. */
+void empty_start_retire(struct node *, int peer);
 
 /* ---- prefixes.c: what two spokes both have. Other nodes may call these, to no effect ---- */
 
@@ -116,6 +130,8 @@ size_t feeder_room(struct node *, int peer);
 /* Returns an entry as it is stored. */
 json_t *replication_copy(struct node *, const struct replication_entry *);
 void replication_load_copies(struct node *);
+/* Notes and stores the first incarnation of a peer that this node hears from. */
+void replication_meet_first(struct node *, int peer, int64_t incarnation);
 
 /* ---- relay.c: passing on the copy of a suspected peer's log ----------------- */
 

@@ -265,6 +265,8 @@ flush(struct node *n, void *arg)
 
 	(void)arg;
 	r->timer = 0;
+	if (replication_is_retired(n))
+		return;
 	for (int i = 0, count = node_count(n); i < count; i++) {
 		if (is_unused(r->links[i]))
 			continue;

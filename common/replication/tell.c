@@ -123,6 +123,25 @@ tell_heartbeat(struct node *n, int peer)
 }
 
 void
+tell_inquiry(struct node *n, int peer)
+{
+	hold_if_much(n, peer);
+	send_log(n, peer, (struct log_message){.asks = true, .is_probe = true});
+}
+
+void
+tell_known_incarnation(struct node *n, int peer)
+{
+	const struct log_message m = {.body = log_message_body(),
+	    .incarnation = replication_incarnation(n),
+	    .receiver = link_of(n, peer)->incarnation,
+	    .is_probe = true};
+
+	log_message_pack(&m);
+	node_send(n, node_peer(n, peer), m.body);
+}
+
+void
 tell_question(struct node *n, int peer, enum link_event why)
 {
 	struct replication_link *link = link_of(n, peer);

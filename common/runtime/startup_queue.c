@@ -4,6 +4,8 @@
  * So messages to peers and services wait here until there is a sign that the
  * receiver exists: a message from it, any request of a client, or enough time.
  */
+#include "startup_queue.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -64,8 +66,8 @@ release(struct node *node, const char *id)
 	}
 }
 
-static void
-release_all(struct node *node)
+void
+startup_queue_end(struct node *node)
 {
 	node->startup_over = true;
 	release(node, NULL);
@@ -77,7 +79,7 @@ startup_queue_heard(struct node *node, const char *src)
 	if (node->startup_over)
 		return;
 	if (is_client(src)) {
-		release_all(node);
+		startup_queue_end(node);
 	} else {
 		note(node, src);
 		release(node, src);
@@ -94,7 +96,7 @@ void
 startup_queue_turn(struct node *node)
 {
 	if (node->id != NULL && !node->startup_over && node->now_ms >= node->startup_until)
-		release_all(node);
+		startup_queue_end(node);
 }
 
 /* ---- waiting --------------------------------------------------------------- */

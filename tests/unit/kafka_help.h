@@ -128,7 +128,7 @@ check_logs(struct world *w, const int64_t *ids, const char *const *keys, int key
  * SENDS sends to five keys, while messages are lost and repeated and
  * partitions come and go, and nodes die, if they may.
  */
-static void
+static inline void
 hostile(const char *program, uint64_t seed, char *const args[], bool kills)
 {
 	static const char *const keys[] = {"a", "b", "c", "d", "e"};

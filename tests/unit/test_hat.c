@@ -14,6 +14,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
+#include "replication.h"
 #include "world.h"
 
 #define TXNS  600
@@ -133,6 +134,8 @@ transact(struct case_run *t, int node)
 	memcpy(t->txns[number].past, t->seen[node], sizeof(t->seen[node]));
 	t->txns[number].past[number] = true;
 	id = world_ask(&t->world, node, json_pack("{s:s, s:o}", "type", "txn", "txn", ops));
+	if (world_reply(&t->world, id) == NULL && t->world.nodes[node].node != NULL) /* it has started empty again */
+		world_run(&t->world, REPLICATION_INQUIRY_MS);
 	reply = world_reply(&t->world, id);
 	if (reply == NULL) {
 		assert_null(t->world.nodes[node].node);
@@ -152,6 +155,7 @@ begin(struct case_run *t, uint64_t seed, char *const args[])
 	t->args = args;
 	assert_non_null(t->program);
 	world_new(&t->world, t->program, NODES, seed, args);
+	world_run(&t->world, NODE_STARTUP_MS + 10); /* the first transactions would wait until the nodes have met */
 	t->world.latency_max_ms = 300;
 	t->world.loss = t->world.duplication = 50;
 }

@@ -17,7 +17,7 @@ begin(struct world *w, int count, uint64_t seed, char *const args[])
 {
 	world_new(w, registry_find("kafka"), count, seed, args);
 	w->latency_min_ms = w->latency_max_ms = 1;
-	world_run(w, NODE_HOLD_MS + 1);
+	world_run(w, NODE_HOLD_MS + 10); /* by then the nodes have met */
 }
 
 /* Nodes send no more than a heartbeat over each link. */
@@ -441,8 +441,8 @@ test_malformed_peers(void **state)
 		char text[256];
 
 		snprintf(text, sizeof(text),
-		    "{\"type\":\"log\",\"log\":[1,%zu,%zu,0,0,1,0],\"places\":[%zu],\"entries\":[%s]}", i, i + 1, i,
-		    entries[i]);
+		    "{\"type\":\"log\",\"log\":[%lld,%zu,%zu,0,0,0,0],\"places\":[%zu],\"entries\":[%s]}",
+		    (long long)replication_incarnation(w.nodes[1].node), i, i + 1, i, entries[i]);
 		for (const char *const *src = (const char *const[]){"n1", "n7", "n0", NULL}; *src != NULL; src++)
 			world_ask_from(&w, *src, 0, json_loads(text, 0, NULL));
 	}

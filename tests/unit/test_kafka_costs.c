@@ -126,6 +126,7 @@ keeps_each_message_once_for_a_lost_node(void **state)
 	assert_int_equal(json_array_get(copy->entries[99].json, 1)->refcount, 2);
 	world_kill(&w, 0);
 	world_restart(&w, w.options.program, 2, disk);
+	committed_at(&w, 2); /* it has started empty, so its first request waits for the dead node */
 	world_run(&w, RELAY_MS);
 	assert_true(shows(&w, 2, "8", 99));
 	world_free(&w);

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "harness/run/workload/registry.h"
+#include "replication.h"
 #include "world.h"
 
 #define AGREE_MS 8000 /* and four hops */
@@ -63,10 +64,14 @@ sum_at(struct world *w, const struct subject *s, int node)
 {
 	int64_t id =
 	    world_ask(w, node, json_pack("{s:s, s:{s:i}}", "type", s == kafka ? "poll" : "read", "offsets", "8", 0));
-	json_t *shown = json_object_get(world_reply(w, id), s->shown), *item;
-	json_int_t sum = json_integer_value(shown);
+	json_t *shown, *item;
+	json_int_t sum;
 	size_t i;
 
+	if (world_reply(w, id) == NULL) /* it was restarted before it had stored any entry */
+		world_run(w, REPLICATION_INQUIRY_MS);
+	shown = json_object_get(world_reply(w, id), s->shown);
+	sum = json_integer_value(shown);
 	assert_non_null(shown);
 	json_array_foreach (s == kafka ? json_object_get(shown, "8") : shown, i, item)
 		sum += json_integer_value(s == kafka ? json_array_get(item, 1) : item);
