@@ -155,6 +155,7 @@ struct replication {
 	int64_t probe_ms; /* how often a silent peer is tried; 0: REPLICATION_PROBE_MS */
 	int64_t doubt_ms; /* once an acknowledgement is missing for so long, news wait for it; 0: they do not */
 	bool majority;    /* nodes tell each other which entries a majority has */
+	bool in_step;     /* pause_ms lies between two beats, at which all peers get their news together */
 
 	const struct replication_program *program;
 	struct durable durable;
@@ -165,6 +166,7 @@ struct replication {
 	int64_t safe; /* a majority has our log before this place */
 	uint64_t timer;
 	int64_t timer_due;
+	int64_t next_beat;
 	int hub;                             /* -1: there is none */
 	int asked;                           /* while a peer is suspected: the node that was asked last, ... */
 	int64_t ask_due;                     /* ... when the next one is, ... */

@@ -263,6 +263,7 @@ replication_start(struct node *n, const struct replication_program *program)
 	r->prefixes = prefixes_new();
 	r->hub = -1;
 	r->asked = node_index(n);
+	r->next_beat = node_now_ms(n);
 	STAILQ_INIT(&r->held);
 	r->links = memory_zero((size_t)node_count(n) * sizeof(struct replication_link *));
 	for (int i = 0; i < node_count(n); i++)

@@ -95,7 +95,7 @@ news_at(struct node *n, int peer)
 		return link->time.ack_due;
 	if (link->time.news_due == NEVER)
 		link->time.news_due = node_now_ms(n) + r->wait_ms;
-	due = MAX(link->time.news_due, link->time.last_news + r->pause_ms);
+	due = MAX(link->time.news_due, r->in_step ? r->next_beat : link->time.last_news + r->pause_ms);
 	if (r->doubt_ms > 0 && link->acked < link->told && due >= link->time.since + r->doubt_ms)
 		return link->time.ack_due;
 	return earlier(due, link->time.ack_due);
@@ -205,8 +205,9 @@ replication_is_silent(struct node *n, int peer)
 void
 replication_hurry(struct node *n)
 {
-	const struct replication *r = replication_of(n);
+	struct replication *r = replication_of(n);
 
+	r->next_beat = node_now_ms(n) + r->pause_ms;
 	for (int i = 0, count = node_count(n); i < count; i++)
 		if (r->links[i] != NULL && r->links[i]->linked && link_takes_news(r->links[i]) && tell_has_news(n, i))
 			tell_news(n, i);
@@ -257,11 +258,13 @@ serve(struct node *n, int peer)
 		tell_heartbeat(n, peer);
 }
 
+/* News that travel with a question, an answer or an acknowledgement do not move the beat. */
 static void
 flush(struct node *n, void *arg)
 {
 	struct replication *r = replication_of(n);
-	bool suspects = false;
+	const int64_t now = node_now_ms(n);
+	bool suspects = false, has_told = false;
 
 	(void)arg;
 	r->timer = 0;
@@ -272,8 +275,11 @@ flush(struct node *n, void *arg)
 			continue;
 		serve(n, i);
 		suspects = suspects || schedule_suspects(n, i);
+		has_told = has_told || r->links[i]->time.last_news == now;
 	}
-	if (suspects && r->ask_due <= node_now_ms(n))
+	if (has_told && r->next_beat <= now)
+		r->next_beat = now + r->pause_ms;
+	if (suspects && r->ask_due <= now)
 		ask_next(n);
 	schedule_all(n);
 }

@@ -452,6 +452,28 @@ test_broadcast_is_cheap(void **state)
 	world_free(&w);
 }
 
+/* Under load all spokes get a batch in the same instant, also after their links have been down at different times. */
+static void
+test_broadcast_keeps_one_beat(void **state)
+{
+	const struct set_node *s = &set_nodes[1];
+	struct world w;
+
+	(void)state;
+	set_new(&w, s, 5, 1);
+	good_network(&w);
+	for (int k = 0; k < 2000; k++) {
+		int cut = k % 170 < 130 ? 1 + k / 170 : 0;
+
+		world_partition(&w, cut > 0 && cut < 4 ? 1u << cut : 0);
+		set_add(&w, s, 0, json_integer(k));
+		world_run(&w, 10);
+		for (int i = 1; k >= 1500 && i < 4; i++)
+			assert_int_equal(json_array_size(set_read(&w, s, i)), json_array_size(set_read(&w, s, 4)));
+	}
+	world_free(&w);
+}
+
 /* Straight to everybody: four messages a value, and later one round of acknowledgements over the star. */
 static void
 test_broadcast_directly(void **state)
@@ -1012,6 +1034,7 @@ main(void)
 	    cmocka_unit_test(test_sets_during_partitions),
 	    cmocka_unit_test(test_sets_are_patient),
 	    cmocka_unit_test(test_broadcast_is_cheap),
+	    cmocka_unit_test(test_broadcast_keeps_one_beat),
 	    cmocka_unit_test(test_broadcast_directly),
 	    cmocka_unit_test(test_broadcast_remembers_together),
 	    cmocka_unit_test(test_broadcast_outlives_its_nodes),

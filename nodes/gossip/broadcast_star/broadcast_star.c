@@ -149,6 +149,7 @@ broadcast_star_start(struct node *n)
 	b->hub = replication_star(n);
 	if (is_hub(n)) {
 		r->pause_ms = b->batch_ms;
+		r->in_step = true; /* a value is everywhere only when the last spoke has it */
 	} else {
 		r->wait_ms = b->collect_ms;
 		r->pause_ms = SPACING_MS;
