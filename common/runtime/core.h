@@ -150,6 +150,7 @@ struct queued {
 struct storage {
 	const char *dir;        /* --data-dir, or NULL; owned by `texts` below */
 	bool adopts;            /* --adopt-data */
+	bool is_wanted;         /* the program has looked for records */
 	bool is_named;          /* the file was found with an identity */
 	struct buffer loaded;   /* the records that were found; freed after start() */
 	size_t at;              /* where in `loaded` the next record begins */

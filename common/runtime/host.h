@@ -104,6 +104,8 @@ struct buffer *node_output(struct node *);
 const struct storing *node_storing(const struct node *);
 /* Says that this was done. */
 void node_has_stored(struct node *);
+/* Returns whether the program has looked for stored records, with or without --data-dir. */
+bool node_wants_disk(const struct node *);
 
 /* What the program says of the node's state, for the caller to release; NULL: it says nothing, or is not running. */
 json_t *node_describe(struct node *);

@@ -124,6 +124,7 @@ wire_direct_next_record(struct node *node)
 	struct storage *storage = &node->storage;
 	struct record_line line;
 
+	storage->is_wanted = true;
 	if (storage->at >= storage->loaded.length || node->failed)
 		return NULL;
 	line = record_line_next(&storage->loaded, &storage->at);
@@ -234,6 +235,12 @@ node_storing(const struct node *node)
 	const struct storing *storing = &node->storage.storing;
 
 	return storing->bytes.length > 0 || storing->replace || storing->sync ? storing : NULL;
+}
+
+bool
+node_wants_disk(const struct node *node)
+{
+	return node->storage.is_wanted;
 }
 
 void

@@ -522,6 +522,12 @@ server_node(const struct server *server)
 	return ((const struct inproc *)server)->node;
 }
 
+bool
+server_wants_disk(const struct server *server)
+{
+	return server_node(server) != NULL && node_wants_disk(server_node(server));
+}
+
 struct server *
 server_inproc(struct loop *loop, struct net *net, const struct node_options *options, const char *id, uint64_t seed,
     int index, struct disk *disk, FILE *log, const struct server_events *events, struct buffer *error)

@@ -596,3 +596,20 @@ server_stop(struct server *server)
 	if (server->entered == 0)
 		server->kind->free(server);
 }
+
+const char *
+server_data_dir(const struct node_options *options)
+{
+	static const char flag[] = "--data-dir";
+	const char *dir = NULL;
+
+	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++) {
+		const char *rest = strncmp(*arg, flag, strlen(flag)) == 0 ? *arg + strlen(flag) : NULL;
+
+		if (rest != NULL && rest[0] == '=')
+			dir = rest + 1;
+		else if (rest != NULL && rest[0] == '\0')
+			dir = arg[1];
+	}
+	return dir;
+}

@@ -55,6 +55,7 @@ struct node_options {
 	const struct program *program; /* the linked program; NULL: it is a process */
 	char *const *args;             /* the node's own arguments, NULL-terminated; may be NULL */
 	const char *const *env;        /* for a process: "NAME=value" or "NAME", NULL-terminated; may be NULL */
+	const char *directory;         /* in which a process runs in real time; NULL: NODE_DIRECTORY */
 	bool log_stderr;               /* copy its stderr to eddy's */
 	const char *advice;            /* a line on how to find the cause of a crash; NULL: none */
 	server_simulator *simulator;   /* runs the process in virtual time; NULL: it runs in real time */
@@ -82,6 +83,9 @@ server_epoch_ms(const struct node_options *options)
 {
 	return options->date_s != 0 ? options->date_s * 1000 : SERVER_EPOCH_MS;
 }
+
+/* Returns the value of --data-dir among the node's arguments, or NULL if there is none. */
+const char *server_data_dir(const struct node_options *);
 
 /* Returns how many processors a traced node has. */
 static inline int
@@ -171,7 +175,7 @@ struct simulated_node {
 };
 
 /*
- * Starts a process. It runs in /tmp, whatever TMPDIR says, and in a process
+ * Starts a process. It runs in the directory of its options, and in a process
  * group of its own. Its stderr is appended to the file `log_path` (NULL: to
  * none). Returns NULL, with one line in `error`, if it cannot be started. The
  * options must outlive the server.
@@ -219,6 +223,8 @@ void server_pause(struct server *);
 void server_resume(struct server *);
 /* Linked programs only: the node itself, to look into its state. Reviving the server replaces it. */
 struct node *server_node(const struct server *);
+/* Linked programs only: returns whether the node has looked for stored records. */
+bool server_wants_disk(const struct server *);
 /* Linked programs only: asks the node for its state between two turns, and passes that to events.state(). */
 void server_describe(struct server *);
 /* Simulated nodes only: see node_clocks_disturb(). */

@@ -51,9 +51,8 @@ needs_disk(const struct options *o, const char *node)
 {
 	const bool restarts = (o->test.nemesis.faults & (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_DISK))) != 0;
 
-	for (char *const *arg = o->test.cluster.node.args; arg != NULL && *arg != NULL; arg++)
-		if (strncmp(*arg, DISK_FLAG, strlen(DISK_FLAG)) == 0)
-			return false;
+	if (server_data_dir(&o->test.cluster.node) != NULL)
+		return false;
 	return (restarts || o->explore.crashes > 0) && binding_record(o, node) != NULL &&
 	       promise_includes(binding_record(o, node), "kill");
 }

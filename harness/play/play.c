@@ -15,10 +15,7 @@ play_lacks_disks(const struct test_options *test)
 {
 	const struct node_options *node = &test->cluster.node;
 
-	for (char *const *arg = node->args; arg != NULL && *arg != NULL; arg++)
-		if (strncmp(*arg, "--data-dir", strlen("--data-dir")) == 0)
-			return false;
-	return node->program != NULL;
+	return node->program != NULL && server_data_dir(node) == NULL;
 }
 
 const char *

@@ -26,6 +26,7 @@
 #include "harness/cluster/watchdog.h"
 #include "harness/explain/silence.h"
 #include "harness/os/trouble.h"
+#include "harness/os/workdir.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/generator/generator.h"
 #include "harness/run/judge/failure.h"
@@ -39,6 +40,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "memory.h"
+#include "node_data.h"
 #include "progress.h"
 #include "rehearsal.h"
 #include "spectator.h"
@@ -220,12 +222,10 @@ note_leak(struct run *run)
 static const char *
 find_full_disk(const struct node_options *node)
 {
-	const char *temporary = getenv("TMPDIR"), *directory = NODE_DIRECTORY;
+	const char *directory = server_is_traced(node) || node->directory != NULL ? workdir_parent() : NODE_DIRECTORY;
 
 	if (node->program != NULL || node->no_files)
 		return NULL;
-	if (server_is_traced(node) && temporary != NULL && temporary[0] != '\0')
-		directory = temporary;
 	return trouble_disk_is_full(directory) ? directory : NULL;
 }
 
@@ -897,12 +897,15 @@ run_phases(struct test *test)
 	if (o->scheduler == NULL)
 		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){calm_for, on_storm, test});
 	prepare_cluster(test, &setup);
-	if (real)
+	if (real) {
+		test->cluster_options.node.directory = node_data_begin(test->run, &o->cluster);
 		machine_stalls_begin(&test->meter, test->loop);
+	}
 	test->cluster =
 	    cluster_start(&test->clients, &test->cluster_options, &setup, o->seed, &test->run->history.arena, &events);
 	run_loop(test);
 	note_service_request(test);
+	node_data_note_kills(test->run, test->cluster, &o->cluster);
 	inspect_strictly(test);
 	await_replies(test);
 	placement_end(test->placement);
@@ -927,9 +930,11 @@ run_phases(struct test *test)
 		end_checked_nodes(test);
 	else
 		inspect_off_record(test);
-	test->full_disk = find_full_disk(&o->cluster.node);
+	test->full_disk = find_full_disk(&test->cluster_options.node);
 	cluster_stop(test->cluster);
 	reminders_end(&test->reminders);
+	if (test->cluster_options.node.directory != NULL)
+		workdir_remove(test->cluster_options.node.directory);
 	jepsen_log_teardown(test->log);
 	if (real)
 		interrupt_end(test->loop);

@@ -605,7 +605,8 @@ test_advice_for_scripts(void **state)
 	    {"import sys\nexit 1\n", " has no #! line, so the shell ran it; "},
 	    {"\xef\xbb\xbf#!/bin/sh\nexit 1\n", " begins with a byte order mark, which hides its #! line; "},
 	    {"#!/usr/bin/env sh\r\nexit 1\r\n", " end with carriage returns, as on Windows; remove them: perl -pi "},
-	    {"#!/bin/sh\nexit 1\n", "nodes run in /tmp, as in Maelstrom, and eddy-test-script is not there; give its "},
+	    {"#!/bin/sh\nexit 1\n",
+		"nodes run in a temporary directory, as in Maelstrom, and eddy-test-script is not there; give its "},
 	};
 
 	(void)state;

@@ -84,11 +84,12 @@ advise_script(const struct node_options *options, struct buffer *text)
 
 	if (script == -1)
 		return;
-	buffer_printf(&there, NODE_DIRECTORY "/%s", options->args[script]);
+	buffer_printf(
+	    &there, "%s/%s", options->directory != NULL ? options->directory : NODE_DIRECTORY, options->args[script]);
 	path = access(buffer_string(&there), F_OK) == -1 ? realpath(options->args[script], NULL) : NULL;
 	if (path != NULL)
 		buffer_printf(text,
-		    "nodes run in " NODE_DIRECTORY ", as in Maelstrom, and %s is not there; give its whole "
+		    "nodes run in a temporary directory, as in Maelstrom, and %s is not there; give its whole "
 		    "path: %s\n",
 		    options->args[script], path);
 	free(path);

@@ -10,7 +10,7 @@
 
 #include "common/runtime/buffer.h"
 
-#define NODE_DIRECTORY "/tmp" /* the working directory of nodes, as under a JVM without further flags */
+#define NODE_DIRECTORY "/tmp" /* where a program runs that has no directory of its own, as under Maelstrom */
 
 /*
  * Finds the program to run for `bin`. As in Maelstrom an executable file of that path comes first, and its path is made

@@ -131,6 +131,7 @@ struct launch {
 	char **argv;
 	size_t argc;
 	int shared; /* becomes its descriptor 3; -1: none does */
+	const char *directory;
 	bool no_files;
 	const char *const *env; /* as in struct node_options */
 };
@@ -197,7 +198,7 @@ child(int pipes[PIPES][2], const struct launch *launch)
 		fcntl(STDERR_FILENO + 1, F_SETFD, 0);
 	reset_signals();
 	affinity_release();
-	if (chdir(NODE_DIRECTORY) == -1 && errno != ENOENT) /* an empty container has none */
+	if (chdir(launch->directory) == -1 && errno != ENOENT) /* an empty container has none */
 		give_up(fault, (struct fault){FAULT_DIRECTORY, errno});
 	if (launch->no_files)
 		os_forbid_files();
@@ -274,7 +275,7 @@ start(struct spawned *spawned, const struct launch *launch, struct buffer *error
 	trouble_note_shortage(fault.error, "cannot start a node");
 	buffer_printf(error, "cannot start %s", launch->argv[0]);
 	if (fault.what == FAULT_DIRECTORY)
-		buffer_printf(error, " in " NODE_DIRECTORY ": %s", strerror(fault.error));
+		buffer_printf(error, " in %s: %s", launch->directory, strerror(fault.error));
 	else
 		program_explain(launch->argv[0], fault.error, error);
 	close_pipes(pipes);
@@ -302,6 +303,8 @@ find_and_start(struct spawned *spawned, const char *bin, char *const args[], str
 		launch.argc++;
 	launch.argv = memory_zero((launch.argc + 1) * sizeof(*launch.argv));
 	launch.argv[0] = path;
+	if (launch.directory == NULL)
+		launch.directory = NODE_DIRECTORY;
 	for (size_t i = 1; i < launch.argc; i++)
 		launch.argv[i] = args[i - 1];
 	started = start(spawned, &launch, error);
@@ -320,5 +323,7 @@ bool
 spawn_node(struct spawned *spawned, const struct node_options *node, int shared, struct buffer *error)
 {
 	return find_and_start(spawned, node->bin, node->args,
-	    (struct launch){.shared = shared, .no_files = node->no_files, .env = node->env}, error);
+	    (struct launch){
+		.shared = shared, .directory = node->directory, .no_files = node->no_files, .env = node->env},
+	    error);
 }

@@ -2,6 +2,7 @@
 #ifndef FILES_H
 #define FILES_H
 
+#include "harness/os/workdir.h"
 #include "harness/vtime/tracer/machine.h"
 
 #if TRACER
@@ -52,21 +53,9 @@ sys_fn sys_change, sys_fsync, sys_sync, sys_msync;
 void aio_forget(struct tracee *);
 sys_fn sys_io_setup, sys_io_destroy, sys_io_submit, sys_io_getevents;
 
-/* ---- workdir.c: the working directories of nodes --------------------------------- */
+/* ---- workdir.c: what is in the working directory of a node ------------------------ */
 
-/* Returns the folder in which all these directories lie: TMPDIR, or /tmp. */
-const char *workdir_parent(void);
-/* Lets the children that eddy forks from now on share its janitor. Returns false with a message in `error`. */
-bool workdir_prepare(struct buffer *error);
-/* Makes a directory that is removed when eddy has ended in any way. The caller frees the path, or gets NULL. */
-char *workdir_new(struct buffer *error);
-/* Makes a companion for such a directory, in /dev/shm if possible. Its path, to be freed, is the same each time. */
-char *workdir_in_memory(const char *directory);
-/* Sets `path` to a file with this name and text that all nodes share. The first call makes it. */
-void workdir_constant(const char *name, const char *text, char path[PATH_MAX]);
-/* Removes all that is in a directory. */
-void workdir_clear(const char *);
-/* Returns a digest of the names, attributes and times of all that is in it, or 0 if it is empty. */
+/* Returns a digest of the names, attributes and times of all that is in a directory, or 0 if it is empty. */
 uint64_t workdir_digest(const char *);
 /* Calls fn with each entry of fts_read(3), in the order of names. Stops and returns false as soon as fn does. */
 bool workdir_walk(const char *, bool (*fn)(void *arg, const FTSENT *), void *arg);

@@ -1,0 +1,139 @@
+/* eddy reads no node's files. It only looks at their names, and at the arguments and the runtime of the program. */
+#include "node_data.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/runtime/storing.h"
+#include "harness/cluster/process/program_file.h"
+#include "harness/os/file_read.h"
+#include "harness/os/workdir.h"
+#include "harness/value/sentence.h"
+
+#define PROGRAM_BYTES_MAX ((size_t)64 << 20) /* that are searched for the runtime */
+
+static void
+warn(struct run *run, const char *text)
+{
+	const char *before = run->warnings.lines;
+
+	run->warnings.lines = before != NULL ? arena_printf(&run->history.arena, "%s\n%s", before, text) : text;
+}
+
+/* ---- old data ----------------------------------------------------------------------- */
+
+static bool
+is_named_after(const char *name, const char *id)
+{
+	return strncmp(name, id, strlen(id)) == 0 && !isalnum((unsigned char)name[strlen(id)]);
+}
+
+static bool
+has_files_of_nodes(const char *path, const struct cluster_options *o)
+{
+	DIR *folder = opendir(path);
+	const struct dirent *entry;
+	bool has = false;
+
+	if (folder == NULL)
+		return false;
+	while (!has && (entry = readdir(folder)) != NULL)
+		for (int i = 0; i < o->node_count && !has; i++)
+			has = is_named_after(entry->d_name, o->nodes[i]);
+	closedir(folder);
+	return has;
+}
+
+const char *
+node_data_begin(struct run *run, const struct cluster_options *o)
+{
+	struct arena *arena = &run->history.arena;
+	struct buffer error = {0};
+	char *made = workdir_new(&error);
+	const char *directory = made != NULL ? arena_copy(arena, made, strlen(made)) : NULL;
+	const char *data = server_data_dir(&o->node);
+
+	if (data != NULL && data[0] != '/')
+		data = arena_printf(arena, "%s/%s", directory != NULL ? directory : NODE_DIRECTORY, data);
+	if (data != NULL && has_files_of_nodes(data, o))
+		warn(run, arena_printf(arena,
+			      SENTENCE("old-data directory",
+				  "The nodes began with old data: %s held their files before this run. The checkers "
+				  "assume an empty start, so give each run a new or a relative --data-dir."),
+			      data));
+	free(made);
+	buffer_free(&error);
+	return directory;
+}
+
+/* ---- no disk ------------------------------------------------------------------------ */
+
+static bool
+has_our_runtime(const char *bin)
+{
+	struct buffer program = {0}, error = {0};
+	char *path = program_find(bin, &error);
+	bool has = path != NULL && file_read(&program, path, PROGRAM_BYTES_MAX) && program.length > 0 &&
+		   memmem(program.bytes, program.length, STORING_IDENTITY_KEY, sizeof(STORING_IDENTITY_KEY)) != NULL;
+
+	free(path);
+	buffer_free(&program);
+	buffer_free(&error);
+	return has;
+}
+
+/* A linked program shows whether it stores anything. */
+static bool
+takes_disk(const struct cluster *cluster, const struct cluster_options *o)
+{
+	if (o->node.program == NULL)
+		return has_our_runtime(o->node.bin);
+	for (int i = 0; cluster != NULL && i < o->node_count; i++) {
+		const struct server *server = cluster_server(cluster, i);
+
+		if (server != NULL && server_wants_disk(server))
+			return true;
+	}
+	return false;
+}
+
+/* Maelstrom restarts all that it has killed. The value of :kill is a map with these nodes as its keys. */
+static bool
+was_restarted(const struct history *history, const struct cluster *cluster, int node, const char *id)
+{
+	if (cluster != NULL)
+		return cluster_server(cluster, node) != NULL && server_incarnation(cluster_server(cluster, node)) > 0;
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].process == PROCESS_NEMESIS && strcmp(history->ops[i].f, "kill") == 0 &&
+		    value_get(history->ops[i].value, id) != NULL)
+			return true;
+	return false;
+}
+
+const char *
+node_data_lost(
+    struct arena *arena, const struct history *history, const struct cluster_options *o, const struct cluster *cluster)
+{
+	const char *ids = NULL;
+
+	for (int i = 0; i < o->node_count && server_data_dir(&o->node) == NULL; i++)
+		if (was_restarted(history, cluster, i, o->nodes[i]))
+			ids = ids != NULL ? arena_printf(arena, "%s, %s", ids, o->nodes[i]) : o->nodes[i];
+	if (ids == NULL || !takes_disk(cluster, o))
+		return NULL;
+	return arena_printf(arena,
+	    SENTENCE("no-disk nodes", "Some nodes were killed and restarted without a disk: %s. A node keeps what it "
+				      "stores only if it gets the option --data-dir."),
+	    ids);
+}
+
+void
+node_data_note_kills(struct run *run, const struct cluster *cluster, const struct cluster_options *o)
+{
+	const char *text = node_data_lost(&run->history.arena, &run->history, o, cluster);
+
+	if (text != NULL)
+		warn(run, text);
+}

@@ -1,0 +1,58 @@
+#!/bin/sh
+#
+# Each real run has a new working directory. A failure says if the nodes began with old data, or were killed without a
+# disk.
+
+set -u
+cd "$(dirname "$0")/../../.." || exit 1
+. tests/scripts/lib.sh
+about='node data: '
+bin=$(cd "$build/bin" && pwd)
+cd "$scratch" || exit 1
+mkdir tmp
+export TMPDIR="$scratch/tmp"
+
+counter() {
+	"$bin/eddy" test -w g-counter --bin "$bin/g-counter" --node-count 1 --rate 50 --time-limit 1 --recovery 0.1 "$@"
+}
+
+check 'a relative directory' says 0 . counter -- --data-dir data
+check 'is empty in the next run' says 0 . counter -- --data-dir data
+check 'and nothing is left of it' test -z "$(ls tmp)"
+mkdir kept
+check 'an absolute directory' says 0 . counter -- --data-dir "$scratch/kept"
+check 'keeps its files' test -s kept/n0.records
+check 'and the next failure names it' says 1 '<<old-data>>' counter -- --data-dir="$scratch/kept"
+check 'with its path' grep -qF "$scratch/kept" "$said"
+
+cat >wrapper <<EOF
+#!/bin/sh
+exec "$bin/g-counter"
+EOF
+chmod +x wrapper
+printf '%s\n' 'format 2' 'run -w g-counter --node-count 1 --node g-counter' 'op 0.1 0 add 5' 'fault 0.5 kill n0' \
+	'fault 0.6 restart n0' 'final 1 0 read nil' >killed
+check 'a kill without a disk' says 1 '<<no-disk nodes=n0>>' "$bin/eddy" sim killed
+sed 's/--node g-counter/& -- --data-dir data/' killed >saved
+check 'which that cures' says 0 . "$bin/eddy" sim saved
+sed 's/--node g-counter/&-plain/' killed >plain
+check 'a node that stores nothing' says 1 . "$bin/eddy" sim plain
+check 'is not told to use a disk' lacks 'data-dir'
+
+# A counter fails this test in any case. With this seed the first kill comes at once.
+as_set() {
+	! "$bin/eddy" test -w g-set --node-count 1 --time-limit 1 --recovery 0.1 --nemesis kill --nemesis-interval 0.2 \
+		--seed 2 --bin "$1"
+}
+
+check 'the same in real time' says 0 '<<no-disk nodes=n0>>' as_set "$bin/g-counter"
+check 'a program of unknown kind' says 0 . as_set ./wrapper
+check 'is told nothing' lacks '<<no-disk>>'
+
+# A run of Maelstrom, as if its first partition had been a kill.
+cp -R "$project_root/tests/maelstrom/broadcast-lost" run && cp "$bin/broadcast" broadcast-plain
+check 'a stored run without kills' says 1 . "$bin/eddy" why run
+check 'needs no disk' lacks 'data-dir'
+sed '4s/:f :start-partition.*/:f :kill, :value {"n1" :killed}}/' run/history.edn >edited && mv edited run/history.edn
+check 'one with a kill does' says 1 '<<no-disk nodes=n1>>' "$bin/eddy" why run
+finish
