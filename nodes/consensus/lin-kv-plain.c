@@ -36,8 +36,8 @@
  *
  * Promises: linearizability, whatever is lost or late. The store works where a
  * majority can talk and the other servers are down or cut off completely, if a
- * round trip takes well below ELECTION_TIMEOUT_MS. A server that is cut off only
- * in part can stop it: raft/README.md shows how, under "When a link fails".
+ * round trip takes less than half of ANSWER_TIMEOUT_MS. A server that is cut off
+ * only in part can stop it: raft/README.md shows how, under "When a link fails".
  *
  * Assumes:
  * - A server that is killed and started again has a --data-dir.
@@ -59,8 +59,8 @@
 
 #define HEARTBEAT_MS        200
 #define ELECTION_TIMEOUT_MS 1000 /* each time-out is drawn from this to twice as much */
-#define FORWARD_TIMEOUT_MS  3000
-#define ENTRIES_MAX         32 /* in one append_entries */
+#define ANSWER_TIMEOUT_MS   900  /* a client gives up after a second */
+#define ENTRIES_MAX         32   /* in one append_entries */
 
 #define NOBODY (-1) /* in place of a server's index */
 
@@ -454,6 +454,7 @@ propose(struct node *n, const struct command *command, struct request *client)
 	struct entry entry = {.term = s->current_term, .command = *command, .waiting = client};
 
 	assert(s->role == LEADER);
+	request_deadline(client, ANSWER_TIMEOUT_MS, ERROR_TIMEOUT);
 	log_append(s, &entry);
 	persist_last_entry(n);
 	send_append_entries_to_all(n);
@@ -730,7 +731,7 @@ handle_command(struct node *n, const struct message *m)
 	else if (s->role == LEADER)
 		propose(n, &command, node_defer(n, m));
 	else if (s->leader_id != NOBODY && is_client(m->src))
-		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply,
+		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), ANSWER_TIMEOUT_MS, relay_reply,
 		    node_defer(n, m), NULL);
 	else
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "this server is not the leader");
@@ -861,9 +862,9 @@ static const struct node_about about = {
     .faults = "partition,kill,pause,loss,clock,slow,disk",
     .core = "majority,clean",
     .survives = "majority,clean,survivors",
-    .reach = {.latency_ms = 250,
+    .reach = {.latency_ms = 200,
 	.random_ms = 150,
-	.because = "its election time-out is fixed, and a round trip must be well below it"},
+	.because = "its time-outs are fixed, and a forwarded command must make two round trips within 900 ms"},
 
     .title = "Raft, plain",
     .topic = "Consensus",

@@ -176,6 +176,27 @@ test_bad_requests_change_nothing(void **state)
 	world_free(&w);
 }
 
+/* Maelstrom's client waits for a second, and may be closed then. Leader and followers are all cut off here. */
+static void
+test_raft_answers_while_its_client_waits(void **state)
+{
+	int64_t ids[NODES];
+	struct world w;
+
+	(void)state;
+	world_new(&w, registry_find("lin-kv-plain"), NODES, 1, NULL);
+	world_run(&w, 5000);
+	w.loss = 1000;
+	for (int i = 0; i < NODES; i++)
+		ids[i] = world_ask(&w, i, json_pack("{s:s, s:i, s:i}", "type", "write", "key", 0, "value", i));
+	world_run(&w, 950);
+	for (int i = 0; i < NODES; i++)
+		assert_member(world_reply(&w, ids[i]), "code", "0");
+	w.loss = 0;
+	world_run(&w, 10000); /* the world allows no second answer */
+	world_free(&w);
+}
+
 int
 main(void)
 {
@@ -184,6 +205,7 @@ main(void)
 	    cmocka_unit_test(test_kafka_copies_become_equal),
 	    cmocka_unit_test(test_txn_copies_become_equal),
 	    cmocka_unit_test(test_bad_requests_change_nothing),
+	    cmocka_unit_test(test_raft_answers_while_its_client_waits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

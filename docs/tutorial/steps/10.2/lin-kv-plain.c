@@ -4,8 +4,8 @@
 
 #include "node.h"
 
-#define FORWARD_TIMEOUT_MS 3000
-#define LEADER_ID          0
+#define ANSWER_TIMEOUT_MS 900 /* a client gives up after a second */
+#define LEADER_ID         0
 
 enum operation { READ, WRITE, CAS };
 
@@ -97,7 +97,7 @@ handle_command(struct node *n, const struct message *m)
 	else if (node_index(n) == LEADER_ID)
 		answer_from_store(n, m, &command);
 	else
-		node_rpc(n, node_peer(n, LEADER_ID), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply,
+		node_rpc(n, node_peer(n, LEADER_ID), json_copy(m->body), ANSWER_TIMEOUT_MS, relay_reply,
 		    node_defer(n, m), NULL);
 }
 

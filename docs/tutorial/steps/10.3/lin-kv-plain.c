@@ -6,7 +6,7 @@
 
 #define HEARTBEAT_MS        200
 #define ELECTION_TIMEOUT_MS 1000
-#define FORWARD_TIMEOUT_MS  3000
+#define ANSWER_TIMEOUT_MS   900 /* a client gives up after a second */
 
 #define NOBODY (-1) /* in place of a server's index */
 
@@ -182,7 +182,7 @@ handle_command(struct node *n, const struct message *m)
 	else if (s->role == LEADER)
 		answer_from_store(n, m, &command);
 	else if (s->leader_id != NOBODY && is_client(m->src))
-		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply,
+		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), ANSWER_TIMEOUT_MS, relay_reply,
 		    node_defer(n, m), NULL);
 	else
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "this server is not the leader");

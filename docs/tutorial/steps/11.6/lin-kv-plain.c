@@ -8,8 +8,8 @@
 
 #define HEARTBEAT_MS        200
 #define ELECTION_TIMEOUT_MS 1000 /* each time-out is drawn from this to twice as much */
-#define FORWARD_TIMEOUT_MS  3000
-#define ENTRIES_MAX         32 /* in one append_entries */
+#define ANSWER_TIMEOUT_MS   900  /* a client gives up after a second */
+#define ENTRIES_MAX         32   /* in one append_entries */
 
 #define NOBODY (-1) /* in place of a server's index */
 
@@ -588,7 +588,7 @@ handle_command(struct node *n, const struct message *m)
 	else if (s->role == LEADER)
 		propose(n, &command, node_defer(n, m));
 	else if (s->leader_id != NOBODY && is_client(m->src))
-		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), FORWARD_TIMEOUT_MS, relay_reply,
+		node_rpc(n, node_peer(n, s->leader_id), json_copy(m->body), ANSWER_TIMEOUT_MS, relay_reply,
 		    node_defer(n, m), NULL);
 	else
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "this server is not the leader");
