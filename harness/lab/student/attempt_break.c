@@ -17,7 +17,7 @@
 #include "harness/scenario/scenario.h"
 #include "kit.h"
 
-#define HEAD_LINES 3   /* that eddy puts before the student's */
+#define HEAD_LINES 4   /* that eddy puts before the student's */
 #define LATEST_S   120 /* no event may be later */
 
 /* ---- the two programs ------------------------------------------------------------ */

@@ -34,6 +34,9 @@ check_sample() {
 	for stage in $(stages 'break|judge'); do
 		check "the answer to stage $stage passes" "$eddy" lab --in "$student" --stage "$stage"
 	done
+	if stages build | grep -q -x 2 && grep -q 'BUG_[A-Z_]* = 2\b' "tests/programs/labs/$lab/node.c"; then
+		check 'stage 1 does not ask for what stage 2 teaches' "$eddy" lab --in "$student" --node "lab:$lab" --bug 2 --stage 1
+	fi
 	check 'a sample of its proof' tests/programs/labs/prove.sh --sample "$lab"
 }
 

@@ -70,6 +70,58 @@ check 'a challenge counts the seeds that eddy sim passes' counts_seeds
 check 'and explains one of the others' has_line '^Challenge 4 is passed, but a further test'
 unset EDDY_CHECKED
 
+# Two seconds are too short for a cas to find its value.
+brief='lin-kv-plain --node-count 3 --concurrency 2n --time-limit 2 --rate 10 --as-maelstrom --minimise=false'
+counts_failures() {
+	failed=0
+	for seed in 1 2 3 4 5 6 7 8; do
+		# shellcheck disable=SC2086 # words
+		eddy sim -q $brief --seed $seed >/dev/null || failed=$((failed + 1))
+	done
+	# shellcheck disable=SC2086 # words
+	expect 1 eddy sim -q $brief --seeds 8 --failures 8 --summary brief.json &&
+		has_line "\"failures\": $failed," brief.json
+}
+check "a sweep in Maelstrom's way fails the seeds that fail alone" counts_failures
+
+# ---- stages --------------------------------------------------------------------------------
+
+# stage_of FLAGS: makes a lab with one stage of one run.
+stage_of() {
+	rm -rf staged one-lab && mkdir one-lab &&
+		printf '%s\n' 'week 1 One' 'build 10 a run' "run $1" 'seeds 1' 'hint a' 'hint b' 'hint c' >one-lab/stages
+}
+stage() { eddy lab --lab ./one-lab --out staged --minimise-budget 0 "$@"; }
+is_missing_in() { has_line '"signature":"workload:missing-message"' "$1/latest/test.json"; }
+repeats() { expect 1 sh -c "$(sed 's/--transcript/--store again/' staged/replay.sh)" && is_missing_in again; }
+
+# Jepsen's checker passes this node, and only the inspection shows what it lacks.
+mkdir student && sed 's/offset == next_offset(k, key)/false/' "$root/nodes/kafka-plain.c" >student/node.c
+log='-w kafka --node-count 2 --rate 20 --time-limit 3'
+stage_of "$log"
+export EDDY_CHECKED=off EDDY_SOURCE=off
+# shellcheck disable=SC2086 # words
+{
+	check 'a node without copies passes for Maelstrom' eddy sim -q $log --node student/node.c --as-maelstrom
+	check 'but not in eddy sim' expect 1 eddy sim -q $log --node student/node.c --store alone
+}
+check 'which misses a message' is_missing_in alone
+check 'nor does it pass a stage' expect 1 stage --in student
+check 'where it has the same signature' is_missing_in staged/runs
+check "and so has the stage's own command" repeats
+unset EDDY_CHECKED EDDY_SOURCE
+
+# The inspection reads at the two nodes without a client, and they ask seq-kv.
+counter='-w g-counter --node-count 3 --concurrency 1 --rate 10 --time-limit 2'
+asked_in() { grep -c '"type":"send".*"dest":"seq-kv"' "$1/latest/messages.jsonl"; }
+# shellcheck disable=SC2086 # words
+eddy sim -q $counter --node g-counter-seq-kv --seed 1 --as-maelstrom --store uninspected >/dev/null
+stage_of "$counter seq-kv-messages<=$(asked_in uninspected)"
+check 'a budget leaves out the inspection' stage --node g-counter-seq-kv --stage 1
+check 'which the run has had' test "$(asked_in staged/runs)" -gt "$(asked_in uninspected)"
+stage_of "$counter seq-kv-messages<$(asked_in uninspected)"
+check 'and nothing else' expect 1 stage --node g-counter-seq-kv
+
 # ---- the checked build -------------------------------------------------------------------
 
 cat >late.c <<'END'
