@@ -302,7 +302,7 @@ search(struct answer_writer *a, const struct test_case *test)
 	struct search s = {.answer = a,
 	    .series = {.options = o,
 		.last_seed = o->last_seed,
-		.jobs = SERIES_NO_WORKERS,
+		.jobs = 1,
 		.run = try_seed,
 		.arg = &s,
 		.totals = {.first_seed = o->test.seed, .failures_max = 1}}};

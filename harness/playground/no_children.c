@@ -1,11 +1,13 @@
 /*
- * Stands in for in_child.c and runner.c, so that eddy's own minimiser and experiments work without processes. What a
- * child would do is done at once. That is enough for the node of script.h, whose crash does not end eddy.
+ * Stands in for in_child.c, runner.c and worker_pool.c, so that eddy's own minimiser, experiments and series work
+ * without processes. What a child would do is done at once. That is enough for the node of script.h, whose crash does
+ * not end eddy.
  */
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "harness/run/child/in_child.h"
+#include "harness/search/series/worker_pool.h"
 #include "harness/shrink/runner.h"
 #include "memory.h"
 
@@ -92,4 +94,51 @@ runner_processor_s(const struct runner *runner)
 {
 	(void)runner;
 	return 0;
+}
+
+struct worker_pool {
+	workers_fn *run;
+	void *arg;
+	bool is_busy;
+	uint64_t task;
+};
+
+struct worker_pool *
+workers_start(int count, workers_fn *run, void *arg)
+{
+	struct worker_pool *pool = memory_alloc(sizeof(*pool));
+
+	(void)count;
+	*pool = (struct worker_pool){.run = run, .arg = arg};
+	return pool;
+}
+
+bool
+workers_is_idle(const struct worker_pool *pool)
+{
+	return !pool->is_busy;
+}
+
+void
+workers_give(struct worker_pool *pool, uint64_t task)
+{
+	pool->is_busy = true;
+	pool->task = task;
+}
+
+enum workers_event
+workers_wait(struct worker_pool *pool, int timeout_ms, struct record *record)
+{
+	(void)timeout_ms;
+	*record = (struct record){.seed = pool->task};
+	pool->run(pool->arg, pool->task, record);
+	pool->is_busy = false;
+	return WORKERS_RESULT;
+}
+
+bool
+workers_stop(struct worker_pool *pool)
+{
+	free(pool);
+	return true;
 }

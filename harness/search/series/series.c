@@ -57,7 +57,7 @@ keep(struct series *s, const struct record *record)
 static bool
 may_give(const struct series *s)
 {
-	if (s->signal != 0 || s->given - s->taken == AHEAD_MAX || (s->pool != NULL && !workers_is_idle(s->pool)))
+	if (s->signal != 0 || s->given - s->taken == AHEAD_MAX || !workers_is_idle(s->pool))
 		return false;
 	return s->given == 0 || (s->given <= s->last_seed - s->totals.first_seed && budget_time_left() > 0);
 }
@@ -68,14 +68,10 @@ give(struct series *s)
 	const uint64_t seed = s->totals.first_seed + s->given++;
 	struct record record = {0};
 
-	if (s->recall != NULL && s->recall(s->arg, seed, &record)) {
+	if (s->recall != NULL && s->recall(s->arg, seed, &record))
 		keep(s, &record);
-	} else if (s->pool != NULL) {
+	else
 		workers_give(s->pool, seed);
-	} else {
-		run_seed(s, seed, &record);
-		keep(s, &record);
-	}
 }
 
 /* Gives up the seeds in flight. Later ones may have finished, and failed. */
@@ -131,8 +127,7 @@ series_run(struct series *s)
 	const int jobs = MIN(s->jobs > 0 ? s->jobs : os_processors(), WORKERS_MAX);
 
 	s->ahead = memory_zero(AHEAD_MAX * sizeof(struct record *));
-	if (s->jobs != SERIES_NO_WORKERS)
-		s->pool = workers_start(span < (uint64_t)jobs ? (int)span + 1 : jobs, run_seed, s);
+	s->pool = workers_start(span < (uint64_t)jobs ? (int)span + 1 : jobs, run_seed, s);
 	while (!totals_are_final(&s->totals) && (s->taken < s->given || may_give(s))) {
 		if (s->tick == NULL)
 			status_set(STATUS_STEP, "run %" PRIu64 " of %" PRIu64, s->taken + 1, span + 1);
@@ -151,5 +146,5 @@ series_run(struct series *s)
 	status_clear(STATUS_STEP);
 	if (s->ended != NULL)
 		s->ended(s->arg);
-	return s->pool == NULL || workers_stop(s->pool);
+	return workers_stop(s->pool);
 }

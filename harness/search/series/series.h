@@ -9,8 +9,6 @@
 #include "harness/present/present.h"
 #include "totals.h"
 
-#define SERIES_NO_WORKERS (-1) /* as `jobs`: this process does the runs */
-
 struct series {
 	/* The caller sets these and the first members of the totals, and zeroes the rest. */
 	const struct options *options; /* borrowed; the seed is replaced */
