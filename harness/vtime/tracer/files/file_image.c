@@ -115,13 +115,6 @@ file_image_extend(struct file_image *image, const struct file_image *other)
 }
 
 void
-file_image_read(const struct file_image *image, struct buffer *bytes)
-{
-	for (size_t at = 0; at < image->length; at += FILE_PAGE)
-		buffer_append(bytes, file_image_at(image, at), MIN(FILE_PAGE, image->length - at));
-}
-
-void
 file_image_free(struct file_image *image)
 {
 	file_image_resize(image, 0);

@@ -62,8 +62,6 @@ bool file_image_copy(struct file_image *, const struct file_view *, const char *
 void file_image_update(struct file_image *, const struct file_view *, const char *path);
 /* Returns whether it is equal already. */
 bool file_image_is_current(const struct file_image *, const struct file_view *, const char *path);
-/* Appends its bytes to a buffer. */
-void file_image_read(const struct file_image *, struct buffer *);
 /* Frees the memory and leaves the image of an empty file. */
 void file_image_free(struct file_image *);
 
