@@ -359,7 +359,10 @@ add_excused(char failure[FAILURE_MAX], const struct run *run)
 			add_cause(failure, "protocol", run->protocol.entries[i].signature, CAUSE_ENDS);
 }
 
-/* Adds the kinds of errors that the workload names, or just the section if it names none. */
+/*
+ * Adds the kinds of errors that the workload names, or just the section if it names none. An anomaly that only the
+ * inspection shows is another failure, or shrinking would drop a test's own reads for those.
+ */
 static void
 add_workload(char failure[FAILURE_MAX], const struct run *run, const struct value *result)
 {
@@ -371,12 +374,15 @@ add_workload(char failure[FAILURE_MAX], const struct run *run, const struct valu
 	    .result = result,
 	};
 	const struct value *kinds = signature_kinds(&signature, &run->workload->checker.explain);
+	const struct ranked gravest = ranks_gravest(result);
 	size_t before = strlen(failure);
 
 	for (size_t i = 0; i < kinds->count; i++)
 		failure_add(failure, "workload", kinds->items[i]->text);
 	if (strlen(failure) == before)
 		failure_add(failure, "workload", "");
+	if (gravest.fails && strcmp(gravest.kind, "final-anomaly") == 0)
+		failure_add(failure, "workload", gravest.kind);
 	arena_free(&arena);
 }
 
