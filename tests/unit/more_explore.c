@@ -285,7 +285,7 @@ test_what_cannot_run_is_told(void **state)
 	assert_int_equal(
 	    run_text("run -w lin-kv --node lin-kv --node-count 3 --concurrency 5 --explore\nop 0 0 read [0 nil]\n",
 		NULL, stderr, output, sizeof(output)),
-	    EXIT_CRASH);
+	    EXIT_ARGUMENTS);
 	assert_shows(output, "lin-kv cannot run a key with 6 workers");
 }
 

@@ -30,7 +30,7 @@ OF_MESSAGES = [(r"(?<=n\d -> )n\d", "n7"), (r"pass \{message: ", r"\g<0>7"), (r"
 RUNS = {
     "-w broadcast --node broken:broadcast-once --node-count 3 --rate 1 --time-limit 2 --latency 10 --nemesis partition "
     "--nemesis-interval 1": OF_MESSAGES + [
-        (r"10\.(\d+ s  )", r"11.\1"), (r"lost \(partition", "lost (loss"), ("broadcast_ok", "no reply"),
+        (r"1(\d\.\d+ s  )", r"2\1"), (r"lost \(partition", "lost (loss"), ("broadcast_ok", "no reply"),
         ("2 times", "3 times"), (r"(a partition [a-z ]*)n\d", r"\1n7"), ("the partition heals", "the losses end"),
         (FINDING, with_fact("node", "n7")), (FINDING, with_fact("value", "7{}")), (r"fault in row \d+", "fault in row 1"),
         (r"attempt\s+to\s+send\s+", r"\g<0>7"), (r"(send\s+\d+\s+to\s+)n\d", r"\1n7"),

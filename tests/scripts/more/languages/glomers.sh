@@ -153,21 +153,24 @@ in_txn() {
 	simulate txn.py "$@" -w txn-rw-register --consistency-models read-committed --time-limit 3 --rate 10 \
 		--max-writes-per-key 1 --nemesis partition --nemesis-interval 1
 }
+# This program keeps no committed offsets.
 in_log() {
 	simulate log.py "$@" -w kafka --concurrency 3n --time-limit 1 --rate 300 --key-count 1 --max-writes-per-key 1000 \
-		--nemesis lag --nemesis-interval 0.04 --minimise-budget 0 --seeds 1..2
+		--nemesis lag --nemesis-interval 0.04 --minimise-budget 0 --seeds 1..2 --graver-than missing-commit
 }
 
-check 'retries in the order of arrival are enough for one write to a key' in_txn '' --strict --seeds 1..3
-check 'storing nothing is a warning' says 0 'but <<txn-invisible-write writer=(n.) node=\1>>' in_txn forgets
-check 'so is not replicating' says 0 'but <<txn-invisible-write writer=n1 node=n0>>' in_txn alone --store aside
+check 'retries in the order of arrival are enough for one write to a key' in_txn '' --seeds 1..3
+check 'storing nothing is a warning for Maelstrom' says 0 'but <<txn-invisible-write writer=(n.) node=\1>>' \
+	in_txn forgets --as-maelstrom
+check 'so is not replicating' says 0 'but <<txn-invisible-write writer=n1 node=n0>>' \
+	in_txn alone --as-maelstrom --store aside
 check 'and its reads are off the record' expect 1 grep -Eq ':time [0-9]{11}' aside/latest/history.edn
-check '--strict demands the write' says 1 '<<txn-invisible-write writer=(n.) node=\1>>' \
-	in_txn forgets --strict --minimise-budget 0
+check 'eddy demands the write' says 1 '<<txn-invisible-write writer=(n.) node=\1>>' \
+	in_txn forgets --minimise-budget 0
 check 'sending once loses one' says 1 'writes: ..11.: 1.. +lost .partition.$' \
-	in_txn once --strict --minimise-budget 0
+	in_txn once --minimise-budget 0
 check 'retries that arrive in vain are shown' says 1 'writes: ..9.: 1, .8.: 1..( +[^l ].*)?$' \
-	in_txn strings --strict --minimise-budget 0
+	in_txn strings --minimise-budget 0
 cat >one-write <<EOF
 format 2
 run -w txn-rw-register --node-count 2 --consistency-models read-committed --strict --bin '$python' -- -S '$root/tests/programs/labs/glomers/txn.py' alone
@@ -178,15 +181,16 @@ check 'a scenario has no further reads' "$eddy" sim --replay one-write
 echo inspect >>one-write
 check 'unless it says so' says 1 'unreplicated-write' "$eddy" sim --replay one-write --minimise-budget 0
 printf '%s\n' 'fault 0.2 start kill - {"n1" []}' 'fault 0.3 stop kill' >>one-write
-check 'a kill excuses a missing write' "$eddy" sim --replay one-write
+check 'a kill does not excuse it' says 1 'unreplicated-write' "$eddy" sim --replay one-write --minimise-budget 0
 check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
-	simulate log.py skips -w kafka --time-limit 1 --rate 50
+	simulate log.py skips -w kafka --time-limit 1 --rate 50 --graver-than missing-commit
 check 'a poll may stop at a gap' in_log stops
 check 'but not read on' says 1 '<<kafka-skipped>> .* write_ok .arrives at .* after row .* error .code: 20' \
 	unwrapped in_log skips
 
-check 'nodes that hang are named' says 2 'n0 and n1 stopped answering by [0-9.]+ s' \
-	simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20
+hangs() { simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20 "$@"; }
+check 'nodes that hang fail' says 1 '<<never-replied request=a txn>>' hangs --minimise-budget 0
+check 'and are named if that is only a warning' says 2 'n0 and n1 stopped answering by [0-9.]+ s' hangs --strict=false
 
 # ---- without --stage ----------------------------------------------------------
 
