@@ -41,7 +41,7 @@ is_linux_side() {
 MAKEFLAGS='' harness/package/cross.sh "$build" arm64 help >"$scratch/log" 2>&1 || skip "apt cannot fetch Debian's libraries"
 check 'all programs build, and make release packs both archives' releases
 check 'a seed gives the same run' same_run
-check 'a node answers' answers_init qemu-aarch64 "$home/bin/lin-kv"
+check 'a node answers' answers_init qemu-aarch64 "$home/lib/eddy/bin/lin-kv"
 check 'it has the tracer' is_linux_side
 check 'nothing names the cross compiler' forgets_the_cross_build
 check 'the archive has not doubled in size' has_not_doubled "$archive"
