@@ -1,7 +1,7 @@
 #!/bin/bash
 #
 # What a project meets that has an adapter for Maelstrom, and switches to eddy: its error codes, variables, temporary
-# files, sizes of cluster, panics and scripts. It also types the commands of that section of docs/maelstrom.md.
+# files, sizes of cluster, panics and scripts. It also types the commands of that section of docs/reference/maelstrom-runs.md.
 # shellcheck disable=SC2016,SC2086 # scripts that are written; flags that are words
 
 set -u
@@ -178,7 +178,7 @@ check 'once its line has come' eval '! grep -q "not a string" "$said" || lacks f
 # ---- the manual
 
 about='manual: '
-sed -n "/^## Switching a project's CI/,/^## Where/s/^    //p" "$project_root/docs/maelstrom.md" >steps
+sed -n "/^## Switching a project's CI/,/^## Where/s/^    //p" "$project_root/docs/reference/maelstrom-runs.md" >steps
 check 'its commands work' says 0 'all valid' bash -e steps
 check 'a line has their path' test -f "$(sed -n 's/^INFO .* jepsen results - jepsen.store Wrote \(\/.*\/results.edn\)$/\1/p' "$said")"
 check 'also in the log' has_line 'jepsen.store: Wrote /.*/results.edn$' store/latest/jepsen.log

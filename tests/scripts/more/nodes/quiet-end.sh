@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # Maelstrom may crash if a request to a service is in flight as a run ends. eddy must warn of that, and the built-in
-# nodes must avoid it as far as docs/maelstrom.md says.
+# nodes must avoid it as far as docs/reference/maelstrom-runs.md says.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
