@@ -99,8 +99,8 @@ storage_load(struct node *node)
 	survey = record_line_survey(&storage->loaded);
 	if (survey.damage != NULL && !can_repair(node, &survey)) {
 		node_fail(node,
-		    "%s/%s.records: line %zu is damaged: %s. The file is left alone: mend it as docs/reference/data.md "
-		    "says",
+		    "%s/%s.records: line %zu is damaged: %s. The file is left alone: mend it as "
+		    "docs/reference/nodes.md says",
 		    storage->dir, node->id, survey.lines + 1, survey.damage);
 		return false;
 	}

@@ -10,7 +10,7 @@
 /* Gives each node of a --node a process, if it is known to need one. Returns whether it does. */
 bool checked_options_unlink(struct options *);
 
-/* Returns whether a program has been compiled from C, and gets a checked build (docs/reference/checked.md) unasked. */
+/* Returns whether a program has been compiled from C, and gets a checked build (docs/reference/runtime.md) unasked. */
 bool checked_options_wanted(const char *word);
 /* Makes that build if it is wanted or asked for. Returns an exit status. It is a part of options_build(). */
 int checked_options_build(struct options *);

@@ -294,7 +294,7 @@ a_failed_adoption_leaves_the_owner(void **state)
 	expect_start((struct start){.program = OWNER});
 }
 
-/* Adopting does not hide damage. Deleting the line, as docs/reference/data.md says, repairs it. */
+/* Adopting does not hide damage. Deleting the line, as docs/reference/nodes.md says, repairs it. */
 static void
 a_damaged_identity_is_damage(void **state)
 {

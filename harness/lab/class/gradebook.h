@@ -1,6 +1,6 @@
 /*
  * Writes the marks of a class for people, spreadsheets and platforms. A student's marks are an object of marks.json
- * (docs/reference/class.md), whose points are null if there is no mark. These functions exit with a message if they
+ * (docs/reference/labs.md), whose points are null if there is no mark. These functions exit with a message if they
  * cannot write.
  */
 #ifndef GRADEBOOK_H

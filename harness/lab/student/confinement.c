@@ -87,7 +87,7 @@ confinement_try(const struct submission *s)
 		said = arena_printf(s->arena, "%s\n", why);
 	if (confinement_is(s, "user"))
 		return arena_printf(
-		    s->arena, "--confine user does not work: %sdocs/reference/class.md says what it needs.", said);
+		    s->arena, "--confine user does not work: %sdocs/reference/labs.md says what it needs.", said);
 	return arena_printf(s->arena, "the sandbox does not work: %s%s", said,
 	    name_match(s->arena, apparmor_symptoms, said) != NULL ? apparmor_remedy : sandbox_remedy);
 }
@@ -147,7 +147,7 @@ confinement_try_language(const struct submission *given, const struct language *
 		return NULL;
 	return arena_printf(s.arena,
 	    "not even an empty %s %s here (%s); install its tools under /usr, in the versions that "
-	    "docs/reference/class.md names",
+	    "docs/reference/labs.md names",
 	    source, fails, cause_in(s.arena, *said));
 }
 

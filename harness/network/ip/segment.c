@@ -1,4 +1,4 @@
-/* Turns segments into messages of the network, and back. docs/reference/servers.md describes their bodies. */
+/* Turns segments into messages of the network, and back. docs/reference/tracing.md describes their bodies. */
 #include <inttypes.h>
 #include <sys/param.h>
 

@@ -6,7 +6,7 @@
  *	socket_calls FIRST_SEED LAST_SEED [PROGRAM]
  *
  * The kernel chooses all ports, so the output numbers them in the order in which it meets them. It leaves out what
- * docs/reference/servers.md names as different: what poll(2) says of a socket without a connection, and of an error of
+ * docs/reference/tracing.md names as different: what poll(2) says of a socket without a connection, and of an error of
  * UDP.
  */
 #include <arpa/inet.h>

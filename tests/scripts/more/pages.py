@@ -269,7 +269,7 @@ class Tests:
     def figure_8(self) -> None:
         browser = self.browser
         events = self.open_figure_8("--minimise-budget", "600")
-        assert "\n".join(events) in (ROOT / "docs/reference/page.md").read_text(), f"the manual lacks {events}"
+        assert "\n".join(events) in (ROOT / "docs/reference/play.md").read_text(), f"the manual lacks {events}"
         assert events == [
             "0.389 s n2 is leader, term 1",
             "0.729 s c6 (process 2) at n2: write [0,1] → ok",

@@ -1,5 +1,5 @@
 # Marks each push for GitHub Classroom. Put it into the template repository as .github/workflows/classroom.yml.
-# Students can change this file, so it has no secret, and its points are only feedback: see docs/reference/class.md.
+# Students can change this file, so it has no secret, and its points are only feedback: see docs/reference/labs.md.
 name: Autograding Tests
 on: [push, workflow_dispatch, repository_dispatch]
 permissions:
