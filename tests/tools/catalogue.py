@@ -39,6 +39,18 @@ def folder_of(node: Node) -> Path:
     return next(path for path in [ROOT / file, *ROOT.glob(f"*/{file}")] if path.exists()).parent
 
 
+def file_links(node: Node) -> str:
+    """Returns a link to a node's file, and one to each algorithm's folder whose header that file includes."""
+    folder, name = folder_of(node), node["name"]
+    includes = re.findall(r'(?m)^#include "(.*)"', (folder / f"{name}.c").read_text())
+    links = []
+    for algorithm in dict.fromkeys(path.parent for header in includes for path in ROOT.glob(f"*/*/{header}")):
+        sources = list(algorithm.glob("*.c"))
+        target = sources[0] if len(sources) == 1 else algorithm / "README.md"
+        links.append(f"[{algorithm.name}]({os.path.relpath(target, folder)})")
+    return f"[{name}]({name}.c)" + (" on " + " and ".join(links) if links else "")
+
+
 def node_table(nodes: list[Node], folder: Path, flags: list[str]) -> str:
     """Returns the table of these nodes for a page in this folder. A run with the flags counts their messages."""
 
@@ -47,7 +59,7 @@ def node_table(nodes: list[Node], folder: Path, flags: list[str]) -> str:
         messages = float(re.findall(r"^ *net .* (\S+)$", eddy("sim", name, *flags), re.MULTILINE)[0])
         algorithm = node.get("algorithm", "") + (f" ({node['source']})" if "source" in node else "")
         promise = node.get("promise", f"what {node['workload']} asks for, under `{node['faults']}`")
-        cells = [f"[{name}]({name}.c)", algorithm, promise, node["available"], node["survives"], f"{messages:.1f}"]
+        cells = [file_links(node), algorithm, promise, node["available"], node["survives"], f"{messages:.1f}"]
         way = os.path.relpath(folder_of(node), folder)
         return cells if way == "." else [re.sub(r"\]\((?!https?:)", f"]({way}/", cell) for cell in cells]
 
