@@ -7,10 +7,12 @@ PREFIX	?= /usr/local
 # The version of the finished build.
 version	 = $(shell cut -d '"' -f 2 $(BUILD)/gen/version.c)
 prefix	 = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
+# Only its own program leads back to the source of an edited node.
+separate = $(edited)
 with_hash = -Wl,--hash-style=both
 
 # What harness/package/install.sh needs to know of the build.
-installing = VERSION='$(version)' NODES='$(nodes)' EDITED='$(edited)' ALGORITHM_HEADERS='$(algorithms_h)' \
+installing = VERSION='$(version)' NODES='$(nodes)' SEPARATE='$(separate)' ALGORITHM_HEADERS='$(algorithms_h)' \
 	SYSTEM_HEADERS='$(if $(linux),common/glibc/features.h) $(if $(portable),common/portable/sys)' \
 	NODE_CFLAGS='$(foreign_cflags)' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	EXPORTING='-rdynamic $(if $(linux),$(with_hash))' CHECKED_LDFLAGS='$(if $(linux),-no-pie -uchecked_kind)' \

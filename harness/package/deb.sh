@@ -14,9 +14,10 @@ rm -rf "$build/deb"
 mkdir -p "$work/objects"
 cp -a "$build/config.mk" "$build/gen" "$build/obj" "$build/main" "$work/objects"
 find "$work" -name '*.d' -delete
+# The nodes are small then, and Debian wants no hard links.
 # shellcheck disable=SC2016 # for make
 ${MAKE:-make} -s install BUILD="$work/objects" DESTDIR="$work/root" PREFIX=/usr \
-	program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)'
+	separate='$(nodes_c) $(wildcard tests/broken/*.c)' program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)'
 rm -r "$work/objects"
 
 cp -R harness/package/debian "$work"

@@ -5,7 +5,7 @@
 #
 #	VERSION		eddy's
 #	NODES		the names of all nodes
-#	EDITED		the sources of the nodes that are not as they were shipped
+#	SEPARATE	the sources of the nodes that are installed as programs of their own
 #	ALGORITHM_HEADERS  the headers in the folders of the algorithms
 #	SYSTEM_HEADERS	the files and folders that stand in for headers of the system
 #	NODE_CFLAGS	the flags that compile a node, except for our folder of headers
@@ -43,13 +43,12 @@ strip_files() {
 }
 
 # install_nodes FOLDER NAME... eddy has all nodes in it, so a node is only a further name of eddy (harness/main.c). The
-# links are hard ones: harnesses follow a symbolic link, and its name is lost. An edited node is a program of its own,
-# since only that leads back to its source.
+# links are hard ones: harnesses follow a symbolic link, and its name is lost.
 install_nodes() {
 	folder=$1
 	shift
 	for name; do
-		case "$EDITED " in
+		case "$SEPARATE " in
 		*"/$name.c "*) install "$build/$folder/$name" "$to/lib/eddy/$folder" ;;
 		*) ln "$to/bin/eddy" "$to/lib/eddy/$folder/$name" ;;
 		esac
@@ -142,7 +141,7 @@ install_checked() {
 		Version: $VERSION
 		Description: the same runtime, which stops at a memory error or a misuse
 		Requires: eddy-node
-		Cflags: -g -fno-omit-frame-pointer $sanitizers -DCHECKED_CALLER
+		Cflags: -fno-omit-frame-pointer $sanitizers -DCHECKED_CALLER
 		Libs: $sanitizers $CHECKED_LDFLAGS -leddy-checked
 	END
 }

@@ -26,7 +26,7 @@ made-by-$(CC): own-names.c own-header.c
 	$(CC) -std=c11 -Wall -Werror $(shell pkg-config --cflags eddy-node) -Iinclude -o $@ $^ \
 	    $(shell pkg-config --libs eddy-node)
 checked: main.c
-	$(CC) -Wall -Werror $(shell pkg-config --cflags eddy-node-checked) -o $@ $^ $(shell pkg-config --libs eddy-node-checked)
+	$(CC) -g -Wall -Werror $(shell pkg-config --cflags eddy-node-checked) -o $@ $^ $(shell pkg-config --libs eddy-node-checked)
 END
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.16)
