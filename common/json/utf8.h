@@ -2,6 +2,8 @@
 #ifndef UTF8_H
 #define UTF8_H
 
+#include <stdbool.h>
+
 #include "unicode.h"
 
 #define UTF8_REPLACEMENT 0xfffd
@@ -11,6 +13,44 @@
  * as many bytes as Java replaces by one U+FFFD.
  */
 int32_t utf8_next(const char **cursor, const char *end);
+
+/* Returns whether a byte belongs to a character that has begun before it. */
+static inline bool
+utf8_continues(char byte)
+{
+	return ((unsigned char)byte & 0xc0) == 0x80;
+}
+
+/* Returns where the character begins to which the byte at this offset belongs. Text may be cut there. */
+static inline size_t
+utf8_start(const char *text, size_t offset)
+{
+	while (offset > 0 && utf8_continues(text[offset]))
+		offset--;
+	return offset;
+}
+
+/* Returns the number of characters in so many bytes. */
+static inline size_t
+utf8_count(const char *text, size_t length)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < length; i++)
+		count += !utf8_continues(text[i]);
+	return count;
+}
+
+/* Returns the bytes of the first `count` characters of a string, or all of its bytes if it has fewer. */
+static inline size_t
+utf8_prefix(const char *text, size_t count)
+{
+	size_t length = 0;
+
+	while (text[length] != '\0' && (utf8_continues(text[length]) || count-- > 0))
+		length++;
+	return length;
+}
 
 /* Returns the surrogate that utf8_put() has written at `bytes`, or -1 if there is another code point. */
 static inline int32_t

@@ -32,7 +32,7 @@ void
 safe_output_advance(struct safe_output_cursor *cursor, const char *text, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
-		if ((text[i] & 0xc0) == 0x80) /* it continues a character */
+		if (utf8_continues(text[i]))
 			continue;
 		if (text[i] == '\n' || (cursor->columns > 0 && cursor->column == cursor->columns)) {
 			cursor->line += cursor->line < INT_MAX;

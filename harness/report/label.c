@@ -4,6 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "common/json/utf8.h"
+
 #define LINE_BYTES 80
 #define ASCENT     11 /* of letters above their baseline, with some air */
 #define DESCENT    3
@@ -30,9 +32,7 @@ line_length(const char *text)
 	for (length = LINE_BYTES; length > 0; length--)
 		if (text[length] == ' ')
 			return length;
-	for (length = LINE_BYTES; length > 1 && (text[length] & 0xc0) == 0x80;)
-		length--;
-	return length;
+	return 1 + utf8_start(text + 1, LINE_BYTES - 1);
 }
 
 struct label

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "common/json/utf8.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/run/workload/workload.h"
@@ -20,16 +21,28 @@ struct columns {
 	int number, who, what;
 };
 
+static int
+width_of(const char *text)
+{
+	return (int)utf8_count(text, strlen(text));
+}
+
+static const char *
+padded(struct arena *arena, const char *text, int width)
+{
+	return arena_printf(arena, "%s%*s", text, MAX(width - width_of(text), 0), "");
+}
+
 static struct columns
 measure(const struct explanation *e)
 {
 	struct columns widths = {.number = snprintf(NULL, 0, "%2zu", e->transcript.count)};
 
 	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
-		if (strlen(row->who) <= WHO_WIDTH)
-			widths.who = MAX(widths.who, (int)strlen(row->who));
-		if (strlen(row->what) <= WHAT_WIDTH && *row->who != '\0' && row->step == NULL)
-			widths.what = MAX(widths.what, (int)strlen(row->what));
+		if (width_of(row->who) <= WHO_WIDTH)
+			widths.who = MAX(widths.who, width_of(row->who));
+		if (width_of(row->what) <= WHAT_WIDTH && *row->who != '\0' && row->step == NULL)
+			widths.what = MAX(widths.what, width_of(row->what));
 	}
 	return widths;
 }
@@ -65,8 +78,8 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 	if (row->step != NULL)
 		text = arena_printf(arena, "%s: %s", row->who, row->what);
 	else if (!is_event)
-		text =
-		    arena_printf(arena, "%-*s  %-*s", widths.who, row->who, *rest != '\0' ? widths.what : 0, row->what);
+		text = arena_printf(arena, "%s  %s", padded(arena, row->who, widths.who),
+		    padded(arena, row->what, *rest != '\0' ? widths.what : 0));
 	line = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
 	    row->shown != NULL ? arena_printf(arena, "%zu", row->shown->number) : "",
 	    row->time_ns >= 0 ? words_time(arena, row->time_ns)

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "common/json/utf8.h"
 #include "harness/os/safe_output.h"
 #include "harness/os/trouble.h"
 #include "memory.h"
@@ -131,9 +132,10 @@ void
 screen_print_wrapped(FILE *out, const char *text, int column, int margin, int width)
 {
 	for (bool first = true; *text != '\0'; first = false) {
-		size_t word = word_length(text);
+		const size_t word = word_length(text);
+		const int columns = (int)utf8_count(text, word);
 
-		if (!first && column + 1 + (int)word > width) {
+		if (!first && column + 1 + columns > width) {
 			fprintf(out, "\n%*s", margin, "");
 			column = margin;
 		} else if (!first) {
@@ -141,15 +143,17 @@ screen_print_wrapped(FILE *out, const char *text, int column, int margin, int wi
 			column++;
 		}
 		screen_print_plain(out, text, word);
-		column = text[word] == '\n' ? width : column + (int)word;
+		column = text[word] == '\n' ? width : column + columns;
 		text += word + (text[word] != '\0');
 	}
 }
 
-/* Returns how much of a row goes on a line. It breaks between two columns if it can, or else at a space or a comma. */
+/* Returns the bytes of a row that go on a line. It breaks between two columns if it can, or at a space or a comma. */
 static size_t
-row_break(const char *text, size_t room)
+row_break(const char *text, size_t columns)
 {
+	const size_t room = utf8_prefix(text, columns);
+
 	if (strlen(text) <= room)
 		return strlen(text);
 	for (size_t at = room; at > room / 3; at--)
@@ -170,12 +174,13 @@ print_row(const struct printer *p, const char *row)
 
 	for (int margin = 0; *text != '\0' || place != NULL; margin = ROW_MARGIN) {
 		const size_t length = row_break(text, (size_t)(p->width - margin));
-		const int room = p->edge - margin - (int)length;
+		const int room = p->edge - margin - (int)utf8_count(text, length) -
+				 (place != NULL ? (int)utf8_count(place, strlen(place)) : 0);
 
 		fprintf(p->out, "%s%*s", margin > 0 ? "\n" : "", margin, "");
 		screen_print_plain(p->out, text, length);
-		if (place != NULL && ((int)strlen(place) + 2 <= room || length == 0)) {
-			fprintf(p->out, "%*s", MAX(room - (int)strlen(place), 0), "");
+		if (place != NULL && (room >= 2 || length == 0)) {
+			fprintf(p->out, "%*s", MAX(room, 0), "");
 			screen_print_plain(p->out, place, strlen(place));
 			place = NULL;
 		}
@@ -186,13 +191,9 @@ print_row(const struct printer *p, const char *row)
 
 /* Returns how much code goes on a line. It breaks as in a row, or else between two characters of UTF-8. */
 static size_t
-code_break(const char *text, size_t room)
+code_break(const char *text, size_t columns)
 {
-	size_t length = MIN(row_break(text, room), room);
-
-	while (length > 0 && (text[length] & 0xc0) == 0x80)
-		length--;
-	return length;
+	return MIN(row_break(text, columns), utf8_prefix(text, columns));
 }
 
 static void
@@ -280,7 +281,8 @@ print_screen(struct printer p, const struct screen *screen)
 		count--;
 	for (size_t i = 0; i < count; i++)
 		if (is_in_table(&lines[i]) && strchr(lines[i].text, '\t') != NULL)
-			p.edge = (int)MIN((size_t)p.width, MAX((size_t)p.edge, strlen(lines[i].text) + 1));
+			p.edge = (int)MIN(
+			    (size_t)p.width, MAX((size_t)p.edge, utf8_count(lines[i].text, strlen(lines[i].text)) + 1));
 	for (size_t i = 0; i < count; i++) {
 		struct screen_line *line = &lines[i], *next = line + 1;
 		const bool is_last = i + 1 == count;

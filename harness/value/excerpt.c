@@ -3,14 +3,10 @@
 
 #include <string.h>
 
+#include "common/json/utf8.h"
+
 #define ELLIPSIS   " ... "
 #define SEPARATORS ",:[{ "
-
-static bool
-is_within_character(char c)
-{
-	return ((unsigned char)c & 0xc0) == 0x80;
-}
 
 static bool
 is_short(size_t length, size_t max)
@@ -29,17 +25,15 @@ append_ends(struct buffer *to, const char *text, size_t length, size_t head, siz
 void
 excerpt_text(struct buffer *to, const char *text, size_t length, size_t max)
 {
-	size_t head = max / 2, tail = head;
+	size_t tail = max / 2;
 
 	if (is_short(length, max)) {
 		buffer_append(to, text, length);
 		return;
 	}
-	while (head > 0 && is_within_character(text[head]))
-		head--;
-	while (tail > 0 && is_within_character(text[length - tail]))
+	while (tail > 0 && utf8_continues(text[length - tail]))
 		tail--;
-	append_ends(to, text, length, head, tail);
+	append_ends(to, text, length, utf8_start(text, max / 2), tail);
 }
 
 void

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "common/json/utf8.h"
 #include "memory.h"
 
 #define RELEASED_MIN ((size_t)1 << 18) /* free the text in pieces of this size or more */
@@ -20,10 +21,7 @@ show(struct buffer *out, const struct value *value)
 	size_t length, i;
 
 	edn_write(&text, value);
-	length = text.length;
-	if (length > SHOWN_MAX)
-		for (length = SHOWN_MAX; length > 0 && ((unsigned char)text.bytes[length] & 0xc0) == 0x80;)
-			length--;
+	length = text.length > SHOWN_MAX ? utf8_start(text.bytes, SHOWN_MAX) : text.length;
 	for (i = 0; i < length; i++)
 		if ((unsigned char)text.bytes[i] < ' ')
 			text.bytes[i] = '?';

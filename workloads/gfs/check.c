@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "chunks.h"
+#include "common/json/utf8.h"
 #include "common/toolkit/array.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/refusals.h"
@@ -209,9 +210,8 @@ excerpt(struct arena *arena, const struct value *data, size_t begin, size_t leng
 {
 	size_t end = length < data->length - begin ? begin + length : data->length;
 
-	while (begin > 0 && (data->text[begin] & 0xc0) == 0x80)
-		begin--;
-	while (end < data->length && (data->text[end] & 0xc0) == 0x80)
+	begin = utf8_start(data->text, begin);
+	while (end < data->length && utf8_continues(data->text[end]))
 		end++;
 	return check_text(arena, value_string_n(arena, data->text + begin, end - begin));
 }

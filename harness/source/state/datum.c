@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "common/json/utf8.h"
 #include "fnv.h"
 #include "harness/value/digest.h"
 #include "memory.h"
@@ -46,17 +47,10 @@ datum_opaque(struct arena *arena, const char *text)
 static size_t
 character_length(const unsigned char *bytes, size_t left)
 {
-	const size_t length = *bytes < 0x80 ? 1 : *bytes < 0xe0 ? 2 : *bytes < 0xf0 ? 3 : 4;
+	const char *start = (const char *)bytes, *next = start;
+	const int32_t c = utf8_next(&next, start + left);
 
-	if (*bytes < ' ' || (*bytes >= 0x7f && *bytes < 0xc2) || *bytes > 0xf4 || length > left)
-		return 0;
-	for (size_t i = 1; i < length; i++)
-		if ((bytes[i] & 0xc0) != 0x80)
-			return 0;
-	if ((*bytes == 0xe0 && bytes[1] < 0xa0) || (*bytes == 0xed && bytes[1] >= 0xa0) ||
-	    (*bytes == 0xf0 && bytes[1] < 0x90) || (*bytes == 0xf4 && bytes[1] >= 0x90))
-		return 0;
-	return length;
+	return c < ' ' || c == 0x7f || c == UTF8_REPLACEMENT ? 0 : (size_t)(next - start);
 }
 
 bool

@@ -5,6 +5,7 @@
 
 #include <strings.h>
 
+#include "common/json/utf8.h"
 #include "datum_words.h"
 #include "fnv.h"
 #include "harness/value/digest.h"
@@ -391,8 +392,7 @@ note_texts(struct finder *f, enum datum_aspect aspect, const struct datum *befor
 		note(f, aspect, " = ", after, before, 0);
 		return;
 	}
-	for (same -= OLD_ROOM / 4; same > 0 && (after->text[same] & 0xc0) == 0x80;)
-		same--;
+	same = utf8_start(after->text, same - OLD_ROOM / 4);
 	note(f, aspect, " = ", datum_leaf(f->arena, "...%s", after->text + same),
 	    datum_leaf(f->arena, "...%s", before->text + same), 0);
 }

@@ -169,11 +169,9 @@ struct layout {
 static size_t
 column(const struct layout *layout)
 {
-	size_t columns = 0, i;
+	const size_t length = layout->out->length - layout->line;
 
-	for (i = layout->line; i < layout->out->length; i++)
-		columns += ((unsigned char)layout->out->bytes[i] & 0xc0) != 0x80;
-	return columns;
+	return length > 0 ? utf8_count(layout->out->bytes + layout->line, length) : 0;
 }
 
 static void
