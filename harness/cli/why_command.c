@@ -199,8 +199,6 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	}
 	screen_free(&screen);
 	explanation_free(&e);
-	if (is_general && run->maelstrom != NULL)
-		return verdict_exit_status(verdict_of(deciding_results(run)));
 	return told || (is_general && is_valid) ? 0 : 1;
 }
 
@@ -267,6 +265,7 @@ tell_as_check(const char *directory, const char *workload)
 	if (options_parse(&options, COMMAND_CHECK, line.count, line.items, &error) == PARSE_OK) {
 		options.answer = ANSWER_WORDS;
 		status = check_command(&options);
+		status = status <= verdict_exit_status(VERDICT_UNKNOWN) ? 0 : status; /* any verdict is an answer */
 	} else {
 		status = bad(buffer_string(&error), "");
 	}

@@ -25,13 +25,13 @@ edit() { LC_ALL=C sed "$2" "run/$1" >edited && mv edited "run/$1"; }
 
 # ---- whole runs -----------------------------------------------------------------
 
-check 'a lost value' tells 1 '<<missing-value node=n1>> .* n4 -> n1,n2 gossip .values: .1.. lost .partition.* is row 21' \
+check 'a lost value' tells 0 '<<missing-value node=n1>> .* n4 -> n1,n2 gossip .values: .1.. lost .partition.* is row 21' \
 	why "$runs/broadcast-lost"
 check 'the next step names the program' has_line 'eddy sim .* .simulates ./broadcast-plain '
-check 'an offset twice' tells 1 \
+check 'an offset twice' tells 0 \
 	'<<kafka-operation kind=send node=n0 outcome=<<kafka-got-offset offset=0>>>> .* <<kafka-operation kind=send node=n1 outcome=<<kafka-got-offset offset=0>>>>' why "$runs/kafka-offsets"
 check 'a crash is not valid' tells 2 'did not finish: n0 crashed with exit status 1' check "$runs/echo-crash"
-check 'its request and traceback' tells 2 "> 6 .* c4 -> n0 echo .*KeyError: 'missing'" why "$runs/echo-crash"
+check 'its request and traceback' tells 0 "> 6 .* c4 -> n0 echo .*KeyError: 'missing'" why "$runs/echo-crash"
 check 'a printed line' tells 0 'FINDS MORE .valid for Maelstrom, but n0 printed .*third request' compare "$runs/echo-print"
 check 'it counts with --strict' tells 1 'the run itself was valid for Maelstrom' check --strict "$runs/echo-print"
 check 'flags from the file command' tells 0 'snapshot-isolation' check "$golden/txn-list-append/si-at-si"
@@ -51,14 +51,14 @@ sed '/interpreter: Waiting for recovery/q' "$runs/kafka-offsets/jepsen.log" >bar
 check 'a clash of offsets is proven' tells 1 ':inconsistent-offsets' check bare
 check 'unseen messages are not' lacks ':unseen|:lost-write'
 
-check "a service's late reply" tells 2 'lin-kv answered n0, which .* stopped .* > 671 [^>]* n0 -> lin-kv read .* again' \
+check "a service's late reply" tells 0 'lin-kv answered n0, which .* stopped .* > 671 [^>]* n0 -> lin-kv read .* again' \
 	why "$runs/late-service"
 check 'needs no simulation' lacks 'java|Next: .* sim '
 copy late-service
 rm -r run/net-journal
-check 'nor a journal' tells 2 'lin-kv answered n0' why run
+check 'nor a journal' tells 0 'lin-kv answered n0' why run
 edit jepsen.log 's/:dest "n0"/:dest "c9"/'
-check 'a reply to a client is another crash' tells 2 'crashed with java' why run
+check 'a reply to a client is another crash' tells 0 'crashed with java' why run
 
 # ---- the log of a run that was stopped ----------------------------------------------
 
@@ -96,45 +96,44 @@ malformed() { # PROCESS OPERATION REQUEST REPLY
 { begins && for process in 0 1 2; do
 	malformed $process ':generate\tnil' '{:type "generate", :msg_id 7}' '{:type "generate_ok", :in_reply_to 7}'
 done; } | stopped unique-ids
-check 'malformed replies that only the log has' tells 2 'n0 answered generate with a malformed .*"id".* 2 times' why run
+check 'malformed replies that only the log has' tells 0 'n0 answered generate with a malformed .*"id".* 2 times' why run
 check 'they are mistakes' lacks '<<no-mistake>>'
 check 'they have the times of the log' has_line ' 0.000 s process 0 .*ends at 0.050 s'
 check 'one warning names all their nodes' tells 2 'warning: n0 answered .* n1 broke this rule, too' compare run
 check 'and no other one follows' lacks 'warning: n1'
 { begins && malformed 0 ':poll\t[[:poll]]' '{:type "commit_offsets"}' '{:type "wrong"}'; } | stopped kafka
-check 'a reply to a later request is not blamed on the first' tells 2 '<<first-failure>>: a poll .*Malformed' why run
+check 'a reply to a later request is not blamed on the first' tells 0 '<<first-failure>>: a poll .*Malformed' why run
 { begins && throws 1 ':add\t3' 'clojure.lang.ExceptionInfo: Client read timeout'; } | stopped g-counter
 echo 'gave up on the third try' >run/node-logs/n1.log
-check "a time-out, and its node's log" tells 2 '<<first-failure>>: <<timed-out node=n1>>.* <<log-ends node=n1>>.* third try' why run
+check "a time-out, and its node's log" tells 0 '<<first-failure>>: <<timed-out node=n1>>.* <<log-ends node=n1>>.* third try' why run
 { begins && throws 1 ':add\t3' \
 	'clojure.lang.ExceptionInfo: throw+: {:type :rpc-error, :code 10, :body {:type "error", :code 10, :text "no add"}}'; } |
 	stopped g-counter
-check 'an error' tells 2 'n1 answered error 10: no add' why run
+check 'an error' tells 0 'n1 answered error 10: no add' why run
 { begins && entry 1100 jepsen.util '0\t:invoke\t:generate\tnil'; } | stopped unique-ids
-check 'an open operation is no mistake' tells 2 '<<no-mistake>>.* still open' why run
+check 'an open operation is no mistake' tells 0 '<<no-mistake>>.* still open' why run
 printf '%s\n' 'Fatal error: exception Not_found' 'Raised at a' 'Called from b' 'Called from c' >run/node-logs/n1.log
-check 'but an exception of a node is' tells 2 'exception Not_found' why run
+check 'but an exception of a node is' tells 0 'exception Not_found' why run
 check 'of which nobody knows the end' lacks '<<no-mistake>>|ran on'
 stopped echo </dev/null
-check 'a run that was stopped in the set-up' tells 2 'ends before the first operation' why run
+check 'a run that was stopped in the set-up' tells 0 'ends before the first operation' why run
 
 # ---- one verdict, and the first mistake ---------------------------------------------
 
 for node in n1 n0; do
 	thread="$node stdout" entry 10 maelstrom.process 'Error!' "Node $node printed a line to STDOUT which was not well-formed JSON:" hello
 done | stopped echo
-check "eddy's own verdict is in the headline" tells 2 'run: UNKNOWN by .* invalid by eddy' why run
+check "eddy's own verdict is in the headline" tells 0 'run: UNKNOWN by .* invalid by eddy' why run
 check 'one sentence names all ignored nodes' has_line '<<ignored-nodes nodes=n0 and n1>>'
 check 'compare has that headline' tells 2 'NO RESULTS .unknown by .* invalid by eddy' compare run
 entry 20 jepsen.core 'Test crashed!' 'clojure.lang.ExceptionInfo: Node n1 crashed with exit status 3.' >>run/jepsen.log
-check 'a crash does not hide an earlier mistake' tells 2 \
+check 'a crash does not hide an earlier mistake' tells 0 \
 	'<<crash-exited status=3>> <<first-violation when=<<before-that>> node=n1>> The line was hello' why run
 
 has_one_verdict() { # FOLDER
 	"$eddy" check -q "$1" >line
-	verdict_status=$?
 	word=$(cut -f2 line | sed 's/^true/valid/; s/^false/invalid/')
-	tells $verdict_status ": ($(echo "$word" | tr '[:lower:]' '[:upper:]')[. ]|the run is $word)" why "$1" &&
+	tells 0 ": ($(echo "$word" | tr '[:lower:]' '[:upper:]')[. ]|the run is $word)" why "$1" &&
 		unwrapped "$eddy" compare "$1" | grep -E "[( ]$word for (both|eddy)|\($word (for|by) Maelstrom"
 }
 for folder in run "$runs"/*/ "$golden"/g-counter/*/; do
@@ -143,7 +142,7 @@ done
 { begins && for process in 0 1; do
 	entry 1100 jepsen.util "$process\t:invoke\t:generate\tnil" && entry 1100 jepsen.util "$process\t:ok\t:generate\t5"
 done && entry 2000 jepsen.core 'Test crashed!' 'clojure.lang.ExceptionInfo: Node n1 crashed with exit status 3.'; } | stopped unique-ids
-check 'nor the reason why a run is invalid' tells 1 '<<crash-exited status=3>> .* <<also-invalid>>' why run
+check 'nor the reason why a run is invalid' tells 0 '<<crash-exited status=3>> .* <<also-invalid>>' why run
 
 # ---- Jepsen's folders, and bare histories ---------------------------------------------
 
@@ -157,24 +156,24 @@ history() {
 }
 mkdir -p jepsen/run && echo '{:linear {:valid? true} :valid? true}' >jepsen/run/results.edn
 history jepsen/run/history.edn '0 cas [7_8] [7_8]' '1 read nil 8'
-for command in 'check -q' why 'why -w cas-register'; do
+for command in '1 check -q' '0 why' '0 why -w cas-register'; do
 	# shellcheck disable=SC2086 # the command is several words
-	check "$command: another stored verdict, and the first value" tells 1 \
-		'valid if 7 was there .*--initial.*the run itself was valid' $command jepsen/run
+	check "${command#? }: another stored verdict, and the first value" tells "${command%% *}" \
+		'valid if 7 was there .*--initial.*the run itself was valid' ${command#? } jepsen/run
 done
 check 'results are no history' tells 254 'is the result of a run.* jepsen/run/history.edn' check jepsen/run/results.edn
 history jepsen/run/history.edn '0 write 41 41' '1 read nil "41"'
-check 'a number that came back as a string' tells 1 '<<register-as-string number=41>>' why jepsen/run
+check 'a number that came back as a string' tells 0 '<<register-as-string number=41>>' why jepsen/run
 history jepsen/run/history.edn '0 write [1_41] [1_41]' '1 read [1_nil] [1_"41"]'
 mkdir lin-kv && mv jepsen/run lin-kv && echo 'maelstrom test -w lin-kv --concurrency 2n' >lin-kv/run/command
-check 'also under a key' tells 1 '<<register-spelled number=41>>' why lin-kv/run
+check 'also under a key' tells 0 '<<register-spelled number=41>>' why lin-kv/run
 mkdir set none stale list && history set/history.edn '0 broadcast 41 41' '1 read nil ["41"]'
-check 'and in a set' tells 1 '<<set-spelled number=41>>' why set
+check 'and in a set' tells 0 '<<set-spelled number=41>>' why set
 mkdir jepsen/run && { entry 0 jepsen.util '0\t:invoke\t:write\t1' && entry 1 jepsen.util '0\t:ok\t:write\t1'; } >jepsen/run/jepsen.log
-check 'a run of Jepsen that was stopped is not valid' tells 2 'did not end' why jepsen/run
+check 'a run of Jepsen that was stopped is not valid' tells 0 'did not end' why jepsen/run
 
 history none/history.edn '0 txn [[:w_1_1]] [[:w_1_1]] info' '1 txn [[:w_1_2]] [[:w_1_2]] info'
-check 'no transaction succeeded' tells 2 '0 of 2 operations' why none
+check 'no transaction succeeded' tells 0 '0 of 2 operations' why none
 check 'which is said once' lacks 'depends on another'
 
 # between COUNT MOP: prints transactions of two processes in turn. "N" stands for their number.
@@ -189,7 +188,7 @@ IFS='
 }
 unset IFS
 for file in stale list; do
-	check "$file: a stale read needs two transactions" tells 1 \
+	check "$file: a stale read needs two transactions" tells 0 \
 		'<<txn-cycle count=2>>.*<<txn-read-without reader=1 key=0 value=5>>.*<<txn-ended-before first=2 second=1>>' why $file
 	check "$file: also in the results" tells 1 'T2 came before T1' check --edn $file
 done
@@ -243,7 +242,7 @@ for damage in "rm run/$stripe" ": >run/$stripe" "edit $stripe s/gossip/gossop/" 
 	"dd if=\"\$runs/broadcast-lost/$stripe\" of=run/$stripe bs=999 count=1"; do
 	copy broadcast-lost
 	eval "$damage" 2>/dev/null
-	check "$damage" tells 1 'net-journal is cut or damaged .* <<missing-value node=n1>> .* gossip' why run
+	check "$damage" tells 0 'net-journal is cut or damaged .* <<missing-value node=n1>> .* gossip' why run
 	check 'absence proves nothing' lacks 'lost \(|no reply|in flight|last attempt|no message'
 	check 'the counts are not compared' tells 0 ' AGREE .* the journal is not whole' compare run
 done
@@ -276,10 +275,10 @@ check 'during the teardown that is harmless' tells 0 'AGREE .valid for both' com
 
 copy echo-crash
 edit jepsen.log 's/exit status 1\./exit status 139./; s/^lein run .*/lein run test --nodes-file gone -w echo --bin "my node"/'
-check 'a signal, a file of nodes, and quotes' tells 2 \
+check 'a signal, a file of nodes, and quotes' tells 0 \
 	"n0 <<crash-signal number=11>> .* no reply in 5.0 s .* 'my node'" why run
 edit jepsen.log 's/^lein run .*/lein run demo --node-count 2/'
-check 'a test of maelstrom demo' tells 2 'no reply in 5.0 s .*simulates ./odd.py' why run
+check 'a test of maelstrom demo' tells 0 'no reply in 5.0 s .*simulates ./odd.py' why run
 edit jepsen.log 's,^lein run .*,lein run test -w ./folder --bin x,'
-check 'a folder is no workload of Maelstrom' tells 2 'knows no workload ./folder' why run
+check 'a folder is no workload of Maelstrom' tells 0 'knows no workload ./folder' why run
 finish

@@ -237,7 +237,7 @@ def documented():
 def maelstrom_store(folder):
     """It has no messages. Only its flags say which node a process has asked."""
     status, output = eddy("why", folder)
-    assert status == eddy("check", "-q", folder)[0] and not re.search(r"\(null\)| [.,]( |$)|\b(of|at|to|from)  ", output, re.M), output
+    assert status == 0 and not re.search(r"\(null\)| [.,]( |$)|\b(of|at|to|from)  ", output, re.M), output
     history = from_edn(open(f"{folder}/history.edn").read())
     nodes = int(re.search(r"--node-count (\d+)", open(f"{folder}/command").read())[1])
     invoked = iter([(rows.seconds(op["time"]), f"process {op['process']} -> n{op['process'] % nodes} {op['f']}".split())
