@@ -169,10 +169,9 @@ timed_out(void *arg)
 	finish(client, ANSWER_TIMEOUT, NULL);
 }
 
-void
-clients_note_reply(struct clients *all, const char *client, const char *body, size_t length)
+static void
+note_reply(struct clients *all, size_t number, const char *body, size_t length, int64_t now)
 {
-	const size_t number = all->overdue_length > 0 ? strtoul(client + 1, NULL, 10) : 0;
 	struct overdue *overdue = number < all->overdue_length ? all->overdue[number] : NULL;
 	const struct value *reply, *in_reply_to;
 	struct arena arena = {0};
@@ -187,10 +186,17 @@ clients_note_reply(struct clients *all, const char *client, const char *body, si
 			overdue = overdue->earlier;
 		if (overdue->msg_id == in_reply_to->integer && overdue->reply == NULL) {
 			overdue->reply = value_copy(all->late, reply);
-			overdue->replied = loop_now(all->loop);
+			overdue->replied = now;
 		}
 	}
 	arena_free(&arena);
+}
+
+void
+clients_note_reply(struct clients *all, const char *client, const char *body, size_t length)
+{
+	if (all->overdue_length > 0)
+		note_reply(all, strtoul(client + 1, NULL, 10), body, length, loop_now(all->loop));
 }
 
 /* Returns a keyword that shares the text of a string. */
@@ -352,6 +358,7 @@ client_deliver(struct client *client, const char *node, const char *body)
 {
 	const int64_t msg_id = client->msg_id;
 
+	note_reply(client->all, (size_t)client->number, body, strlen(body), client_now(client));
 	receive(client, &(struct envelope){.src = node, .body = body, .length = strlen(body)});
 	return !client->waiting || client->msg_id != msg_id;
 }

@@ -1,9 +1,14 @@
 /* Judges a run of Maelstrom as `eddy test --as-maelstrom` would, but without asking the nodes anything more. */
+#include <sys/param.h>
+
+#include "harness/check/calm.h"
 #include "harness/check/unfinished_run.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/run/judge/evasion.h"
 #include "harness/run/judge/judge.h"
+#include "harness/run/judge/no_reply.h"
+#include "harness/run/judge/reminders.h"
 #include "harness/run/workload/workload.h"
 #include "maelstrom_run.h"
 
@@ -79,6 +84,25 @@ complete(struct maelstrom_run *m, const struct value *results, bool strict)
 	return strict && protocol->errors > 0 ? check_with(arena, results, "valid?", &value_false) : results;
 }
 
+/* Only a whole journal can tell a missing reply from a late one. */
+static const struct value *
+with_silence(struct maelstrom_run *m, const struct value *results, const struct check_options *check)
+{
+	struct history *history = &m->run.history;
+
+	if (verdict_of(results) != VERDICT_VALID || !m->survey.has_journal || m->survey.damage != NULL ||
+	    !m->has_all_answers || m->run.crashed || m->log.cutoff_count > 0)
+		return results;
+	m->run.results = results;
+	m->run.verdict = VERDICT_VALID;
+	m->run.first_fault_ns = INT64_MAX;
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (calm_is_disturbed_by(op))
+			m->run.first_fault_ns = MIN(m->run.first_fault_ns, op->time);
+	return check_with_workload(
+	    &history->arena, results, no_reply_judge(&m->run, &m->options.test, check, &(struct reminders){0}));
+}
+
 static const struct value *
 judge(struct maelstrom_run *m, bool strict)
 {
@@ -94,7 +118,7 @@ judge(struct maelstrom_run *m, bool strict)
 	results = check_with_workload(arena, results, result);
 	results = evasion_judge_errors(arena, results, history, workload, &check, false);
 	results = evasion_judge_finals(arena, results, history, workload, SIZE_MAX, strict);
-	return check_unfinished(arena, complete(m, results, strict), history);
+	return check_unfinished(arena, with_silence(m, complete(m, results, strict), &check), history);
 }
 
 void

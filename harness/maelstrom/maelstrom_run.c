@@ -253,6 +253,7 @@ join_messages(struct maelstrom_run *m)
 	if (m->has_flags)
 		played = playback_run(&m->run, &m->options.test, survey);
 	m->origin = played.origin;
+	m->has_all_answers = m->has_flags && played.missing == NULL && played.misfit == NULL;
 	incidents_add_unswapped(m);
 	qsort(m->run.protocol.entries, m->run.protocol.entry_count, sizeof(*m->run.protocol.entries), by_time);
 	if (survey->has_journal && survey->damage == NULL && m->theirs == NULL && m->log.has_opened_journal &&

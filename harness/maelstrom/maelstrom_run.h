@@ -17,7 +17,8 @@
 /* It points into itself, so do not move it. All texts and values are in the arena of the history. */
 struct maelstrom_run {
 	const char *folder;
-	bool has_flags; /* otherwise the test has the defaults, and only its workload is known */
+	bool has_flags;       /* otherwise the test has the defaults, and only its workload is known */
+	bool has_all_answers; /* each operation fits its messages in the journal */
 	struct maelstrom_flags flags;
 	struct options options;
 	struct maelstrom_log log;

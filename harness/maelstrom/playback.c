@@ -84,6 +84,8 @@ begin_op(struct stage *stage, struct player *player, const struct op *invocation
 		player->process = invocation->process;
 	}
 	player->is_done = player->has_doubts = false;
+	if (next_event(player) != NULL)
+		stage->clients.now = next_event(player)->time;
 	if (is_playable(stage->workload, invocation))
 		call_start(
 		    player->client, stage->workload, invocation->node, stage->arena, invocation, keep_outcome, player);
@@ -302,6 +304,7 @@ play_completion(struct playback *p, struct stage *stage, struct op *op)
 	if (player->has_doubts)
 		p->outcome.missing = earlier(p->outcome.missing, invocation);
 	op->refused = player->outcome.refused;
+	op->overdue = player->outcome.overdue;
 	op->notes = is_playable(stage->workload, op) ? player->outcome.notes : NULL;
 	if (first == NULL || first == next_event(player) || !is_timed(invocation) || !is_timed(op))
 		return;
@@ -323,6 +326,7 @@ play_history(struct playback *p, struct protocol *protocol)
 	const struct op *op = NULL;
 
 	stage.clients.replies.arena = stage.workload->client.replies_grow ? stage.arena : NULL;
+	stage.clients.late = stage.arena;
 	protocol->notice = note_time;
 	protocol->arg = &op;
 	for (size_t i = 0; i < p->history->count; i++) {

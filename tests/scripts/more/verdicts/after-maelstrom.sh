@@ -63,14 +63,14 @@ setup_fails() {
 	unwrapped "$eddy" why run
 }
 disguise broadcast-plain -w broadcast --node-count 2 --time-limit 1
-check 'no answer to init' says 2 'n1 did not answer init It sent init_ok without in_reply_to' \
+check 'no answer to init' says 0 'n1 did not answer init It sent init_ok without in_reply_to' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; s/in_reply_to/reply/'
-check 'no node has answered' says 2 'n1 did not answer init .* <<others-silent nodes=n0>>' \
+check 'no node has answered' says 0 'n1 did not answer init .* <<others-silent nodes=n0>>' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; /init_ok/d'
-check 'a wrong answer to topology' says 2 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \
+check 'a wrong answer to topology' says 0 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \
 	setup_fails 'Malformed RPC response.' '/"src":"n1"/s/"topology_ok"/&,"more":1/'
 check 'a simulation is proposed' has_line 'eddy sim run'
-check 'no node is to blame' says 2 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
+check 'no node is to blame' says 0 'Maelstrom crashed with Cannot run program' setup_fails 'Cannot run program' '/_ok/d'
 check 'but none of a program that is missing' lacks 'eddy sim'
 
 mkdir unborn
@@ -102,7 +102,7 @@ for day, time, level, thread, logger, text in zip(*[iter(parts)] * 6):
     print(json.dumps({"@timestamp": f"{day}T{time.replace(',', '.')}Z", "message": message, "logger_name": logger,
                       "thread_name": thread, "stack_trace": stack}))
 END
-check '--logging-json' says 2 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
+check '--logging-json' says 0 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
 
 # page PATH: prints what `eddy serve` answers.
 page() {
@@ -182,12 +182,21 @@ check 'a number that comes back as a string' says 1 '<<number-as-string number=0
 	sim broadcast ./mistaken.py --node-count 1 --time-limit 5 --minimise=false -- quotes
 mistaken -q --as-maelstrom --store own -- mute >/dev/null
 rm -rf run && "$runs/disguise.py" own/latest run -w echo --node-count 1 --bin node
-check 'time-outs alone keep the times of the history' says 1 '> 1 0.000 s .* no reply in 5.0 s' unwrapped "$eddy" why run
+check 'time-outs alone keep the times of the history' says 0 '> 1 0.000 s .* no reply in 5.0 s' unwrapped "$eddy" why run
 sed '/"type":"send".*"type":"echo"/{p; s/^{/{"by":"n0",/; s/"id":/&100/; s/"type":"echo"/"type":"echo_ok"/;}' \
 	own/latest/messages.jsonl >changed && mv changed own/latest/messages.jsonl
 rm -rf run && "$runs/disguise.py" own/latest run -w echo --node-count 1 --bin node
-check "a reply with its request's src and dest" says 1 'n0 sent a message to itself .* must swap' unwrapped "$eddy" why run
+check "a reply with its request's src and dest" says 0 'n0 sent a message to itself .* must swap' unwrapped "$eddy" why run
 check 'is no request' lacks ' -> n0 echo_ok'
+for habit in hangs lags; do
+	set -- -w lin-kv --node-count 1 --concurrency 2 --rate 20 --time-limit 30
+	"$eddy" sim -q "$@" --as-maelstrom --store own "$root/tests/programs/unanswered/store.py" $habit >/dev/null 2>&1
+	"$runs/disguise.py" own/latest $habit "$@" --bin node
+done
+check 'a node that stops answering has both verdicts' says 0 '<<never-replied node=n0>>.* VALID by .* invalid by eddy' \
+	unwrapped "$eddy" why hangs
+check "and fails in eddy's way" expect 1 "$eddy" check -q --strict hangs
+check 'late replies do not' says 0 '<<late-replies time-out=1.0 s>>' "$eddy" check -q --strict lags
 check 'a printed line' says 1 'same way .protocol:printed-other-text' sim work/store/echo/echo-print --minimise=false
 "$eddy" test -q -w echo --bin "$bin/../broken/echo-wrong" -n a -n b --rate 100 --time-limit 1 --store real >/dev/null
 check "why proposes it for eddy's own run" says 0 'sim real/echo/2[^ ]* .simulates .*echo-wrong' unwrapped "$eddy" why real/latest
