@@ -161,6 +161,8 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct op *invocation = op_partner(history, op);
 
+		if (review_is_question(op)) /* the inspection has its own rule */
+			return;
 		has_faults |= calm_is_disturbed_by(op);
 		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
 		    refusals->harmless_ns <= op->time)
@@ -268,7 +270,7 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 		return check_with_workload(arena, results, result);
 	is_systematic = refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.judged &&
 			verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result);
-	if (is_systematic && !workload->maelstrom_lacks)
+	if (is_systematic && !workload->maelstrom_lacks && !result_is_failure(value_get(results, "stats")))
 		result = check_beside_jepsen(arena, result, result,
 		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals.count, "valid request")));
 	if (is_systematic && decides)
@@ -326,7 +328,7 @@ evasion_judge_finals(struct arena *arena, const struct value *results, const str
 	const char *why = NULL;
 	int64_t failed = 0;
 
-	for (size_t i = 0; i < history->count; i++) {
+	for (size_t i = 0; i < history->count && !review_is_question(&history->ops[i]); i++) {
 		const struct op *op = &history->ops[i];
 		bool is_final = op->final || (op->pair >= 0 && (size_t)op->pair >= final_from);
 		struct group *group;
