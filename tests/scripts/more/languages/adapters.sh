@@ -72,7 +72,7 @@ same_elsewhere() { TMPDIR=$scratch/elsewhere says 0 'in /tmp/eddy-node\.' eddy s
 check "its name does not depend on eddy's own" same_elsewhere
 script teller 'echo "in ${TMPDIR:-none}." >&2'
 check '--env sets another' says 0 'in /nowhere\.' eddy sim $one ./teller --env TMPDIR=/nowhere
-sed 's/ --machine-model standard//' new >old
+sed 's/^format 3/format 2/; s/ --machine-model standard//' new >old
 check 'an earlier scenario has none' says 0 'in none\.' eddy sim old --bin ./teller --log-stderr
 eddy sim -q $one ./teller --machine-model legacy --record legacy >/dev/null 2>&1
 check 'and is saved as it was' says 0 'in none\.' eddy sim legacy --log-stderr

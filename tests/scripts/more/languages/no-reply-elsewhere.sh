@@ -34,15 +34,15 @@ short='--rate 10 --time-limit 3 --seed 1'
 	check 'a deadlock' shows 1 sim broadcast ./forgets.py --node-count 3 $short -- deadlocks
 	check 'is told beside another finding' explained 'finding.unanswered = null' 'finding.silent.node = "n0"'
 	check 'with both threads' [ "$(grep -c -E "thread of n0 waits at forgets.py:$(line_of forgets.py WAITS) " shown)" -eq 2 ]
-	check 'a lone node with a deadlock has no verdict' shows 2 sim broadcast ./forgets.py --node-count 1 $short -- deadlocks
+	check 'a lone node with a deadlock fails' shows 1 sim broadcast ./forgets.py --node-count 1 $short -- deadlocks
 	check 'and its request is the finding' explained 'finding.unanswered.row = 3' 'finding.silent.row = 3'
 	check 'with the line where its handler waits' points_at forgets.py WAITS 'waits here'
 	check 'and its stack' has_line '^    handle_broadcast \(' shown
 
 	check 'a pass quotes the exception' says 0 'timed out .* n0 printed "OverflowError: the third value' \
-		unwrapped eddy sim broadcast ./forgets.py --node-count 1 $short -- raises
+		unwrapped eddy sim broadcast ./forgets.py --node-count 1 $short --as-maelstrom -- raises
 	check 'also in real time' says 0 'timed out .* n0 printed "OverflowError: the third value' \
-		unwrapped eddy test broadcast ./forgets.py --node-count 1 --recovery 0 --store real $short -- raises
+		unwrapped eddy test broadcast ./forgets.py --node-count 1 --recovery 0 --store real $short --as-maelstrom -- raises
 	check 'its command explains it' shows 1 sim broadcast ./forgets.py --node-count 1 $short --fail-on unanswered -- raises
 	check 'at the line that raises' points_at forgets.py RAISES 'is the line of the error above'
 }

@@ -30,7 +30,7 @@ check 'or as many as it asks for' counts 7 $one --bin "$counter" --processors 7 
 check 'but at least one' says 254 'from 1 to 32, or legacy' "$eddy" sim $one --bin "$counter" --processors 0
 check 'a scenario records them' counts 4 --replay "$scratch/new"
 check 'whatever their number' counts 7 --replay "$scratch/seven"
-sed 's/ --processors 4//' "$scratch/new" >"$scratch/old"
+sed 's/^format 3/format 2/; s/ --processors 4//' "$scratch/new" >"$scratch/old"
 check 'an earlier scenario has one' counts 1 --replay "$scratch/old"
 check 'also for another program' counts 1 --replay "$scratch/old" --bin "$counter"
 check 'or two with races' counts 2 --replay "$scratch/old" --races calls

@@ -46,7 +46,7 @@ check 'a run may cost nothing' says 0 '^Servers sent no messages to each other' 
 # ---- real runs
 
 set -- -w kafka --bin "$nodes/kafka-lin-kv" --node-count 1 --rate 50 --time-limit 1
-"$eddy" test "$@" --recovery 0 --store real >real.txt 2>&1
+"$eddy" test "$@" --as-maelstrom --recovery 0 --store real >real.txt 2>&1
 check 'a real run has no causes' says 0 ' unknown [0-9]+ 100 % .* eddy knows causes only in a simulation' why real
 check 'but its replies' has_line ' cas to lin-kv [^a-z]* k?B [0-9]+ cas_ok'
 check 'and says so' lacks ' timers '

@@ -149,7 +149,7 @@ explains lin-kv right '--concurrency 2n --rate 5' 'finding: <<too-short-for-succ
 explains txn-rw-register right '--rate 1 --time-limit 1' 'finding: <<too-short-for-dependency>>' 'n0 txn {' \
 	'output: Invalid: the run was too short'
 explains kafka no-handler '--time-limit 12' 'finding: <<never-replied node=n0 request=a send>>' "$whole" \
-	'output: <<never-succeeded kind=poll>>' 'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' \
+	'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' \
 	'!<<too-short-for-dependency>>' '!<<check/empty-transaction-graph>>' '!o transaction depends'
 explains txn-rw-register alone '--node-count 2 --rate 50' 'finding: <<check/G-single-item-realtime>>' \
 	'finding: <<txn-violates model=strict serializable>>.' "$whole" 'n0 txn {txn: [["w",9,1],' 'n1 txn' \
@@ -238,7 +238,7 @@ op 0 0 write [0 1]
 op 0.1 0 cas [0 [1 2]]
 op 0.101 1 cas [0 [1 3]]
 EOF
-with_screen replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --strict' \
+with_screen replays lin-kv counts-replies '--node-count 3 --concurrency 6 --latency 5 --fail-on wrong-answer' \
 	'finding: <<register-read key=0 value=null>>' "$whole" 'n0 -> n1 copy {key: 0, value: 1} copy_ok' \
 	'reply arrives 2 times' 'n2 read' 'cause.faults.needed = [1]' '!n0 -> n2' <<EOF
 op 0 0 write [0 1]
@@ -765,7 +765,7 @@ explains broadcast shares-receiver '--node-count 3 --topology total --strict' \
 	'finding: <<missing-value value=0 how=acknowledged node=n0>>' "$whole" 'n2 -> n1 news {message: 0} (2 times' \
 	'!n2 -> n0'
 wanted=0
-prints broadcast shares-receiver '--node-count 3 --topology total' '<<set-left-behind place= at n0 value=0>>'
+prints broadcast shares-receiver '--node-count 3 --topology total --as-maelstrom' '<<set-left-behind place= at n0 value=0>>'
 wanted=1
 explains broadcast own-star '--node-count 5 --topology line' 'finding: <<missing-value value=0 how=acknowledged node=n4>>' \
 	"$whole" 'n2 -> n0,n1,n3 news {message: 0}' '!n4 news'
@@ -788,8 +788,8 @@ explains g-counter overwrites '--node-count 2 --rate 100 --time-limit 1 --latenc
 explains g-counter gossips-once '--node-count 2' \
 	'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=3>>' "$whole" \
 	'n0 add {delta: 3} add_ok' '!n0 -> n1'
-explains g-counter never-hears "$partitions --time-limit 1" 'finding: <<never-replied node=n0 request=a read>>' \
-	'n0 read no reply' 'n0 -> lin-kv read {key: "sum"} error {code: 20'
+explains g-counter never-hears "$partitions --time-limit 1" 'finding: <<never-replied node=n1 request=a read>>' \
+	'n1 read no reply' 'n1 -> lin-kv read {key: "sum"} error {code: 20'
 explains broadcast sends-to-itself '--node-count 2' 'finding: <<missing-value value=5 how=acknowledged node=n0>>' \
 	'n1 -> n1 news {message: 5}'
 explains kafka renumbers '--rate 100 --key-count 1' 'finding: <<kafka-two-offsets>>' \

@@ -24,13 +24,14 @@ copy() {
 short() { eddy sim -w "$workload" --node "$node" --jobs 1 --node-count 2 --rate 100 --time-limit 3 "$@"; }
 weak() { short -c read-uncommitted "$@"; }
 
-# explains KIND FLAG...: a terminal must get a pass, and a command that fails on this kind. Its output is in `screen`.
+# explains KIND[:SHRUNK] FLAG...: a terminal must get a pass, and a command that fails on this kind. Its output is in
+# `screen`. A missing reply is shrunk as the kind no-reply.
 explains() {
-	kind=$1
+	kind=${1%:*} shrunk=${1#*:}
 	shift
 	says 0 "Explain it: .*--fail-on $kind" env NO_COLOR=1 python3 "$root/tests/tools/terminal.py" 110 \
 		eddy sim "$workload" "$node" --strict=false --node-count 2 --rate 20 --time-limit 3 "$@" &&
-		says 1 "still workload:$kind" sh -c "$(sed -n "s/.*Explain it: \(.*--fail-on $kind\)/\1/p" "$said")" &&
+		says 1 "still workload:$shrunk" sh -c "$(sed -n "s/.*Explain it: \(.*--fail-on $kind\)/\1/p" "$said")" &&
 		cp "$said" screen
 }
 
@@ -95,13 +96,13 @@ check 'a list with further keys is no finding' says 0 '^Valid: ' short --strict 
 # instead_of_read CONDITION STATEMENT
 instead_of_read() { copy g-counter "/\"value\", value\(n\)/s/^/if ($1) $2; else /"; }
 instead_of_read 'node_now_ms(n) > 2000' return
-check 'a node that gives up can be explained' explains given-up --as-maelstrom --time-limit 20
+check 'a node that gives up can be explained' explains given-up:no-reply --as-maelstrom --time-limit 20
 check 'and so can its final state' explains unchecked --as-maelstrom
 instead_of_read 'node_now_ms(n) < 500' 'node_reply(n, m, json_pack("{s:s, s:i}", "type", "error", "code", 12))'
 check 'a refusal can be explained' explains refused --as-maelstrom
 check 'by its row' has_line '^> .* read  *error' screen
 workload=echo node=$root/tests/programs/causes/usual.py
-check 'and a request without a reply' explains unanswered --cooperative --turn-limit 600 -- skips-third echo
+check 'and a request without a reply' explains unanswered:no-reply --cooperative --turn-limit 600 -- skips-third echo
 check 'by its time-out' has_line '^> .* echo .* no reply' screen
 
 # ---- progress ---------------------------------------------------------------------

@@ -33,7 +33,7 @@ done <<'END'
 1	kafka		kafka-plain		send
 1	kafka		kafka-plain		poll
 1	kafka		kafka-plain		commit_offsets
-2	kafka		kafka-plain		list_committed_offsets
+1	kafka		kafka-plain		list_committed_offsets
 1	txn-rw-register	txn-rw-register-plain	txn
 1	broadcast	broadcast-plain		broadcast
 END

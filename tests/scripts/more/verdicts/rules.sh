@@ -35,15 +35,15 @@ finds() {
 copy kafka 's/offset == next_offset\(k, key\)/false/'
 check 'a log that is never copied' finds missing-message
 check 'is a warning with both verdicts' says 0 '^Valid for Maelstrom, but <<kafka-missing-message node=n...>>' short \
-	--store aside
+	--as-maelstrom --store aside
 check 'whose questions are off the record' lacks inspection aside/latest/history.edn
 check 'the list of runs has both' has_line 'valid for Maelstrom, but <<kafka-missing-message>>' aside/index.html
-check '--as-maelstrom passes it' short --as-maelstrom
+check "it fails in eddy's way" expect 1 short --minimise=false
 sed -E 's/, :node "n.", :client "c[0-9]+"//' aside/latest/history.edn >without-nodes.edn
 check 'eddy check finds it in the final polls' says 1 '<<kafka-missing-message node=the node of process...>>' \
 	"$eddy" check -w kafka --strict without-nodes.edn
-grep -v '^inspect' found >earlier
-check 'a scenario without the line inspect keeps its result' "$eddy" sim --replay earlier
+sed '/^inspect/d; s/^format 3/format 2/; s/^run /&--strict /' found >earlier
+check 'an earlier scenario without the line inspect keeps its result' "$eddy" sim --replay earlier
 echo inspect >>earlier
 check 'so does one without the word all' "$eddy" sim --replay earlier
 

@@ -245,7 +245,7 @@ echoes() {
 	pipes "$echoes_status" sim -w echo --node-count 1 --rate 20 --time-limit 10 "$@" --cooperative --turn-limit 600 \
 		--bin "$root/tests/programs/causes/usual.py" -- "$mistake" echo
 }
-check 'a sweep with one time-out in a run without faults' echoes 0 skips-third --seeds 1..2
+check 'a sweep with one time-out in a run without faults' echoes 0 skips-third --seeds 1..2 --as-maelstrom
 check 'warns' has_line '^warning in 2 of 2 runs.* timed out' shown
 check 'and shows it' has_line '^> +3 .* n0  echo .*  no reply in 5.0 s' shown
 check 'an empty line on stdout' echoes 1 prints-empty-line
@@ -259,6 +259,11 @@ check 'gets the rows up to its last request' has_line '^> +10 .* n0  echo ' show
 check 'and its end' has_line 'signal 6' shown
 sh -c "$(next_step Replay)" >replayed 2>&1
 check 'so does its replay' has_line '^> +10 .* n0  echo ' replayed
+
+printf '%s\n' 'format 3' 'run -w echo --node echo --node-count 1' 'op 0.1 0 echo "abcd"' 'op 0.2 0 echo "äöüß"' >wide
+check 'a transcript with umlauts' says 0 '"äöüß"' "$eddy" sim wide --transcript
+check 'counts its columns in characters' [ "$(sed -n 's/äöüß/abcd/; s/.*\(echo {echo: "abcd"} *\)echo_ok.*/\1/p' "$said" | uniq -c |
+	awk '{ print $1 }')" = 2 ]
 
 # Every broken node of the cases gets a short screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {

@@ -49,7 +49,8 @@ check 'but no part of the swarm, which has other faults' next_ends 0
 check 'a real run' shows test -w echo --bin "$bin/echo" --time-limit 2 --rate 50 --test-count 1 -- --data-dir 'a b'
 [ "$(uname)" != Linux ] || check 'leads to a simulation' has_line " sim -w echo .* 50 --swarm --seeds 100 -- --data-dir 'a b'\$"
 
-check 'a mistake that Jepsen overlooks' shows sim kafka "$root/docs/tutorial/steps/5.3/kafka-plain.c" --node-count 2
+check 'a mistake that Jepsen overlooks' shows sim kafka "$root/docs/tutorial/steps/5.3/kafka-plain.c" --node-count 2 \
+	--as-maelstrom
 check 'is a warning' has_line '^warning: a commit .* is missing'
 check 'and no promise is claimed' lacks '^  [a-z]'
 check 'the next command shows it' next_ends 1
