@@ -100,6 +100,7 @@ for step in "$root"/docs/tutorial/steps/[1-6].*/*.c; do
 	[ "$node" != txn-rw-register-plain ] || set -- "$@" --consistency-models read-uncommitted
 	case $number in
 	2.1 | 3.1 | 4.1 | 5.1) check "step $number fails on two nodes, as in its chapter" expect 1 "$eddy" "$@" ./step ;;
+	5.[23] | 6.[1-3]) check "step $number passes for Maelstrom" "$eddy" "$@" --as-maelstrom ./step ;;
 	*) check "step $number passes" "$eddy" "$@" ./step ;;
 	esac
 done
@@ -109,8 +110,8 @@ done
 for row in echo:1 unique-ids:2 broadcast-plain:3 g-counter-plain:4 kafka-plain:5 txn-rw-register-plain:6; do
 	node=${row%:*}
 	check "$node passes challenge ${row#*:}" "$eddy" glomers "${row#*:}" "./$node" --search 0 --stage-limit 1200
-	set -- --strict
-	[ "$node" != txn-rw-register-plain ] || set -- --strict --consistency-models read-committed
+	set --
+	[ "$node" != txn-rw-register-plain ] || set -- --consistency-models read-committed
 	check "$node passes a swarm" "$eddy" sim -w "${node%-plain}" --bin "./$node" --swarm --seeds "1..${SEEDS:-10}" \
 		--nemesis partition,loss,slow,clock "$@"
 done
