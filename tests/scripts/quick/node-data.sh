@@ -51,8 +51,8 @@ check 'is told nothing' lacks '<<no-disk>>'
 
 # A run of Maelstrom, as if its first partition had been a kill.
 cp -R "$project_root/tests/maelstrom/broadcast-lost" run && cp "$bin/broadcast" broadcast-plain
-check 'a stored run without kills' says 1 . "$bin/eddy" why run
+check 'a stored run without kills' says 0 . "$bin/eddy" why run
 check 'needs no disk' lacks 'data-dir'
 sed '4s/:f :start-partition.*/:f :kill, :value {"n1" :killed}}/' run/history.edn >edited && mv edited run/history.edn
-check 'one with a kill does' says 1 '<<no-disk nodes=n1>>' "$bin/eddy" why run
+check 'one with a kill does' says 0 '<<no-disk nodes=n1>>' "$bin/eddy" why run
 finish
