@@ -226,10 +226,9 @@ tell_late(struct arena *arena, const struct tally *tally, const struct history *
 	const struct op *op = tally->latest;
 
 	return arena_printf(arena,
-	    SENTENCE("late-replies count total late time-out delay",
-		"%zu of %zu operations timed out while no fault was in force. %zu of them got their reply after the "
-		"time-out of %s, and up to %s after the request"),
-	    tally->unexcused, tally->operations, tally->late, words_duration(arena, op->time - op_partner(h, op)->time),
+	    SENTENCE("late-replies late time-out delay",
+		"%zu of them got their reply after the time-out of %s, and up to %s after the request"),
+	    tally->late, words_duration(arena, op->time - op_partner(h, op)->time),
 	    words_duration(arena, delay_of(op)));
 }
 
@@ -253,10 +252,10 @@ tell(struct arena *arena, const struct tally *tally, const struct history *h, co
 	if (stop.node_count == 0 && !tally->is_any_untouched &&
 	    (tally->unexcused < FREQUENT_MIN || tally->unexcused * FREQUENT_IN < tally->operations))
 		return NULL;
-	if (tally->late > 0)
-		return tell_late(arena, tally, h);
-	return arena_printf(
-	    arena, "%zu of %zu operations timed out while no fault was in force", tally->unexcused, tally->operations);
+	return words_join(arena,
+	    arena_printf(arena, "%zu of %zu operations timed out while no fault was in force", tally->unexcused,
+		tally->operations),
+	    ". ", tally->late > 0 ? tell_late(arena, tally, h) : NULL);
 }
 
 const char *

@@ -8,7 +8,7 @@
 const struct value *
 value_file_map(struct arena *arena, const char *folder, const char *name)
 {
-	const char *path = arena_printf(arena, "%s/%s", folder, name), *at, *error;
+	const char *path = arena_printf(arena, "%s/%s", folder, name), *at, *error = NULL;
 	const struct value *map = NULL;
 	struct buffer text = {0};
 

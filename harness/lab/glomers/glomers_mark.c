@@ -483,7 +483,9 @@ search(const struct marking *m, const struct mark *mark, bool is_explained)
 			break;
 	if (s.race.folder != NULL)
 		weigh_race(&s);
-	return is_explained && s.gravity > GRAVITY_FAILURE ? (struct glomers_run){0} : s.shown;
+	if (is_explained && s.gravity > GRAVITY_FAILURE)
+		return (struct glomers_run){0};
+	return s.shown;
 }
 
 static void
