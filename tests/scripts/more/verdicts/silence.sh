@@ -36,6 +36,7 @@ check 'with both verdicts' has_line '^Valid for Maelstrom, but <<never-replied n
 check 'late replies pass' store 0 - lags
 check 'and are called late' has_line '<<late-replies time-out=1.0 s delay=1.2 s>>'
 check 'not missing' lacks 'stopped answering'
+check 'eddy why has that warning, too' says 0 '^warning: .*<<late-replies>>' eddy why store/latest
 check 'one missing reply, where a time-out is allowed' store 0 - skips
 check 'gets its row' has_line '^> .* no reply in 1.0 s'
 
