@@ -32,7 +32,7 @@ enum gravity {
 /* Warnings that fail no run unless the user names their kind, in order to see them explained. */
 #define RANKS_WARNED_KEY "eddy/warned" /* in the result of a workload: [{:kind :title :witnesses} ...] */
 #define RANKS_UNANSWERED "unanswered"
-#define RANKS_NO_REPLY   "no-reply" /* no warning: it is only looked for if --fail-on names it */
+#define RANKS_NO_REPLY   "no-reply" /* no warning, but a failure (harness/run/judge/no_reply.h) */
 #define RANKS_REFUSED    "refused"
 #define RANKS_GIVEN_UP   "given-up"
 #define RANKS_UNCHECKED  "unchecked"

@@ -187,7 +187,10 @@ add_kind(struct stop *stop, const char *f)
 	stop->kinds[stop->kind_count++] = f;
 }
 
-/* A node whose other kinds of request have a later reply has only stopped answering some kinds. */
+/*
+ * A node whose other kinds of request have a later reply has only stopped answering some kinds. A node that still sends
+ * error 0 at a request's deadline has not stopped.
+ */
 static void
 add_node(struct stop *stop, const struct tally *tally, const struct history *h, const char *node)
 {
@@ -202,7 +205,8 @@ add_node(struct stop *stop, const struct tally *tally, const struct history *h, 
 			answered = s->answered;
 		if (s->tail.count > 0 && (first == NULL || op_partner(h, s->tail.first) < first))
 			first = op_partner(h, s->tail.first);
-		timeouts += s->tail.count;
+		if (s->tail.count > 0 && unanswered_way_of(s->tail.last) != UNANSWERED_DEFERRED)
+			timeouts += s->tail.count;
 		unexcused |= s->unexcused;
 	}
 	if (first == NULL || timeouts < STOPPED_MIN || !unexcused)
