@@ -67,8 +67,8 @@ delay_of(const struct op *op)
 bool
 silence_has_timeouts(const struct history *h)
 {
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		if (op->timed_out || !has_reply(op))
+	for (size_t i = 0; i < h->count; i++)
+		if (h->ops[i].timed_out || !has_reply(&h->ops[i]))
 			return true;
 	return false;
 }
@@ -151,8 +151,8 @@ silence_wait_ns(const struct history *h, const struct check_options *options)
 {
 	int64_t longest = 0;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
-		longest = MAX(longest, delay_of(op));
+	for (size_t i = 0; i < h->count; i++)
+		longest = MAX(longest, delay_of(&h->ops[i]));
 	return calm_begin(options).settle_ns + 2 * longest;
 }
 

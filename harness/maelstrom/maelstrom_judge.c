@@ -91,7 +91,7 @@ with_silence(struct maelstrom_run *m, const struct value *results, const struct 
 	struct history *history = &m->run.history;
 
 	if (verdict_of(results) != VERDICT_VALID || !m->survey.has_journal || m->survey.damage != NULL ||
-	    !m->has_all_answers || m->run.crashed || m->log.cutoff_count > 0)
+	    !silence_has_timeouts(history) || !m->has_all_answers || m->run.crashed || m->log.cutoff_count > 0)
 		return results;
 	m->run.results = results;
 	m->run.verdict = VERDICT_VALID;

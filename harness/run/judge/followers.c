@@ -22,7 +22,9 @@ is_follower(const struct history *h, const struct workload *workload, const char
 	const struct op *served = NULL;
 	int refusals = 0;
 
-	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+	for (size_t i = 0; i < h->count; i++) {
+		const struct op *op = &h->ops[i];
+
 		if (!op_is_client(op) || op->type == OP_INVOKE || strcmp(op->f, f) != 0)
 			continue;
 		if (strcmp(op->node, node) != 0)

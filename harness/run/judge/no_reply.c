@@ -120,6 +120,8 @@ find_proven(struct lost *lost, const struct reminders *reminders)
 {
 	const struct history *h = &lost->run->history;
 
+	if (!silence_has_timeouts(h))
+		return;
 	lost->wait_ns = silence_wait_ns(h, lost->options);
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		if (op->error != NULL && is_unexcused(lost, op) && is_enough(lost, op) && has_started(lost, op))
