@@ -136,4 +136,6 @@ serves lin-kv lin-kv-pbft --node-count 4 --concurrency 4n --latency 50 --nemesis
 	--clients unique --seeds 1..5 -- --small-limits 9063
 serves broadcast broadcast-flood --swarm --latency 500 --node-count 25 --topology line --seeds 1..100
 serves limit limit-bucket --rate 30 --nemesis duplicate
+check 'flags that a workload cannot run are refused' says 254 'concurrency 2n' \
+	sim -w lin-kv --node lin-kv-proxy --node-count 2 --rate 30 --time-limit 3
 finish
