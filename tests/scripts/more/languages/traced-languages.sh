@@ -32,7 +32,8 @@ for tool in python3 ruby rustc go node javac escript tsx dotnet; do
 	fi
 	flags=$(set_in $tool)
 	check "$tool, $runs runs" repeats $runs $size $flags
-	[ $runs = 1 ] || check "$tool runs as without the shim" same_without_shim --node-count 2 --time-limit 4 --recovery 1 $flags
+	# A set gossips to a random node, itself included, so it needs some rounds after the last partition.
+	[ $runs = 1 ] || check "$tool runs as without the shim" same_without_shim --node-count 2 --time-limit 4 --recovery 8 $flags
 	runs=$((runs > 1 ? ${DOCKER_RUNS:-2} : 1))
 	check "$tool, $runs runs as in Docker" in_docker repeats $runs $brief $flags
 	[ $tool != dotnet ] || check 'dotnet with two processors' sim -q $brief --races calls $flags
