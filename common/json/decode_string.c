@@ -2,37 +2,7 @@
 #include <string.h>
 
 #include "decode_internal.h"
-#include "unicode.h"
-
-/* ---- UTF-8 ------------------------------------------------------------------ */
-
-/* Returns the length of a sequence in bytes, or 0 if it is overlong, a surrogate, or beyond U+10FFFF (RFC 3629). */
-static size_t
-sequence(const char *from, const char *end)
-{
-	const unsigned char *at = (const unsigned char *)from;
-	unsigned char low = 0x80, high = 0xbf;
-	size_t length = at[0] < 0xe0 ? 2 : at[0] < 0xf0 ? 3 : 4;
-
-	if (at[0] < 0xc2 || at[0] > 0xf4 || (size_t)(end - from) < length)
-		return 0;
-	if (at[0] == 0xe0)
-		low = 0xa0;
-	else if (at[0] == 0xed)
-		high = 0x9f;
-	else if (at[0] == 0xf0)
-		low = 0x90;
-	else if (at[0] == 0xf4)
-		high = 0x8f;
-	if (at[1] < low || at[1] > high)
-		return 0;
-	for (size_t i = 2; i < length; i++)
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-	return length;
-}
-
-/* ---- strings ---------------------------------------------------------------- */
+#include "utf8.h"
 
 /* Returns what a backslash and this letter stand for, or 0 if that is no escape. */
 static char
@@ -77,7 +47,6 @@ bool
 decode_any_quoted(struct decode *d, struct quoted *quoted)
 {
 	const char *start = ++d->at;
-	size_t length;
 
 	quoted->escaped = false;
 	while (d->at < d->end) {
@@ -96,9 +65,7 @@ decode_any_quoted(struct decode *d, struct quoted *quoted)
 				return false;
 		} else if (c < 0x80) {
 			d->at++;
-		} else if ((length = sequence(d->at, d->end)) > 0) {
-			d->at += length;
-		} else {
+		} else if (utf8_next_strictly(&d->at, d->end) < 0) {
 			return false;
 		}
 	}

@@ -1,10 +1,12 @@
 /* A malformed portion is as long as Java's decoder sun.nio.cs.UTF_8 makes it, and becomes one U+FFFD. */
 #include "utf8.h"
 
+#define MALFORMED (-1)
+
 static bool
 continues(const unsigned char *b, size_t left, size_t i)
 {
-	return i < left && (b[i] & 0xc0) == 0x80;
+	return i < left && utf8_continues((char)b[i]);
 }
 
 /* Reads three bytes, the first from 0xe0 to 0xef. An encoded surrogate is one malformed portion. */
@@ -15,15 +17,15 @@ next3(const unsigned char *b, size_t left, size_t *used)
 
 	if (!continues(b, left, 1) || (b[0] == 0xe0 && b[1] < 0xa0)) {
 		*used = 1;
-		return UTF8_REPLACEMENT;
+		return MALFORMED;
 	}
 	if (!continues(b, left, 2)) {
 		*used = 2;
-		return UTF8_REPLACEMENT;
+		return MALFORMED;
 	}
 	*used = 3;
 	c = (b[0] & 0x0f) << 12 | (b[1] & 0x3f) << 6 | (b[2] & 0x3f);
-	return c >= 0xd800 && c <= 0xdfff ? UTF8_REPLACEMENT : c;
+	return c >= 0xd800 && c <= 0xdfff ? MALFORMED : c;
 }
 
 static int32_t
@@ -31,23 +33,23 @@ next4(const unsigned char *b, size_t left, size_t *used)
 {
 	*used = 1;
 	if (b[0] > 0xf4 || !continues(b, left, 1) || (b[0] == 0xf0 && b[1] < 0x90) || (b[0] == 0xf4 && b[1] > 0x8f))
-		return UTF8_REPLACEMENT;
+		return MALFORMED;
 	*used = 2;
 	if (!continues(b, left, 2))
-		return UTF8_REPLACEMENT;
+		return MALFORMED;
 	*used = 3;
 	if (!continues(b, left, 3))
-		return UTF8_REPLACEMENT;
+		return MALFORMED;
 	*used = 4;
 	return (b[0] & 0x07) << 18 | (b[1] & 0x3f) << 12 | (b[2] & 0x3f) << 6 | (b[3] & 0x3f);
 }
 
 int32_t
-utf8_next(const char **cursor, const char *end)
+utf8_next_strictly(const char **cursor, const char *end)
 {
 	const unsigned char *b = (const unsigned char *)*cursor;
 	size_t left = (size_t)(end - *cursor), used = 1;
-	int32_t c = UTF8_REPLACEMENT;
+	int32_t c = MALFORMED;
 
 	if (b[0] < 0x80) {
 		c = b[0];
@@ -63,4 +65,12 @@ utf8_next(const char **cursor, const char *end)
 	}
 	*cursor += used;
 	return c;
+}
+
+int32_t
+utf8_next(const char **cursor, const char *end)
+{
+	const int32_t c = utf8_next_strictly(cursor, end);
+
+	return c != MALFORMED ? c : UTF8_REPLACEMENT;
 }

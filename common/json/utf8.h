@@ -13,6 +13,8 @@
  * as many bytes as Java replaces by one U+FFFD.
  */
 int32_t utf8_next(const char **cursor, const char *end);
+/* The same, but returns -1 in place of that U+FFFD. */
+int32_t utf8_next_strictly(const char **cursor, const char *end);
 
 /* Returns whether a byte belongs to a character that has begun before it. */
 static inline bool

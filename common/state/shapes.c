@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/json/utf8.h"
 #include "encode.h"
 #include "txn.h"
 
@@ -79,13 +80,9 @@ shape_add_link(json_t *description, const struct node *n, int peer)
 static json_t *
 shorten(const char *text)
 {
-	int length = TEXT_BYTES;
-
 	if (strlen(text) <= TEXT_BYTES)
 		return json_string(text);
-	while (((unsigned char)text[length] & 0xc0) == 0x80)
-		length--;
-	return json_sprintf("%.*s…", length, text);
+	return json_sprintf("%.*s…", (int)utf8_start(text, TEXT_BYTES), text);
 }
 
 /* Frees the buffer, and returns its text. */

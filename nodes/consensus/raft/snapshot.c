@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/json/decode.h"
+#include "common/json/utf8.h"
 #include "encode.h"
 #include "memory.h"
 #include "raft_internal.h"
@@ -67,7 +68,7 @@ snapshot_compact(struct raft *r)
 static bool
 splits_character(const struct raft *r, size_t offset)
 {
-	return offset < r->outgoing.text.length && (r->outgoing.text.bytes[offset] & 0xc0) == 0x80;
+	return offset < r->outgoing.text.length && utf8_continues(r->outgoing.text.bytes[offset]);
 }
 
 /* The snapshot covers all entries that are applied now. Every follower that waits for one begins anew. */

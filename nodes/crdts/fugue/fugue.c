@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "clocks.h"
+#include "common/json/utf8.h"
 #include "common/runtime/buffer.h"
 #include "common/toolkit/array.h"
 #include "shapes.h"
@@ -61,21 +62,10 @@ struct change {
 	const char *text; /* NULL: it is a deletion */
 };
 
-/* Returns the length of the character that a text begins with. */
-static size_t
-character_length(const char *text)
-{
-	size_t length = *text != '\0';
-
-	while (length > 0 && ((unsigned char)text[length] & 0xc0) == 0x80)
-		length++;
-	return length;
-}
-
 static bool
 is_character(json_t *text)
 {
-	return json_string_length(text) > 0 && character_length(json_string_value(text)) == json_string_length(text);
+	return json_string_length(text) > 0 && utf8_prefix(json_string_value(text), 1) == json_string_length(text);
 }
 
 static const char *const side_names[] = {[LEFT] = "left", [RIGHT] = "right", NULL};
@@ -180,7 +170,7 @@ fugue_insert(const struct fugue *f, int64_t author, const char *doc, int64_t ind
 
 	assert(index >= 0);
 	place(f, &change, doc, last_of_first(f, doc, (uint64_t)index));
-	for (size_t length; (length = character_length(text)) > 0; text += length) {
+	for (size_t length; (length = utf8_prefix(text, 1)) > 0; text += length) {
 		snprintf(character, sizeof(character), "%.*s", (int)length, text);
 		json_array_append_new(changes, wire_encode(f->node, change_members, &change));
 		change.parent = change.id;
