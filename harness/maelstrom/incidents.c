@@ -64,9 +64,11 @@ unreadable_line(struct buffer *cause, const char *line)
 {
 	struct parsed_envelope parsed = {0};
 	const char *why = envelope_parse(&parsed, line, strlen(line));
+	const struct breach breach =
+	    bad_line_unreadable(cause, line, strlen(line), why != NULL ? why : "Maelstrom has refused it");
 
 	envelope_free(&parsed);
-	return bad_line_unreadable(cause, line, strlen(line), why != NULL ? why : "Maelstrom has refused it");
+	return breach;
 }
 
 /* Maelstrom prints what it has made of the line. That is the same for an empty line and an empty object. */

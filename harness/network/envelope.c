@@ -1,18 +1,11 @@
-/*
- * Messages pass through eddy as bytes. So a scanner is enough in place of a parser: it only has to
- * know that the line is JSON, and where its parts are.
- */
+/* Messages pass through eddy as bytes. So it only checks that a line is JSON, and finds its parts. */
 #include "envelope.h"
 
-#include <assert.h>
 #include <string.h>
 
 #include "common/json/plain.h"
-#include "harness/value/text/json_scan.h"
-#include "harness/value/text/json_usual.h"
-
-/* A usual line stays far below all of Jackson's limits. */
-#define USUAL_BYTES_MAX 32768
+#include "common/json/utf8.h"
+#include "harness/value/text/json_read.h"
 
 /* ---- the parts of a message --------------------------------------------------- */
 
@@ -34,44 +27,46 @@ part_named(const char *name, size_t length)
 	return PART_OTHER;
 }
 
-static enum part
-part_of(struct buffer *scratch, struct span key)
+/* Replaces a buffer's text by what a string stands for. A NUL would end it early, so it becomes U+FFFD. */
+static void
+decode(struct buffer *to, struct json_span string)
 {
-	enum part part = part_named(key.start + 1, key.length - 2);
+	struct arena arena = {0};
+	const char *error;
+	const struct value *text;
 
-	if (part != PART_OTHER || memchr(key.start, '\\', key.length) == NULL)
-		return part;
-	span_decode(scratch, key);
-	return part_named(scratch->bytes, scratch->length);
+	to->length = 0;
+	if (memchr(string.start, '\\', string.length) == NULL) {
+		buffer_append(to, string.start + 1, string.length - 2);
+	} else {
+		text = json_read(&arena, &string.start, string.start + string.length, &error);
+		for (const char *c = text->text; c < text->text + text->length; c++)
+			if (*c != '\0')
+				buffer_append_char(to, *c);
+			else
+				to->length += utf8_put(buffer_reserve(to, 4), UTF8_REPLACEMENT);
+		arena_free(&arena);
+	}
+	buffer_string(to);
 }
 
-/* Reads the members of the object that begins here. If a key occurs more than once, the last one counts. */
-static bool
-scan_members(struct scan *scan, struct buffer *scratch, struct span parts[PART_OTHER + 1])
+struct parts {
+	struct json_span of[PART_OTHER + 1]; /* `start` is NULL if the line lacks that part */
+	struct buffer *scratch;
+};
+
+/* If a key occurs more than once, the last one counts. */
+static void
+note_part(void *arg, struct json_span key, struct json_span value)
 {
-	char c = ',';
+	struct parts *parts = arg;
+	enum part part = part_named(key.start + 1, key.length - 2);
 
-	scan->at++;
-	if (scan_next(scan) == '}')
-		c = '}';
-	while (c == ',') {
-		struct span key, *part;
-
-		if (!scan_key(scan, &key))
-			return false;
-		part = &parts[part_of(scratch, key)];
-		scan_next(scan);
-		part->start = scan->at;
-		if (!scan_value(scan, 1))
-			return false;
-		part->length = (size_t)(scan->at - part->start);
-		c = scan_next(scan);
-		if (c != ',' && c != '}')
-			return scan_fail(scan, "not JSON: a comma or the end of the object was expected");
-		scan->at += c == ',';
+	if (part == PART_OTHER) {
+		decode(parts->scratch, key);
+		part = part_named(parts->scratch->bytes, parts->scratch->length);
 	}
-	scan->at++;
-	return true;
+	parts->of[part] = value;
 }
 
 /* ---- Maelstrom's schema --------------------------------------------------- */
@@ -81,16 +76,14 @@ scan_members(struct scan *scan, struct buffer *scratch, struct span parts[PART_O
  * empty map, so null, an empty array, an empty string and a missing body all count as {}.
  */
 static const char *
-judge_body(struct parsed_envelope *parsed, struct span body)
+judge_body(struct parsed_envelope *parsed, struct json_span body)
 {
-	struct scan inside;
+	const char *inside = body.start != NULL ? body.start + 1 : NULL;
 
 	parsed->body = "{}";
 	parsed->length = 2;
-	if (body.start == NULL || *body.start == 'n')
-		return NULL;
-	inside = (struct scan){.at = body.start + 1, .end = body.start + body.length};
-	if ((*body.start == '[' && scan_next(&inside) == ']') || (*body.start == '"' && body.length == 2))
+	if (body.start == NULL || *body.start == 'n' || (*body.start == '"' && body.length == 2) ||
+	    (*body.start == '[' && *json_token(&inside, body.start + body.length).start == ']'))
 		return NULL;
 	if (*body.start != '{')
 		return "the body is not an object";
@@ -99,8 +92,17 @@ judge_body(struct parsed_envelope *parsed, struct span body)
 	return NULL;
 }
 
+static bool
+is_integer(struct json_span value)
+{
+	for (size_t i = *value.start == '-'; i < value.length; i++)
+		if (value.start[i] < '0' || value.start[i] > '9')
+			return false;
+	return true;
+}
+
 static const char *
-judge(struct parsed_envelope *parsed, const struct span parts[PART_OTHER + 1])
+judge(struct parsed_envelope *parsed, const struct json_span parts[PART_OTHER + 1])
 {
 	if (parts[PART_SRC].start == NULL && parts[PART_DEST].start == NULL && parts[PART_BODY].start == NULL)
 		return parts[PART_REPLY].start != NULL ? "it is only a body, and needs src, dest and body around it"
@@ -108,7 +110,7 @@ judge(struct parsed_envelope *parsed, const struct span parts[PART_OTHER + 1])
 							 "around it. A log line belongs on stderr";
 	if (parts[PART_OTHER].start != NULL || parts[PART_REPLY].start != NULL)
 		return "a top-level key other than id, src, dest and body";
-	if (parts[PART_ID].start != NULL && !span_is_integer(parts[PART_ID]))
+	if (parts[PART_ID].start != NULL && !is_integer(parts[PART_ID]))
 		return "id is not an integer";
 	if (parts[PART_SRC].start == NULL)
 		return "no src";
@@ -120,24 +122,40 @@ judge(struct parsed_envelope *parsed, const struct span parts[PART_OTHER + 1])
 		return "no dest";
 	if (*parts[PART_DEST].start != '"')
 		return "dest is not a string";
-	span_decode(&parsed->src, parts[PART_SRC]);
-	span_decode(&parsed->dest, parts[PART_DEST]);
+	decode(&parsed->src, parts[PART_SRC]);
+	decode(&parsed->dest, parts[PART_DEST]);
 	return judge_body(parsed, parts[PART_BODY]);
 }
 
-static const char *
-scan_message(struct scan *scan, struct parsed_envelope *parsed)
-{
-	struct span parts[PART_OTHER + 1] = {{0}};
-	char c = scan_next(scan);
+/* ---- text that Java would print differently ----------------------------------- */
 
-	if (scan->at == scan->end)
-		return "an empty line";
-	if (c != '{')
-		return scan_value(scan, 0) ? "not a JSON object" : scan->error;
-	if (!scan_members(scan, &parsed->src, parts))
-		return scan->error;
-	return scan->dirty ? NULL : judge(parsed, parts);
+/* Copies one escape or character. */
+static const char *
+clean_next(struct buffer *to, const char *start, const char *end, bool is_in_string)
+{
+	const char *at = start + 2;
+	int32_t c;
+
+	if (*start == '\\') {
+		if (start[1] == 'u' && is_surrogate(unicode_escape(&at, end)))
+			buffer_append_char(to, '?');
+		else
+			buffer_append(to, start, (size_t)(at - start));
+		return at;
+	}
+	if ((c = utf8_next(&start, end)) < ' ' && is_in_string)
+		buffer_printf(to, "\\u%04x", (unsigned)c);
+	else
+		to->length += utf8_put(buffer_reserve(to, 4), c);
+	return start;
+}
+
+static void
+clean(struct buffer *to, const char *at, const char *end)
+{
+	to->length = 0;
+	for (bool is_in_string = false; at < end; at = clean_next(to, at, end, is_in_string))
+		is_in_string ^= *at == '"';
 }
 
 /* ---- the usual line --------------------------------------------------------- */
@@ -156,54 +174,59 @@ read_usual_id(const char *at, const char *end, const char *before, struct buffer
 	return at;
 }
 
-/* Accepts a line that is written as the runtime writes it. Any other line is for the scanner to judge. */
+/* Accepts a line that is written as the runtime writes it, so that only its body needs the reader. */
 static bool
 parse_usual(struct parsed_envelope *parsed, const char *line, size_t length)
 {
-	const char *at, *end;
+	struct json_reader reader = {.depth = 1};
+	const char *at;
 
-	if (length == 0 || length > USUAL_BYTES_MAX || line[length - 1] != '}')
+	if (length == 0 || length > JSON_STRING_MAX || line[length - 1] != '}')
 		return false;
-	end = line + length - 1;
-	at = read_usual_id(line, end, "{\"src\":", &parsed->src);
-	at = read_usual_id(at, end, ",\"dest\":", &parsed->dest);
-	at = plain_word(at, end, ",\"body\":");
-	if (plain_word(at, end, "{") == NULL || json_usual_skip(at, end) != end)
+	reader.end = line + length - 1;
+	at = read_usual_id(line, reader.end, "{\"src\":", &parsed->src);
+	at = read_usual_id(at, reader.end, ",\"dest\":", &parsed->dest);
+	at = plain_word(at, reader.end, ",\"body\":");
+	if (plain_word(at, reader.end, "{") == NULL || json_skip(&reader, at) != reader.end || reader.is_unusual)
 		return false;
 	parsed->body = at;
-	parsed->length = (size_t)(end - at);
+	parsed->length = (size_t)(reader.end - at);
 	return true;
 }
 
 /* ---- all of it ----------------------------------------------------------- */
 
+static const char *
+parse_line(struct parsed_envelope *parsed, const char *line, const char *end)
+{
+	struct parts parts = {.scratch = &parsed->src};
+	struct json_reader reader = {.end = end, .member = note_part, .arg = &parts};
+	const char *behind = json_skip(&reader, line), *at = line;
+
+	if ((behind != end || reader.is_unusual) && line < end && memchr(line, '\r', (size_t)(end - line)) != NULL)
+		return "a carriage return in the line, which ends it for Maelstrom";
+	if (behind == NULL && json_token(&at, end).length == 0)
+		return "an empty line";
+	if (behind == NULL) {
+		parsed->why.length = 0;
+		buffer_printf(
+		    &parsed->why, "%s: %s", reader.is_over_limit ? "over Jackson's limits" : "not JSON", reader.error);
+		return buffer_string(&parsed->why);
+	}
+	if (behind[-1] != '}')
+		return "not a JSON object";
+	if (!reader.is_dirty)
+		return judge(parsed, parts.of);
+	clean(&parsed->clean, line, behind);
+	return parse_line(parsed, parsed->clean.bytes, parsed->clean.bytes + parsed->clean.length);
+}
+
 const char *
 envelope_parse(struct parsed_envelope *parsed, const char *line, size_t length)
 {
-	struct scan scan;
-	const char *why;
-
 	if (parse_usual(parsed, line, length))
 		return NULL;
-	if (length > 0 && line[length - 1] == '\r')
-		length--;
-	scan = (struct scan){.at = line, .end = line + length};
-	why = scan_message(&scan, parsed);
-	if (why == NULL && !scan.dirty && scan.at == scan.end)
-		/*
-		 * In this case there is no carriage return: the line would have failed one of the
-		 * three conditions.
-		 */
-		return NULL;
-	if (length > 0 && memchr(line, '\r', length) != NULL)
-		return "a carriage return in the line, which ends it for Maelstrom";
-	if (why != NULL || !scan.dirty)
-		return why;
-	scan_clean(&parsed->clean, line, scan.at);
-	scan = (struct scan){.at = parsed->clean.bytes, .end = parsed->clean.bytes + parsed->clean.length};
-	why = scan_message(&scan, parsed);
-	assert(why != NULL || !scan.dirty);
-	return why;
+	return parse_line(parsed, line, line + length - (length > 0 && line[length - 1] == '\r'));
 }
 
 void
@@ -212,4 +235,5 @@ envelope_free(struct parsed_envelope *parsed)
 	buffer_free(&parsed->src);
 	buffer_free(&parsed->dest);
 	buffer_free(&parsed->clean);
+	buffer_free(&parsed->why);
 }

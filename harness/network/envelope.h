@@ -18,6 +18,7 @@ struct parsed_envelope {
 	const char *body;
 	size_t length;
 	struct buffer clean; /* a corrected copy of the line, if it could not be passed on as it was */
+	struct buffer why;   /* memory for a reason */
 };
 
 /*
@@ -32,7 +33,7 @@ struct parsed_envelope {
  * escape. A carriage return ends a line for Maelstrom, so it is refused. An array of pairs is
  * refused too, though Maelstrom takes it for an object.
  *
- * The line must stay in memory as long as `body` is used.
+ * The line must stay in memory as long as `body` is used. A reason lasts until the next call.
  */
 const char *envelope_parse(struct parsed_envelope *, const char *line, size_t length);
 void envelope_free(struct parsed_envelope *);

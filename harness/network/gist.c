@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "common/json/plain.h"
 #include "harness/value/digest.h"
+#include "harness/value/text/json_read.h"
 
 #define DIGITS_MAX 18 /* of a count */
 
@@ -33,33 +33,17 @@ is_word(const struct scanner *s, const char *word)
 	return is_same(s->word, (struct body_text){word, strlen(word)});
 }
 
-static inline bool
-is_punctuation(char c)
-{
-	static const bool marks[256] = {
-	    [','] = true, [':'] = true, ['{'] = true, ['}'] = true, ['['] = true, [']'] = true};
-
-	return (unsigned char)c <= ' ' || marks[(unsigned char)c];
-}
-
 static bool
 scan(struct scanner *s)
 {
-	const char *at = s->at, *end = s->end, *word;
+	struct json_span token;
 
-	while (at < end && is_punctuation(*at))
-		at++;
-	if (at == end)
+	do
+		token = json_token(&s->at, s->end);
+	while (json_is_punctuation(token));
+	if (token.length == 0)
 		return false;
-	word = at++;
-	if (*word == '"')
-		while ((at = plain_skip(at, end)) < end && *at != '"')
-			at += *at == '\\' && at + 1 < end ? 2 : 1;
-	else
-		while (at < end && !is_punctuation(*at))
-			at++;
-	s->word = (struct body_text){word, (size_t)(at - word)};
-	s->at = at + (*word == '"' && at < end);
+	s->word = (struct body_text){token.start, token.length - (token.length > 1 && s->at[-1] == '"')};
 	return true;
 }
 

@@ -190,9 +190,9 @@ static const struct {
     {"{\"src\":,\"dest\":\"b\"}", "not JSON"},
     {"{\"src\"", "not JSON"},
     {"{\"src\":", "not JSON"},
-    {"{\"src\":\"a", "does not end"},
-    {"{\"src\":\"a\\", "does not end"},
-    {"{\"src\":\"a\\\"", "does not end"},
+    {"{\"src\":\"a", "unfinished string"},
+    {"{\"src\":\"a\\", "unfinished string"},
+    {"{\"src\":\"a\\\"", "unfinished string"},
     {"{src:\"a\",\"dest\":\"b\"}", "not JSON"},
     {"{'src':'a','dest':'b'}", "not JSON"},
     {"{/**/\"src\":\"a\",\"dest\":\"b\"}", "not JSON"},
@@ -356,7 +356,7 @@ test_limits(void **state)
 {
 	(void)state;
 	assert_null(parse_nested(JSON_DEPTH_MAX - 2)); /* the message and its body are two */
-	assert_string_equal(parse_nested(JSON_DEPTH_MAX - 1), "nested over Jackson's limit of 1000");
+	assert_string_equal(parse_nested(JSON_DEPTH_MAX - 1), "over Jackson's limits: nested too deeply");
 	assert_non_null(parse_nested(100000));
 
 	assert_null(parse_large("\"x\":", "9", JSON_NUMBER_MAX, ""));

@@ -3,28 +3,10 @@
 
 #include <string.h>
 
-#include "common/json/plain.h"
 #include "harness/value/digest.h"
+#include "harness/value/text/json_read.h"
 
 #define DEPTH_MAX 2
-
-/* Returns the closing quote of the string that begins at `at`. */
-static inline const char *
-string_end(const char *at, const char *end)
-{
-	while ((at = plain_skip(at + 1, end)) < end && *at != '"')
-		if (*at == '\\' && ++at == end)
-			break;
-	return at;
-}
-
-static const char *
-skip_blanks(const char *at, const char *end)
-{
-	while (at < end && (*at == ' ' || *at == '\t' || *at == '\r'))
-		at++;
-	return at;
-}
 
 /* Keys with digits are names of nodes or keys of a store. Those that begin with _ belong to a runtime. */
 static bool
@@ -33,29 +15,35 @@ is_field(const char *key, size_t length)
 	for (size_t i = 0; i < length; i++)
 		if (key[i] >= '0' && key[i] <= '9')
 			return false;
-	return length > 0 && key[0] != '_';
+	return key[0] != '_';
 }
 
 /* Returns 't', 'f' or 'n' for true, false and null, 'e' for an empty array or object, and 0 for any other value. */
 static char
-value_class(const char *at, const char *end)
+value_class(struct json_span value, const char *at, const char *end)
 {
-	if (at < end && (*at == 't' || *at == 'f' || *at == 'n'))
-		return *at;
-	if (at == end || (*at != '[' && *at != '{'))
+	struct json_span next;
+
+	if (*value.start == 't' || *value.start == 'f' || *value.start == 'n')
+		return *value.start;
+	if (*value.start != '[' && *value.start != '{')
 		return 0;
-	at = skip_blanks(at + 1, end);
-	return at < end && (*at == ']' || *at == '}') ? 'e' : 0;
+	next = json_token(&at, end);
+	return next.length > 0 && (*next.start == ']' || *next.start == '}') ? 'e' : 0;
 }
 
-/* Members are added up, so that their order does not matter. */
+/* `at` is behind the member's colon. Members are added up, so that their order does not matter. */
 static void
-add_member(struct message_shape *shape, const char *key, size_t length, const char *value, const char *end, int depth)
+add_member(struct message_shape *shape, const char *key, size_t length, const char *at, const char *end, int depth)
 {
-	uint64_t member = digest_number(digest_bytes(0, key, length), (uint64_t)value_class(value, end));
+	const struct json_span value = json_token(&at, end);
+	uint64_t member;
 
-	if (length == strlen("type") && memcmp(key, "type", length) == 0 && value < end && *value == '"') {
-		member = digest_bytes(member, value, (size_t)(string_end(value, end) - value));
+	if (value.length == 0)
+		return;
+	member = digest_number(digest_bytes(0, key, length), (uint64_t)value_class(value, at, end));
+	if (length == strlen("type") && memcmp(key, "type", length) == 0 && *value.start == '"') {
+		member = digest_bytes(member, value.start, value.length - 1);
 		if (depth == 1)
 			shape->type = member;
 	}
@@ -65,28 +53,19 @@ add_member(struct message_shape *shape, const char *key, size_t length, const ch
 struct message_shape
 message_shape(const char *body, size_t length, bool by_form)
 {
-	const char *end = body + length;
+	const char *at = body, *end = body + length;
 	struct message_shape shape = {0};
+	struct json_span token, key = {0};
 	int depth = 0;
 
-	for (const char *at = body; at < end && (by_form || shape.type == 0); at++) {
-		const char *text = at + 1, *next;
-
-		if (*at > '"' && *at < '[') /* digits, commas and colons */
-			continue;
-		if (*at == '{' || *at == '[')
+	for (; (by_form || shape.type == 0) && (token = json_token(&at, end)).length > 0; key = token)
+		if (*token.start == '{' || *token.start == '[')
 			depth++;
-		else if (*at == '}' || *at == ']')
+		else if (*token.start == '}' || *token.start == ']')
 			depth--;
-		if (*at != '"')
-			continue;
-		at = string_end(at, end);
-		if (at == end)
-			break;
-		next = skip_blanks(at + 1, end);
-		if (depth <= DEPTH_MAX && next < end && *next == ':' && is_field(text, (size_t)(at - text)))
-			add_member(&shape, text, (size_t)(at - text), skip_blanks(next + 1, end), end, depth);
-	}
+		else if (*token.start == ':' && depth <= DEPTH_MAX && key.length > 2 &&
+			 is_field(key.start + 1, key.length - 2))
+			add_member(&shape, key.start + 1, key.length - 2, at, end, depth);
 	if (!by_form)
 		shape.form = shape.type;
 	return shape;

@@ -5,10 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/json/plain.h"
 #include "common/toolkit/array.h"
 #include "harness/value/excerpt.h"
-#include "harness/value/text/json_usual.h"
+#include "harness/value/text/json_read.h"
 #include "harness/value/value_table.h"
 
 /* Now and then a member is kept whole, so that a page can begin at any moment without all that came before. */
@@ -150,22 +149,33 @@ split_any(struct arena *arena, const char *text, size_t length)
 	return members;
 }
 
+struct splitting {
+	struct arena *arena;
+	struct value *members;
+	size_t count;
+};
+
+static void
+split_member(void *arg, struct json_span name, struct json_span json)
+{
+	struct splitting *s = arg;
+
+	if (++s->count <= REMARK_MEMBERS)
+		value_put(s->arena, s->members, value_string_n(s->arena, name.start + 1, name.length - 2),
+		    value_string_n(s->arena, json.start, json.length));
+}
+
 /* The same, but much faster. Returns NULL unless the state is an object in the usual JSON, with few members. */
 static const struct value *
 split_usual(struct arena *arena, const char *at, const char *end)
 {
-	struct value *members = value_collection(arena, VALUE_MAP);
+	struct splitting s = {.arena = arena, .members = value_collection(arena, VALUE_MAP)};
+	struct json_reader reader = {.end = end, .member = split_member, .arg = &s};
 
-	for (const char *name = plain_word(at, end, "{"); name != NULL; name = plain_word(at, end, ",")) {
-		const char *json = plain_word(plain_string(name, end), end, ":");
-
-		if (json == NULL || members->count / 2 == REMARK_MEMBERS || (at = json_usual_skip(json, end)) == NULL)
-			return NULL;
-		value_put(arena, members, value_string_n(arena, name + 1, strcspn(name + 1, "\"")),
-		    value_string_n(arena, json, (size_t)(at - json)));
-	}
-	value_dedupe(members);
-	return members->count > 0 && plain_word(at, end, "}") == end ? members : NULL;
+	if (json_skip(&reader, at) != end || reader.is_unusual || s.count == 0 || s.count > REMARK_MEMBERS)
+		return NULL;
+	value_dedupe(s.members);
+	return s.members;
 }
 
 static void

@@ -3,7 +3,7 @@
 
 #include "encode.h"
 #include "harness/value/digest.h"
-#include "harness/value/text/json_usual.h"
+#include "harness/value/text/json_read.h"
 
 static const char *const mark_names[] = {
     [MARK_WAKE] = "wake", [MARK_INTERRUPT] = "interrupt", [MARK_RESTART] = "restart", [MARK_GAP] = "gap"};
@@ -60,13 +60,14 @@ void
 state_log_state(struct state_log *log, struct remark_origin at, const char *text, size_t length)
 {
 	int64_t hash = (int64_t)(digest_bytes(0, text, length) >> 1 | 1);
+	struct json_reader reader = {.end = text + length};
 
 	if (*last_state(log, at.node) == hash || !has_room(log, at))
 		return;
 	*last_state(log, at.node) = hash;
 	begin_line(log, "state", at);
 	buffer_append_string(&log->line, ",\"state\":");
-	if (json_usual_skip(text, text + length) == text + length)
+	if (json_skip(&reader, text) == reader.end && !reader.is_unusual)
 		buffer_append(&log->line, text, length);
 	else
 		json_write(&log->line, remarks_read_state(&log->scratch, text, length));

@@ -87,11 +87,7 @@ edn_read_token(struct edn_reader *reader)
 const struct value *
 edn_read_string(struct edn_reader *reader)
 {
-	static const struct string_rules rules = {
-	    .escapes = "t\tr\rn\n\\\\\"\"b\bf\f",
-	    .octal = true,
-	    .bad_escape = "invalid escape in a string",
-	};
+	static const struct string_rules rules = {.escapes = "t\tr\rn\n\\\\\"\"b\bf\f", .octal = true};
 
 	const char *start = reader->cursor + 1, *p = start;
 

@@ -1,133 +1,179 @@
 /*
- * Reads JSON as Jackson does, with its limits (StreamReadConstraints), and makes the data that
- * Cheshire gives to Clojure.
+ * Reads JSON by recursive descent. Each function takes the place where its part begins, and returns the place behind
+ * it, or NULL. With an arena it also makes the data that Cheshire gives to Clojure, and leaves that in `value`.
  */
+#include "json_read.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/json/plain.h"
-#include "harness/value/value.h"
+#include "common/json/utf8.h"
 #include "harness/value/value_table.h"
 #include "text_read.h"
 
-struct reader {
-	struct arena *arena;
-	const char *cursor, *end;
-	const char *error;
-	int depth;
-};
+static const struct string_rules string_rules = {.escapes = "\"\"\\\\//b\bf\fn\nr\rt\t"};
 
-static const struct value *read_value(struct reader *);
+static const char *read_any(struct json_reader *, const char *at);
 
-static const struct value *
-fail(struct reader *reader, const char *error)
+static const char *
+fail(struct json_reader *r, const char *at, const char *error)
 {
-	reader->error = error;
+	r->error = error;
+	r->fault = at;
 	return NULL;
 }
 
-static bool
-is_space(char c)
+static const char *
+exceed(struct json_reader *r, const char *at, const char *error)
 {
-	return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+	r->is_over_limit = true;
+	return fail(r, at, error);
 }
 
-static inline void
-skip_space(struct reader *reader)
+static inline bool
+is_at(const struct json_reader *r, const char *at, char c)
 {
-	while (reader->cursor < reader->end && is_space(*reader->cursor))
-		reader->cursor++;
+	return at < r->end && *at == c;
 }
 
-/* Skips white space and returns the next character without taking it, or NUL at the end. */
-static char
-peek(struct reader *reader)
+static inline const char *
+skip_space(struct json_reader *r, const char *at)
 {
-	skip_space(reader);
-	return reader->cursor < reader->end ? *reader->cursor : '\0';
+	for (; at < r->end && *at <= ' ' && (*at == ' ' || *at == '\t' || *at == '\n' || *at == '\r'); at++)
+		r->is_unusual = true;
+	return at;
 }
 
-/* ---- numbers, words, strings -------------------------------------------------- */
-
-static size_t
-skip_digits(struct reader *reader)
+/* Returns whether a character comes next, and moves *at over any white space before it. */
+static inline bool
+comes(struct json_reader *r, const char **at, char c)
 {
-	const char *start = reader->cursor;
-
-	while (reader->cursor < reader->end && *reader->cursor >= '0' && *reader->cursor <= '9')
-		reader->cursor++;
-	return (size_t)(reader->cursor - start);
+	return is_at(r, *at, c) || is_at(r, *at = skip_space(r, *at), c);
 }
 
-static bool
-skip_if(struct reader *reader, char c)
+/* ---- strings ------------------------------------------------------------------ */
+
+/* Checks one escape or character that is not plain, and adds its length in UTF-16. */
+static const char *
+skip_character(struct json_reader *r, const char *at, size_t *units)
 {
-	if (reader->cursor == reader->end || *reader->cursor != c)
-		return false;
-	reader->cursor++;
-	return true;
+	int32_t c = 0;
+
+	if (*at != '\\') {
+		c = utf8_next_strictly(&at, r->end);
+		r->is_dirty |= c < ' '; /* or -1 */
+	} else if (++at == r->end) {
+		return at;
+	} else if (*at++ == 'u') {
+		if ((c = unicode_escape(&at, r->end)) < 0)
+			return fail(r, at, "a \\u escape without four hexadecimal digits");
+		r->is_dirty |= is_surrogate(c);
+	} else if (at[-1] == '\0' || strchr("\"\\/bfnrt", at[-1]) == NULL) {
+		return fail(r, at - 1, "invalid escape in a string");
+	}
+	*units += c > 0xffff ? 2 : 1;
+	return at;
 }
 
-static const struct value *
-real(struct reader *reader, const char *start)
+/* Checks a string that is long, or not plain. `max` is in units of UTF-16. */
+static const char *
+skip_string(struct json_reader *r, const char *quote, size_t max)
 {
-	char text[JSON_NUMBER_MAX + 8]; /* digits, two signs, a point and an e */
-	size_t length = (size_t)(reader->cursor - start);
+	size_t units = 0;
+
+	r->is_unusual = true;
+	for (const char *at = quote + 1; at != NULL; at = skip_character(r, at, &units)) {
+		const char *plain = at;
+
+		at = plain_skip(plain, r->end);
+		if ((units += (size_t)(at - plain)) > max)
+			return exceed(r, at, max == JSON_NAME_MAX ? "key too long" : "string too long");
+		if (at == r->end)
+			return fail(r, at, "unfinished string");
+		if (*at == '"')
+			return at + 1;
+	}
+	return NULL;
+}
+
+static __attribute__((noinline)) const char *
+read_any_string(struct json_reader *r, const char *quote, size_t max)
+{
+	const char *at = skip_string(r, quote, max);
+
+	if (at != NULL && r->arena != NULL)
+		r->value = string_read(r->arena, &string_rules, &quote, at, &r->error);
+	return at;
+}
+
+static inline __attribute__((always_inline)) const char *
+read_string(struct json_reader *r, const char *quote, size_t max)
+{
+	const char *at = plain_skip(quote + 1, r->end);
+
+	if (!is_at(r, at, '"') || (size_t)(at - quote) > max)
+		return read_any_string(r, quote, max);
+	if (r->arena != NULL)
+		r->value = text_copy(r->arena, VALUE_STRING, quote + 1, (size_t)(at - quote - 1));
+	return at + 1;
+}
+
+/* ---- numbers and words ---------------------------------------------------------- */
+
+static const char *
+skip_digits(const struct json_reader *r, const char *at, size_t *count)
+{
+	for (; at < r->end && *at >= '0' && *at <= '9'; at++)
+		++*count;
+	return at;
+}
+
+static struct value *
+real(struct arena *arena, const char *start, size_t length)
+{
+	char text[JSON_NUMBER_MAX + 8]; /* digits, a zero in front, two signs, a point and an e */
 
 	memcpy(text, start, length);
 	text[length] = '\0';
-	return value_real(reader->arena, strtod(text, NULL));
+	return value_real(arena, strtod(text, NULL));
 }
 
-/* Returns NULL, and takes nothing, unless an integer of plain.h comes next. */
-static inline const struct value *
-read_plain_integer(struct reader *reader)
+/* Jackson limits the number of digits, but does not count a single zero in front. */
+static __attribute__((noinline)) const char *
+read_number(struct json_reader *r, const char *start)
 {
-	int64_t integer;
-	const char *behind = plain_integer(reader->cursor, reader->end, &integer);
+	size_t digits = 0;
+	const char *first = start + (*start == '-'), *whole = skip_digits(r, first, &digits), *at = whole;
 
-	if (behind == NULL)
-		return NULL;
-	reader->cursor = behind;
-	return value_shared_int(reader->arena, integer);
-}
-
-static const struct value *
-read_number(struct reader *reader)
-{
-	const char *start = reader->cursor, *digits_start;
-	bool is_real = false;
-	size_t digits, more;
-	const struct value *plain = read_plain_integer(reader);
-
-	if (plain != NULL)
-		return plain;
-	skip_if(reader, '-');
-	digits_start = reader->cursor;
-	digits = skip_digits(reader);
+	r->is_unusual = true;
 	if (digits == 0)
-		return fail(reader, "invalid number");
-	if (digits > 1 && *digits_start == '0')
-		return fail(reader, "number with a leading zero");
-	if (skip_if(reader, '.')) {
-		is_real = true;
-		digits += more = skip_digits(reader);
-		if (more == 0)
-			return fail(reader, "no digit behind the point");
-	}
-	if (skip_if(reader, 'e') || skip_if(reader, 'E')) {
-		is_real = true;
-		if (!skip_if(reader, '+'))
-			skip_if(reader, '-');
-		digits += more = skip_digits(reader);
-		if (more == 0)
-			return fail(reader, "no digit in the exponent");
+		return fail(r, at, "invalid number");
+	if (*first == '0' && --digits > 0)
+		return fail(r, at, "number with a leading zero");
+	if (is_at(r, at, '.') && (at = skip_digits(r, at + 1, &digits)) == whole + 1)
+		return fail(r, at, "number without a digit behind the point");
+	if (is_at(r, at, 'e') || is_at(r, at, 'E')) {
+		first = at + 1 + (is_at(r, at + 1, '+') || is_at(r, at + 1, '-'));
+		if ((at = skip_digits(r, first, &digits)) == first)
+			return fail(r, at, "number without a digit in the exponent");
 	}
 	if (digits > JSON_NUMBER_MAX)
-		return fail(reader, "number too long");
-	if (is_real)
-		return real(reader, start);
-	return value_integer_text(reader->arena, start, (size_t)(reader->cursor - start));
+		return exceed(r, at, "number too long");
+	if (r->arena != NULL)
+		r->value = (at == whole ? value_integer_text : real)(r->arena, start, (size_t)(at - start));
+	return at;
+}
+
+/* Returns NULL without an error unless an integer of plain.h comes next. */
+static inline const char *
+read_plain_integer(struct json_reader *r, const char *at)
+{
+	int64_t integer;
+
+	if ((at = plain_integer(at, r->end, &integer)) != NULL && r->arena != NULL)
+		r->value = value_shared_int(r->arena, integer);
+	return at;
 }
 
 static bool
@@ -137,137 +183,156 @@ continues_word(char c)
 	       (unsigned char)c >= 0x80;
 }
 
-static const struct value *
-read_word(struct reader *reader, const char *word, const struct value *value)
+static inline const char *
+read_word(struct json_reader *r, const char *start, const char *word, const struct value *value)
 {
-	size_t length = strlen(word), left = (size_t)(reader->end - reader->cursor);
+	const char *at = plain_word(start, r->end, word);
 
-	if (left < length || memcmp(reader->cursor, word, length) != 0 ||
-	    (left > length && continues_word(reader->cursor[length])))
-		return fail(reader, "unknown word");
-	reader->cursor += length;
-	return value;
+	r->value = value;
+	return at == NULL || (at < r->end && continues_word(*at)) ? fail(r, start, "unknown word") : at;
 }
 
-#define STRING_RULES(name, max, text)                   \
-	static const struct string_rules name = {       \
-	    .escapes = "\"\"\\\\//b\bf\fn\nr\rt\t",     \
-	    .limit = max,                               \
-	    .too_long = text,                           \
-	    .bad_escape = "invalid escape in a string", \
-	}
-STRING_RULES(string_rules, JSON_STRING_MAX, "string too long");
-STRING_RULES(name_rules, JSON_NAME_MAX, "key too long");
+/* ---- arrays and objects --------------------------------------------------------- */
 
-/* ---- arrays, objects ------------------------------------------------------------ */
-
-static const struct value *
-read_array(struct reader *reader)
+/* The same as read_any(), but with no call for what most items are. */
+static inline __attribute__((always_inline)) const char *
+read_item(struct json_reader *r, const char *at)
 {
-	struct value *array = value_collection(reader->arena, VALUE_VECTOR);
-	const struct value *item;
+	const char *behind;
 
-	reader->cursor++;
-	if (peek(reader) != ']') {
-		do {
-			/* Long arrays consist of integers. */
-			if ((item = read_plain_integer(reader)) == NULL && (item = read_value(reader)) == NULL)
-				return NULL;
-			value_push(reader->arena, array, item);
-			skip_space(reader);
-		} while (skip_if(reader, ','));
-	}
-	return skip_if(reader, ']') ? array : fail(reader, "expected a comma or ]");
+	if (is_at(r, at, '"'))
+		return read_string(r, at, JSON_STRING_MAX);
+	return (behind = read_plain_integer(r, at)) != NULL ? behind : read_any(r, at);
 }
 
-static bool
-read_pair(struct reader *reader, struct value *object)
+static struct json_span
+span_of(const char *start, const char *end)
 {
-	const struct value *key, *value;
-
-	if (peek(reader) != '"') {
-		fail(reader, "expected a key");
-		return false;
-	}
-	key = string_read(reader->arena, &name_rules, &reader->cursor, reader->end, &reader->error);
-	if (key == NULL)
-		return false;
-	skip_space(reader);
-	if (!skip_if(reader, ':')) {
-		fail(reader, "expected a colon");
-		return false;
-	}
-	if ((value = read_value(reader)) == NULL)
-		return false;
-	value_put(reader->arena, object, key, value);
-	return true;
+	return (struct json_span){start, (size_t)(end - start)};
 }
 
-static const struct value *
-read_object(struct reader *reader)
+/* The object is NULL if no values are made. */
+static inline const char *
+read_member(struct json_reader *r, const char *key, struct value *object)
 {
-	struct value *object = value_collection(reader->arena, VALUE_MAP);
+	const char *key_end, *value, *at;
+	const struct value *name;
 
-	reader->cursor++;
-	if (peek(reader) != '}') {
-		do {
-			if (!read_pair(reader, object))
-				return NULL;
-			skip_space(reader);
-		} while (skip_if(reader, ','));
+	if (!comes(r, &key, '"'))
+		return fail(r, key, "expected a key");
+	if ((at = key_end = read_string(r, key, JSON_NAME_MAX)) == NULL)
+		return NULL;
+	name = r->value;
+	if (!comes(r, &at, ':'))
+		return fail(r, at, "expected a colon");
+	if ((at = read_item(r, value = at + 1)) == NULL)
+		return NULL;
+	if (object != NULL)
+		value_put(r->arena, object, name, r->value);
+	else if (r->member != NULL && r->depth == 1)
+		r->member(r->arg, span_of(key, key_end), span_of(skip_space(r, value), at));
+	return at;
+}
+
+static const char *
+read_object(struct json_reader *r, const char *at)
+{
+	struct value *object = r->arena != NULL ? value_collection(r->arena, VALUE_MAP) : NULL;
+
+	for (bool more = !is_at(r, at, '}'); more; at += more) {
+		if ((at = read_member(r, at, object)) == NULL)
+			return NULL;
+		more = comes(r, &at, ',');
 	}
-	if (!skip_if(reader, '}'))
-		return fail(reader, "expected a comma or }");
-	value_dedupe(object);
-	return object;
+	if (object != NULL)
+		value_dedupe(object);
+	r->value = object;
+	return is_at(r, at, '}') ? at + 1 : fail(r, at, "expected a comma or }");
 }
 
-static const struct value *
-read_nested(struct reader *reader, const struct value *(*read)(struct reader *))
+static const char *
+read_array(struct json_reader *r, const char *at)
 {
-	const struct value *value;
+	struct value *array = r->arena != NULL ? value_collection(r->arena, VALUE_VECTOR) : NULL;
 
-	if (reader->depth == JSON_DEPTH_MAX)
-		return fail(reader, "nested too deeply");
-	reader->depth++;
-	value = read(reader);
-	reader->depth--;
-	return value;
+	for (bool more = !is_at(r, at, ']'); more; at += more) {
+		if ((at = read_item(r, at)) == NULL)
+			return NULL;
+		if (array != NULL)
+			value_push(r->arena, array, r->value);
+		more = comes(r, &at, ',');
+	}
+	r->value = array;
+	return is_at(r, at, ']') ? at + 1 : fail(r, at, "expected a comma or ]");
 }
 
-static const struct value *
-read_value(struct reader *reader)
+static const char *
+read_nested(struct json_reader *r, const char *bracket)
 {
-	char c = peek(reader);
+	const char *at = skip_space(r, bracket + 1);
 
-	switch (c) {
+	if (r->depth == JSON_DEPTH_MAX)
+		return exceed(r, bracket, "nested too deeply");
+	r->depth++;
+	at = *bracket == '{' ? read_object(r, at) : read_array(r, at);
+	r->depth--;
+	return at;
+}
+
+static const char *
+read_any(struct json_reader *r, const char *at)
+{
+	const char *behind;
+
+	if ((at = skip_space(r, at)) == r->end)
+		return fail(r, at, "unexpected end");
+	switch (*at) {
 	case '{':
-		return read_nested(reader, read_object);
 	case '[':
-		return read_nested(reader, read_array);
+		return read_nested(r, at);
 	case '"':
-		return string_read(reader->arena, &string_rules, &reader->cursor, reader->end, &reader->error);
+		return read_string(r, at, JSON_STRING_MAX);
 	case 't':
-		return read_word(reader, "true", &value_true);
+		return read_word(r, at, "true", &value_true);
 	case 'f':
-		return read_word(reader, "false", &value_false);
+		return read_word(r, at, "false", &value_false);
 	case 'n':
-		return read_word(reader, "null", &value_nil);
+		return read_word(r, at, "null", &value_nil);
 	default:
-		break;
+		if (*at != '-' && (*at < '0' || *at > '9'))
+			return fail(r, at, "unexpected character");
+		return (behind = read_plain_integer(r, at)) != NULL ? behind : read_number(r, at);
 	}
-	if (c == '-' || (c >= '0' && c <= '9'))
-		return read_number(reader);
-	return fail(reader, reader->cursor == reader->end ? "unexpected end" : "unexpected character");
 }
+
+/* ---- the three ways to read ----------------------------------------------------- */
 
 const struct value *
 json_read(struct arena *arena, const char **cursor, const char *end, const char **error)
 {
-	struct reader reader = {.arena = arena, .cursor = *cursor, .end = end};
-	const struct value *value = read_value(&reader);
+	struct json_reader r = {.end = end, .arena = arena};
+	const char *behind = read_any(&r, *cursor);
 
-	*cursor = reader.cursor;
-	*error = reader.error;
-	return value;
+	*cursor = behind != NULL ? behind : r.fault;
+	*error = r.error;
+	return behind != NULL ? r.value : NULL;
+}
+
+const char *
+json_skip(struct json_reader *r, const char *at)
+{
+	return read_any(r, at);
+}
+
+/* A token that is cut off takes the rest of the text. */
+struct json_span
+json_token(const char **cursor, const char *end)
+{
+	struct json_reader r = {.end = end};
+	const char *start = skip_space(&r, *cursor);
+	const char *behind =
+	    json_is_punctuation((struct json_span){start, start < end}) ? start + 1 : read_item(&r, start);
+
+	*cursor = behind != NULL ? behind : end;
+	return span_of(start, *cursor);
 }

@@ -9,7 +9,6 @@
 /* A string while it is being read. Two escapes in a row that form a surrogate pair become one character. */
 struct text {
 	struct buffer bytes;
-	size_t units;    /* its length in UTF-16 units */
 	int32_t pending; /* the first half of a surrogate pair, whose second half may follow; 0: none */
 };
 
@@ -22,7 +21,6 @@ append_raw(struct text *text, int32_t c)
 static void
 append(struct text *text, int32_t c)
 {
-	text->units += c > 0xffff ? 2 : 1;
 	if (text->pending != 0 && is_low_surrogate(c)) {
 		append_raw(text, surrogate_pair(text->pending, c));
 		text->pending = 0;
@@ -36,22 +34,13 @@ append(struct text *text, int32_t c)
 }
 
 static struct value *
-copied(struct arena *arena, enum value_type type, const char *bytes, size_t length)
-{
-	struct value *value = arena_alloc(arena, sizeof(*value));
-
-	*value = (struct value){.type = type, .text = arena_copy(arena, bytes, length), .length = length};
-	return value;
-}
-
-static struct value *
 finish(struct arena *arena, enum value_type type, struct text *text)
 {
 	struct value *value;
 
 	if (text->pending != 0)
 		append_raw(text, text->pending);
-	value = copied(arena, type, text->bytes.bytes, text->bytes.length);
+	value = text_copy(arena, type, text->bytes.bytes, text->bytes.length);
 	buffer_free(&text->bytes);
 	return value;
 }
@@ -73,7 +62,7 @@ text_value(struct arena *arena, enum value_type type, const char *bytes, size_t 
 	struct text text = {0};
 
 	if (ascii_length(bytes, length) == length)
-		return copied(arena, type, bytes, length);
+		return text_copy(arena, type, bytes, length);
 	while (cursor < end)
 		append(&text, utf8_next(&cursor, end));
 	return finish(arena, type, &text);
@@ -137,7 +126,7 @@ read_piece(
 	}
 	++*cursor;
 	if ((c = escape(rules, cursor, end)) < 0) {
-		*error = rules->bad_escape;
+		*error = "invalid escape in a string";
 		return false;
 	}
 	append(text, c);
@@ -154,12 +143,7 @@ read_rest(const struct string_rules *rules, struct text *text, const char **curs
 		if (plain > *cursor && text->pending != 0)
 			append(text, *(*cursor)++);
 		buffer_append(&text->bytes, *cursor, (size_t)(plain - *cursor));
-		text->units += (size_t)(plain - *cursor);
 		*cursor = plain;
-		if (rules->limit > 0 && text->units > rules->limit) {
-			*error = rules->too_long;
-			return false;
-		}
 		if (plain == end) {
 			*error = "unfinished string";
 			return false;
@@ -179,9 +163,9 @@ string_read(
 	struct text text = {0};
 	struct value *value;
 
-	if (plain < end && *plain == '"' && (rules->limit == 0 || (size_t)(plain - start) <= rules->limit)) {
+	if (plain < end && *plain == '"') {
 		*cursor = plain + 1;
-		return copied(arena, VALUE_STRING, start, (size_t)(plain - start));
+		return text_copy(arena, VALUE_STRING, start, (size_t)(plain - start));
 	}
 	*cursor = start;
 	if (!read_rest(rules, &text, cursor, end, error)) {

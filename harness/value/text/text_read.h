@@ -4,6 +4,16 @@
 
 #include "harness/value/value.h"
 
+/* A value of the given type from bytes that need no decoding. */
+static inline struct value *
+text_copy(struct arena *arena, enum value_type type, const char *bytes, size_t length)
+{
+	struct value *value = arena_alloc(arena, sizeof(*value));
+
+	*value = (struct value){.type = type, .text = arena_copy(arena, bytes, length), .length = length};
+	return value;
+}
+
 /* A value of the given type from raw bytes. Malformed UTF-8 becomes U+FFFD, as when Java reads it. */
 struct value *text_value(struct arena *, enum value_type, const char *bytes, size_t length);
 
@@ -17,9 +27,7 @@ struct string_rules {
 	 * have \u.
 	 */
 	const char *escapes;
-	bool octal;                        /* also allows \0 to \377 */
-	size_t limit;                      /* in UTF-16 units; 0: no limit */
-	const char *too_long, *bad_escape; /* error messages */
+	bool octal; /* also allows \0 to \377 */
 };
 
 /*

@@ -130,8 +130,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		check_text(parsed.body, parsed.length);
 		check_again(&parsed);
 	}
-	/* Of a leading zero's place among the digits they think differently. */
-	if (is_line && (error == NULL || strcmp(error, "number too long") != 0)) {
+	if (is_line) {
 		check((why == NULL) == is_message(message));
 		if (why == NULL)
 			check_content(&arena, &parsed, message);
