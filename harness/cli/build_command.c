@@ -8,7 +8,7 @@
 #include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/exit.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 
 static const char usage[] =
     "usage: eddy build [--sim | --checked] [-o FILE] NODE.c [OTHER.c...]\n"
@@ -23,11 +23,11 @@ struct arguments {
 	bool sim, checked;
 };
 
-static const struct command_flag flags[] = {
-    {.name = "output", .letter = 'o', .offset = offsetof(struct arguments, output)},
-    {.name = "sim", .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, sim)},
-    {.name = "checked", .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, checked)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("output", offsetof(struct arguments, output)), .letter = 'o'},
+    {FLAG_SWITCH("sim", offsetof(struct arguments, sim))},
+    {FLAG_SWITCH("checked", offsetof(struct arguments, checked))},
+    {FLAG_HELP},
     {0},
 };
 
@@ -36,20 +36,6 @@ bad(const char *problem, const char *word)
 {
 	fprintf(stderr, "eddy build: %s%s (see --help)\n", problem, word);
 	return EXIT_ARGUMENTS;
-}
-
-static void
-complain(const struct command_mistake *mistake)
-{
-	const char short_flag[] = {'-', mistake->letter, '\0'};
-
-	if (mistake->kind == MISTAKE_MISSING_VALUE)
-		bad("FILE is missing after ", mistake->word);
-	else if (mistake->kind == MISTAKE_UNWANTED_VALUE)
-		fprintf(stderr, "eddy build: --%s takes no value (see --help)\n", mistake->name);
-	else
-		bad("flags of the compiler go into CFLAGS; unknown flag ",
-		    mistake->letter != 0 ? short_flag : mistake->word);
 }
 
 static int
@@ -74,7 +60,8 @@ build(struct arena *arena, char *const *words, enum node_product product, const 
 int
 build_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags, .complain = complain};
+	const struct command_syntax syntax = {
+	    .usage = usage, .flags = own_flags, .hint = "flags of the compiler go into CFLAGS"};
 	struct arguments a = {0};
 	struct arena arena = {0};
 	int status;

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/os/status_line.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/side_by_side.h"
@@ -27,10 +27,10 @@ struct arguments {
 	bool verbose, has_several;
 };
 
-static const struct command_flag flags[] = {
-    {.name = "store", .offset = offsetof(struct arguments, store)},
-    {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, verbose)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("store", offsetof(struct arguments, store))},
+    {FLAG_SWITCH("verbose", offsetof(struct arguments, verbose)), .letter = 'v'},
+    {FLAG_HELP},
     {0},
 };
 
@@ -218,7 +218,7 @@ compare_folder(const char *folder, const struct arguments *a)
 int
 compare_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
 	struct arguments a = {.store = STORED_TEST_DEFAULT};
 	int status, worst = AGREED;
 	char **words = command_flags_parse(&syntax, &a, argc, argv, &status);

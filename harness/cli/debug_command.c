@@ -7,7 +7,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
 #include "harness/scenario/stored_test.h"
@@ -31,13 +31,13 @@ struct request {
 	struct source_target target;
 };
 
-static const struct command_flag flags[] = {
-    {.name = "store", .offset = offsetof(struct request, store)},
-    {.name = "sender", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_sender)},
-    {.name = "reply", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_reply)},
-    {.name = "timer", .kind = FLAG_SWITCH, .offset = offsetof(struct request, target.at_timer)},
-    {.name = "port", .offset = offsetof(struct request, port)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("store", offsetof(struct request, store))},
+    {FLAG_SWITCH("sender", offsetof(struct request, target.at_sender))},
+    {FLAG_SWITCH("reply", offsetof(struct request, target.at_reply))},
+    {FLAG_SWITCH("timer", offsetof(struct request, target.at_timer))},
+    {FLAG_TEXT("port", offsetof(struct request, port))},
+    {FLAG_HELP},
     {0},
 };
 
@@ -132,7 +132,7 @@ build(struct request *r, const char *run, struct options *options)
 int
 debug_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
 	struct request r = {0};
 	struct stored_run run = {0};
 	struct scenario test = {0};

@@ -17,7 +17,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/explanation.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/markup.h"
 #include "harness/report/store_index.h"
@@ -38,11 +38,11 @@ struct arguments {
 	const char *store, *port, *host;
 };
 
-static const struct command_flag flags[] = {
-    {.name = "store", .offset = offsetof(struct arguments, store)},
-    {.name = "port", .letter = 'p', .offset = offsetof(struct arguments, port)},
-    {.name = "host", .letter = 'b', .offset = offsetof(struct arguments, host)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("store", offsetof(struct arguments, store))},
+    {FLAG_TEXT("port", offsetof(struct arguments, port)), .letter = 'p'},
+    {FLAG_TEXT("host", offsetof(struct arguments, host)), .letter = 'b'},
+    {FLAG_HELP},
     {0},
 };
 
@@ -281,7 +281,7 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 int
 serve_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
 	struct arguments a = {.port = PORT, .host = "127.0.0.1"};
 	struct arena arena = {0};
 	int status;

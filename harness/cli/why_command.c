@@ -12,7 +12,7 @@
 #include "harness/cli/sim/real_run.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
@@ -277,13 +277,13 @@ tell_as_check(const char *directory, const char *workload)
 	return status;
 }
 
-static const struct command_flag flags[] = {
-    {.name = "store", .offset = offsetof(struct request, store)},
-    {.name = "workload", .letter = 'w', .offset = offsetof(struct request, workload)},
-    {.name = "transcript", .kind = FLAG_SWITCH, .offset = offsetof(struct request, transcript)},
-    {.name = "code", .kind = FLAG_SWITCH, .offset = offsetof(struct request, code)},
-    {.name = "zipkin", .offset = offsetof(struct request, zipkin)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("store", offsetof(struct request, store))},
+    {FLAG_TEXT("workload", offsetof(struct request, workload)), .letter = 'w'},
+    {FLAG_SWITCH("transcript", offsetof(struct request, transcript))},
+    {FLAG_SWITCH("code", offsetof(struct request, code))},
+    {FLAG_TEXT("zipkin", offsetof(struct request, zipkin))},
+    {FLAG_HELP},
     {0},
 };
 
@@ -314,7 +314,7 @@ take_arguments(struct request *request, char *const words[])
 int
 why_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
 	struct request request = {0};
 	struct stored_run run = {0};
 	struct screen saved = {0};

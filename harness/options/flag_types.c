@@ -44,7 +44,7 @@ bad_value(struct parsing *p, const struct flag *flag, const char *expected, cons
 static void *
 target(struct parsing *p, const struct flag *flag)
 {
-	return (char *)p->options + flag->offset;
+	return (char *)p->target + flag->offset;
 }
 
 static const void *

@@ -11,10 +11,18 @@ struct names {
 
 /* The state of parsing a command line. Some values can only be combined at its end. */
 struct parsing {
+	const struct flag *flags; /* the table */
+	int commands;             /* the rows with one of these bits count; 0: all do */
+	bool takes_abbreviations;
+	void *target;        /* the struct whose members the rows set */
+	struct buffer *text; /* gets an error */
+
+	/* The rest is for the flags of a test, whose target is `options`. */
 	struct options *options;
-	struct buffer *text;
-	const char *workload; /* the folder of -w, which is loaded when all flags are known; NULL: it names none */
-	bool starts_nothing;  /* such a folder is refused */
+	enum help help;
+	char **args, **beside; /* the node's arguments, and the next free place in `beside` of the options */
+	const char *workload;  /* the folder of -w, which is loaded when all flags are known; NULL: it names none */
+	bool starts_nothing;   /* such a folder is refused */
 	const char *concurrency;
 	int64_t node_count;
 	struct names hosts, list, file; /* --node, --nodes, --nodes-file */

@@ -387,12 +387,31 @@ is_spelled(const char *known, const char *name, size_t length)
 	return known != NULL && strncmp(known, name, length) == 0 && known[length] == '\0';
 }
 
-const struct flag *
-flag_named(const char *name, size_t length, int commands)
+static bool
+is_for(const struct flag *flag, int commands)
 {
-	for (const struct flag *flag = flags; flag->name != NULL; flag++)
-		if ((flag->commands & commands) != 0 &&
+	return commands == 0 || (flag->commands & commands) != 0;
+}
+
+const struct flag *
+flag_named_in(const struct flag *table, int commands, const char *name, size_t length)
+{
+	for (const struct flag *flag = table; flag->name != NULL; flag++)
+		if (is_for(flag, commands) &&
 		    (is_spelled(flag->name, name, length) || is_spelled(flag->alias, name, length)))
+			return flag;
+	return NULL;
+}
+
+const struct flag *
+flag_in_table(const struct flag *table, int commands, const char *word)
+{
+	if (word[0] != '-' || word[1] == '\0')
+		return NULL;
+	if (word[1] == '-')
+		return flag_named_in(table, commands, word + 2, strcspn(word + 2, "="));
+	for (const struct flag *flag = table; flag->name != NULL; flag++)
+		if (is_for(flag, commands) && flag->letter == word[1])
 			return flag;
 	return NULL;
 }
@@ -400,14 +419,7 @@ flag_named(const char *name, size_t length, int commands)
 const struct flag *
 flag_of_word(const char *word, int commands)
 {
-	if (word[0] != '-' || word[1] == '\0')
-		return NULL;
-	if (word[1] == '-')
-		return flag_named(word + 2, strcspn(word + 2, "="), commands);
-	for (const struct flag *flag = flags; flag->name != NULL; flag++)
-		if ((flag->commands & commands) != 0 && flag->letter == word[1])
-			return flag;
-	return NULL;
+	return flag_in_table(flags, commands, word);
 }
 
 int

@@ -57,7 +57,7 @@ enum flag_need {
 };
 
 struct flag {
-	/* Every row begins with these five. */
+	/* Every row of a test begins with these five. */
 	const char *name;
 	int commands; /* a set of IN_*: the commands that accept it */
 	enum flag_group group;
@@ -91,9 +91,11 @@ struct flag {
 /* The rows, in the order in which commands and scenarios have their flags. The last has a NULL name. */
 extern const struct flag flags[];
 
-/* Returns the flag with this name of `length` bytes, if one of the `commands` (IN_*) accepts it. Otherwise NULL. */
-const struct flag *flag_named(const char *name, size_t length, int commands);
+/* Returns a table's flag with this name of `length` bytes, if one of the `commands` accepts it (0: any), or NULL. */
+const struct flag *flag_named_in(const struct flag *table, int commands, const char *name, size_t length);
 /* Does the same for a word of a command line: "--rate", "--rate=5", "-w" or "-wecho". */
+const struct flag *flag_in_table(const struct flag *table, int commands, const char *word);
+/* Does that for the table above, and a set of IN_*. */
 const struct flag *flag_of_word(const char *word, int commands);
 /* Returns 2 if the value of the flag is in the word after this one, and otherwise 1. The flag may be NULL. */
 int flag_word_count(const struct flag *, const char *word);

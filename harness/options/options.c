@@ -1,8 +1,4 @@
-/*
- * Parses the command lines of `eddy test`, `eddy sim` and `eddy check`. It
- * does not use getopt_long(3), which would accept abbreviations, and whose
- * global state the nodes' own options need.
- */
+/* Makes the options of `eddy test`, `eddy sim` and `eddy check` from their command lines. */
 #include "options.h"
 
 #include <limits.h>
@@ -11,7 +7,7 @@
 #include <string.h>
 
 #include "checked_options.h"
-#include "flag_types.h"
+#include "flag_parser.h"
 #include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/cluster/process/program_file.h"
@@ -21,7 +17,6 @@
 #include "harness/run/faults/lasting.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/workload.h"
-#include "harness/shell/pasted.h"
 #include "harness/vtime/vtime.h"
 #include "short_form.h"
 #include "start_date.h"
@@ -47,85 +42,6 @@ unknown_flag(struct parsing *p, const char *word)
 	    command_names[p->options->command]);
 }
 
-/*
- * Refuses words that look like a flag to people but would be taken for an argument of the node or for another flag:
- * those with typographic dashes, and long flags with one dash. Says what to type instead.
- */
-static bool
-is_mistyped(struct parsing *p, const char *word)
-{
-	struct buffer meant = {0};
-	bool mistyped = pasted_flag(word, &meant);
-
-	if (mistyped)
-		flag_bad(p, "'%s' has %s in it, as web pages do: type %s", word, pasted_character(word),
-		    buffer_string(&meant));
-	else if (word[0] == '-' && word[1] != '-' && word[1] != '\0' && word[2] != '\0' &&
-		 flag_named(word + 1, strcspn(word + 1, "="), 1 << p->options->command) != NULL)
-		mistyped = !flag_bad(p, "'%s' has one dash: type -%s", word, word);
-	buffer_free(&meant);
-	return mistyped;
-}
-
-/* Adds to the error message if the value contains typographic characters. */
-static void
-explain_value(struct parsing *p, const char *value)
-{
-	struct buffer plain = {0};
-
-	if (pasted_character(value) == NULL)
-		return;
-	pasted_plain(value, &plain);
-	buffer_printf(
-	    p->text, " (it has %s in it, as web pages do: type %s)", pasted_character(value), buffer_string(&plain));
-	buffer_free(&plain);
-}
-
-/* Refuses a value that begins with a typographic quote, which the shell does not treat as one. */
-static bool
-is_quoted_in_vain(struct parsing *p, const struct flag *flag, const char *value)
-{
-	if (!pasted_start(value))
-		return false;
-	flag_bad(p, "--%s: '%s' is not plain text", flag->name, value);
-	explain_value(p, value);
-	return true;
-}
-
-/* Parses a flag and its value. Returns how many words they took, or 0 on an error. */
-static int
-take_flag(struct parsing *p, const struct flag *flag, char *const words[], enum help *help)
-{
-	const char *word = words[0], *value = NULL;
-	int taken = 1;
-
-	if (word[1] == '-') {
-		size_t length = strcspn(word + 2, "=");
-
-		value = word[2 + length] == '=' ? word + 2 + length + 1 : NULL;
-	} else {
-		value = word[2] != '\0' ? word + 2 + (word[2] == '=') : NULL;
-	}
-	if (flag->metavar == NULL && value != NULL && word[1] != '-')
-		return flag_bad(p, "-%c takes no value, unlike '%s'", flag->letter, word), 0;
-	if (flag->metavar != NULL && value == NULL) {
-		if ((value = words[1]) == NULL)
-			return flag_bad(p, "--%s: %s is missing", flag->name, flag->metavar), 0;
-		taken = 2;
-	}
-	if (help_of_word(word) > *help)
-		*help = help_of_word(word);
-	if (flag->metavar != NULL && is_quoted_in_vain(p, flag, value))
-		return 0;
-	if (flag->given != 0)
-		*(bool *)((char *)p->options + flag->given) = true;
-	if (flag->type->parse(p, flag, value))
-		return taken;
-	if (value != NULL)
-		explain_value(p, value);
-	return 0;
-}
-
 /* A command also gets the defaults of flags that it does not accept, since it shares code with the others. */
 static void
 take_defaults(struct parsing *p)
@@ -137,44 +53,44 @@ take_defaults(struct parsing *p)
 			flag->type->parse(p, flag, flag->initial);
 }
 
+/* Sorts the words of the line into those of the options. */
 static bool
-take_words(struct parsing *p, int argc, char *argv[], enum help *help)
+visit_word(struct parsing *p, const struct flag *flag, char **words, int count)
+{
+	if (flag == NULL && words[0][0] == '-' && words[0][1] != '\0' &&
+	    !(words > p->options->typed && program_is_module_flag(words[-1], words[0])))
+		return unknown_flag(p, words[0]);
+	if (flag == NULL)
+		p->args[p->bare_count++] = words[0];
+	else if (help_of_word(words[0]) > p->help)
+		p->help = help_of_word(words[0]);
+	for (int k = 0; k < count; k++) {
+		if (flag != NULL && (flag->role == ROLE_RUN || flag->role == ROLE_HANDLING))
+			p->given[p->given_count++] = words[k];
+		if (flag == NULL || flag->type != &flag_replay)
+			*p->beside++ = words[k];
+	}
+	return true;
+}
+
+static bool
+take_words(struct parsing *p, int argc, char *argv[])
 {
 	struct options *o = p->options;
-	char **args = arena_zero(&o->arena, sizeof(*args) * (size_t)(argc + 1));
-	char **beside = arena_zero(&o->arena, sizeof(*beside) * (size_t)(argc + 1));
-	int others = 0;
+	const size_t size = sizeof(*argv) * (size_t)(argc + 1);
+	char **dashes;
 
-	o->test.cluster.node.args = args;
-	o->given = p->given = arena_zero(&o->arena, sizeof(*p->given) * (size_t)(argc + ADDED_MAX + 1));
-	o->beside = beside;
-	o->typed = arena_zero(&o->arena, sizeof(*argv) * (size_t)(argc + 1));
+	o->test.cluster.node.args = p->args = arena_zero(&o->arena, size);
+	o->given = p->given = arena_zero(&o->arena, size + sizeof(*p->given) * ADDED_MAX);
+	o->beside = p->beside = arena_zero(&o->arena, size);
+	o->typed = arena_zero(&o->arena, size);
 	for (int i = 0; i < argc; i++)
 		o->typed[i] = argv[i];
-	for (int i = 0, taken; i < argc; i += taken) {
-		const struct flag *flag = flag_of_word(argv[i], 1 << o->command);
-
-		taken = 1;
-		if (strcmp(argv[i], "--") == 0) {
-			memcpy(beside + others, argv + i, sizeof(*argv) * (size_t)(argc - i));
-			memcpy(args + p->bare_count, argv + i + 1, sizeof(*argv) * (size_t)(argc - i - 1));
-			break;
-		}
-		if (is_mistyped(p, argv[i]))
-			return false;
-		if (flag == NULL && argv[i][0] == '-' && argv[i][1] != '\0' &&
-		    !(i > 0 && program_is_module_flag(argv[i - 1], argv[i])))
-			return unknown_flag(p, argv[i]);
-		if (flag == NULL) {
-			args[p->bare_count++] = beside[others++] = argv[i];
-			continue;
-		}
-		if ((taken = take_flag(p, flag, argv + i, help)) == 0)
-			return false;
-		for (int k = 0; k < taken && (flag->role == ROLE_RUN || flag->role == ROLE_HANDLING); k++)
-			p->given[p->given_count++] = argv[i + k];
-		for (int k = 0; k < taken && flag->type != &flag_replay; k++)
-			beside[others++] = argv[i + k];
+	if ((dashes = flags_parse(p, o->typed, visit_word)) == NULL)
+		return false;
+	for (int i = 0; dashes[i] != NULL; i++) {
+		p->beside[i] = dashes[i];
+		p->args[p->bare_count + i] = dashes[i + 1];
 	}
 	return true;
 }
@@ -183,7 +99,6 @@ bool
 options_imply(struct parsing *p, char *const *words)
 {
 	const int command = 1 << p->options->command;
-	enum help help = HELP_NONE;
 
 	for (int taken; *words != NULL; words += taken) {
 		const struct flag *flag = flag_of_word(*words, command);
@@ -193,7 +108,7 @@ options_imply(struct parsing *p, char *const *words)
 			return flag_bad(p, "the node's record has '%s' where it needs a flag with its value", *words);
 		if (flag_is_among(flag->name, p->given, command))
 			continue;
-		if (take_flag(p, flag, words, &help) == 0)
+		if (flag_take(p, flag, words) == 0)
 			return false;
 		for (int k = 0; k < taken; k++)
 			p->given[p->given_count++] = words[k];
@@ -487,19 +402,23 @@ static enum parse
 parse(struct options *o, enum command command, int argc, char *argv[], struct buffer *text, bool starts_nothing)
 {
 	const char *const *models;
-	struct parsing p = {.options = o, .text = text, .starts_nothing = starts_nothing};
-	enum help help = HELP_NONE;
+	struct parsing p = {.flags = flags,
+	    .commands = 1 << command,
+	    .target = o,
+	    .text = text,
+	    .options = o,
+	    .starts_nothing = starts_nothing};
 
 	*o = (struct options){.command = command, .test.repeat = {.options = o, .write = options_repeat}};
 	take_defaults(&p);
 	models = o->test.check.consistency_models;
-	if (!take_words(&p, argc, argv, &help) && help == HELP_NONE)
+	if (!take_words(&p, argc, argv) && p.help == HELP_NONE)
 		return PARSE_BAD;
 	if (!o->strict_given)
 		o->test.check.strict = command != COMMAND_CHECK && !o->test.as_maelstrom;
-	if (help != HELP_NONE) {
+	if (p.help != HELP_NONE) {
 		text->length = 0;
-		flags_help(command, help, text);
+		flags_help(command, p.help, text);
 		return PARSE_HELP;
 	}
 	if (o->test.check.anomalies != NULL && o->test.check.consistency_models == models)

@@ -6,7 +6,7 @@
 #include "harness/exit.h"
 #include "harness/explain/words.h"
 #include "harness/lab/folder.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/report/store_index.h"
@@ -29,9 +29,9 @@ struct request {
 	const char *store;
 };
 
-static const struct command_flag flags[] = {
-    {.name = "store", .offset = offsetof(struct request, store)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("store", offsetof(struct request, store))},
+    {FLAG_HELP},
     {0},
 };
 
@@ -226,7 +226,7 @@ dispatch(char *words[], char *latest)
 int
 tla_main(int argc, char *argv[])
 {
-	const struct command_syntax syntax = {.usage = usage, .flags = flags};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
 	struct request request = {.store = "store"};
 	struct arena arena = {0};
 	int status;

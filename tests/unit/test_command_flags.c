@@ -1,13 +1,8 @@
 /* The parser of the small commands takes every spelling of a flag, and names what it cannot take. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
+#include "runs.h"
 
 #include "harness/exit.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/random.h"
 
@@ -20,34 +15,24 @@ struct arguments {
 	bool verbose;
 };
 
-static struct command_mistake last_mistake;
-
 static bool
-refuse(void *arguments, const char *value)
+refuse(struct parsing *p, const struct flag *flag, const char *value)
 {
-	(void)arguments, (void)value;
-	return false;
+	return flag_bad(p, "--%s refuses %s", flag->name, value);
 }
 
-static void
-complain(const struct command_mistake *mistake)
-{
-	last_mistake = *mistake;
-}
-
-static const struct command_flag flags[] = {
-    {.name = "output", .letter = 'o', .offset = offsetof(struct arguments, output)},
-    {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, verbose)},
-    {.name = "odd", .take = refuse},
-    {.name = "help", .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("output", offsetof(struct arguments, output)), .letter = 'o'},
+    {FLAG_SWITCH("verbose", offsetof(struct arguments, verbose)), .letter = 'v'},
+    {FLAG_PARSED("odd", refuse)},
+    {FLAG_HELP},
     {0},
 };
 
 static char **
-parse(struct arena *arena, const char *line, bool flags_come_first, struct arguments *a, int *status)
+parse_line(struct arena *arena, const char *line, bool has_only_flags, struct arguments *a, int *status)
 {
-	const struct command_syntax syntax = {
-	    .usage = "", .flags = flags, .flags_come_first = flags_come_first, .complain = complain};
+	const struct command_syntax syntax = {.usage = "", .flags = own_flags, .has_only_flags = has_only_flags};
 	char **argv = arena_zero(arena, (WORDS_MAX + 1) * sizeof(*argv));
 	int argc = shell_words_split(arena, line, strlen(line), argv, WORDS_MAX);
 
@@ -87,14 +72,12 @@ test_any_spelling_in_any_order(void **state)
 			}
 			line = arena_printf(&arena, "%s %s%s", line, flag, word);
 		}
-		assert_non_null(words = parse(&arena, line, false, &a, &status));
+		assert_non_null(words = parse_line(&arena, line, false, &a, &status));
 		for (; *words != NULL; words++)
 			left = arena_printf(&arena, "%s %s", left, *words);
 		assert_string_equal(left, others);
 		assert_string_equal(a.output != NULL ? a.output : "", expected.output != NULL ? expected.output : "");
 		assert_int_equal(a.verbose, expected.verbose);
-		assert_ptr_equal(command_flags_given(&flags[0], &a), a.output);
-		assert_int_equal(command_flags_given(&flags[1], &a) != NULL, a.verbose);
 		arena_free(&arena);
 	}
 }
@@ -107,11 +90,13 @@ test_where_parsing_ends(void **state)
 	int status;
 
 	(void)state;
-	assert_string_equal(parse(&arena, "command word -v", true, &a, &status)[1], "-v");
-	assert_string_equal(parse(&arena, "command -- -v", false, &a, &status)[0], "-v");
-	assert_null(parse(&arena, "command --help --unknown", false, &a, &status));
+	assert_null(parse_line(&arena, "command word -- -v", true, &a, &status));
+	assert_string_equal(parse_line(&arena, "command -v -- word", true, &a, &status)[0], "word");
+	assert_string_equal(parse_line(&arena, "command word -o x -- -v", false, &a, &status)[1], "-v");
+	assert_false(a.verbose);
+	assert_null(parse_line(&arena, "command --help --unknown", false, &a, &status));
 	assert_int_equal(status, 0);
-	assert_null(parse(&arena, "command --odd 1 --help", false, &a, &status));
+	assert_null(parse_line(&arena, "command --odd 1 --help", false, &a, &status));
 	assert_int_equal(status, EXIT_ARGUMENTS);
 	arena_free(&arena);
 }
@@ -119,32 +104,36 @@ test_where_parsing_ends(void **state)
 static void
 test_mistakes(void **state)
 {
-	static const struct command_mistake mistakes[] = {
-	    {.word = "--unknown"},
-	    {.word = "--o"},
-	    {.word = "-x", .letter = 'x'},
-	    {.word = "--unknown=1"},
-	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--verbose=1", .name = "verbose"},
-	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--verb=", .name = "verbose"},
-	    {.kind = MISTAKE_UNWANTED_VALUE, .word = "--help=1", .name = "help"},
-	    {.kind = MISTAKE_MISSING_VALUE, .word = "-o", .letter = 'o', .name = "output"},
-	    {.kind = MISTAKE_MISSING_VALUE, .word = "--out", .name = "output"},
+	static const struct {
+		const char *word, *error;
+	} mistakes[] = {
+	    {"--unknown", "eddy command: unknown flag --unknown "},
+	    {"--o", "unknown flag --o "},
+	    {"-x", "unknown flag -x "},
+	    {"--unknown=1", "unknown flag --unknown "},
+	    {"--verbose=1", "--verbose takes no value"},
+	    {"--verb=", "--verbose takes no value"},
+	    {"--help=1", "--help takes no value"},
+	    {"-o", "--output: its value is missing"},
+	    {"--out", "--output: its value is missing"},
+	    {"--odd 1", "--odd refuses 1"},
+	    {"-output x", "type --output"},
+	    {"\xe2\x80\x94verbose", "type --verbose"},
 	};
+	char error[256];
 	struct arena arena = {0};
 	struct arguments a;
 	int status;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(mistakes) / sizeof(*mistakes); i++) {
-		assert_null(parse(&arena, arena_printf(&arena, "command %s", mistakes[i].word), false, &a, &status));
+		const int saved = keep(stderr);
+
+		assert_null(
+		    parse_line(&arena, arena_printf(&arena, "command %s", mistakes[i].word), false, &a, &status));
+		kept(stderr, saved, error, sizeof(error));
 		assert_int_equal(status, EXIT_ARGUMENTS);
-		assert_string_equal(last_mistake.word, mistakes[i].word);
-		assert_int_equal(last_mistake.letter, mistakes[i].letter);
-		assert_int_equal(last_mistake.kind, mistakes[i].kind);
-		if (mistakes[i].name == NULL)
-			assert_null(last_mistake.name);
-		else
-			assert_string_equal(last_mistake.name, mistakes[i].name);
+		assert_shows(error, mistakes[i].error);
 	}
 	arena_free(&arena);
 }
@@ -158,5 +147,5 @@ main(void)
 	    cmocka_unit_test(test_mistakes),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, make_directory, remove_directory);
 }

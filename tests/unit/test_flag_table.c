@@ -255,11 +255,11 @@ rows_are_complete(void **state)
 {
 	struct options options = {0};
 	struct buffer error = {0};
-	struct parsing parsing = {.options = &options, .text = &error};
+	struct parsing parsing = {.target = &options, .options = &options, .text = &error};
 
 	(void)state;
 	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
-		assert_ptr_equal(flag_named(flag->name, strlen(flag->name), flag->commands), flag);
+		assert_ptr_equal(flag_named_in(flags, flag->commands, flag->name, strlen(flag->name)), flag);
 		assert_int_equal(flag->summary.commands & ~flag->commands, 0);
 		assert_int_equal(flag->help == NULL, flag->group == GROUP_HIDDEN);
 		if (flag->initial != NULL && !flag->type->parse(&parsing, flag, flag->initial))

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/options/options.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
@@ -54,59 +54,59 @@ cases_bad(const char *fmt, ...)
 /* ---- flags ------------------------------------------------------------------ */
 
 static double
-number(const char *flag, const char *text, double min, double max)
+number(const struct flag *flag, const char *text, double min, double max)
 {
 	char *end;
 	double number = strtod(text, &end);
 
 	if (*text == '\0' || *end != '\0' || !(number >= min && number <= max))
-		cases_bad("%s: not a number from %g to %g: %s", flag, min, max, text);
+		cases_bad("--%s: not a number from %g to %g: %s", flag->name, min, max, text);
 	return number;
 }
 
 /* The text is passed on to `eddy test` unchanged. */
 static bool
-take_recovery(void *arguments, const char *text)
+take_recovery(struct parsing *p, const struct flag *flag, const char *text)
 {
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
-	number("--recovery", text, 0, 3600);
+	number(flag, text, 0, 3600);
 	o->run.recovery = text;
 	return true;
 }
 
 static bool
-take_seeds(void *arguments, const char *text)
+take_seeds(struct parsing *p, const struct flag *flag, const char *text)
 {
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
-	o->run.seeds = (uint64_t)number("--seeds", text, 1, 1e9);
+	o->run.seeds = (uint64_t)number(flag, text, 1, 1e9);
 	return true;
 }
 
 static bool
-take_time_budget(void *arguments, const char *text)
+take_time_budget(struct parsing *p, const struct flag *flag, const char *text)
 {
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
-	o->sweep_s = number("--time-budget", text, 0, 86400);
+	o->sweep_s = number(flag, text, 0, 86400);
 	return true;
 }
 
 static bool
-take_jobs(void *arguments, const char *text)
+take_jobs(struct parsing *p, const struct flag *flag, const char *text)
 {
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
-	o->capacity = (int)number("--jobs", text, 1, 100000);
+	o->capacity = (int)number(flag, text, 1, 100000);
 	return true;
 }
 
 static bool
-take_harness(void *arguments, const char *text)
+take_harness(struct parsing *p, const struct flag *flag, const char *text)
 {
 	static const char *const names[] = {"test", "sim", "maelstrom"};
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
 		if (strcmp(text, names[i]) == 0) {
@@ -114,53 +114,43 @@ take_harness(void *arguments, const char *text)
 			return true;
 		}
 	}
-	cases_bad("--harness: not test, sim or maelstrom: %s", text);
+	return flag_bad(p, "--%s: not test, sim or maelstrom: %s", flag->name, text);
 }
 
 static bool
-take_compare(void *arguments, const char *text)
+take_compare(struct parsing *p, const struct flag *flag, const char *text)
 {
-	struct cases_options *o = arguments;
+	struct cases_options *o = p->target;
 
-	(void)text;
+	(void)flag, (void)text;
 	o->harness = HARNESS_COMPARE;
 	return true;
 }
 
 #define AT(member) offsetof(struct cases_options, member)
 
-static const struct command_flag flags[] = {
-    {.name = "harness", .take = take_harness},
-    {.name = "compare", .kind = FLAG_SWITCH, .take = take_compare},
-    {.name = "workload", .offset = AT(workload)},
-    {.name = "node", .offset = AT(node)},
-    {.name = "no-broken", .kind = FLAG_SWITCH, .offset = AT(no_broken)},
-    {.name = "brief", .kind = FLAG_SWITCH, .offset = AT(brief)},
-    {.name = "list", .kind = FLAG_SWITCH, .offset = AT(list)},
-    {.name = "recovery", .take = take_recovery},
-    {.name = "seeds", .take = take_seeds},
-    {.name = "time-budget", .take = take_time_budget},
-    {.name = "jobs", .take = take_jobs},
-    {.name = "maelstrom", .offset = AT(run.maelstrom)},
-    {.name = "workloads-dir", .offset = AT(workloads_dir)},
-    {.name = "bin-dir", .offset = AT(run.bin_dir)},
-    {.name = "broken-dir", .offset = AT(run.broken_dir)},
-    {.name = "store", .offset = AT(store)},
-    {.name = "prune", .kind = FLAG_SWITCH, .offset = AT(prunes)},
-    {.name = "junit", .offset = AT(junit)},
-    {.name = "help", .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_PARSED("harness", take_harness)},
+    {.name = "compare", .type = &(const struct flag_type){.parse = take_compare}},
+    {FLAG_TEXT("workload", AT(workload))},
+    {FLAG_TEXT("node", AT(node))},
+    {FLAG_SWITCH("no-broken", AT(no_broken))},
+    {FLAG_SWITCH("brief", AT(brief))},
+    {FLAG_SWITCH("list", AT(list))},
+    {FLAG_PARSED("recovery", take_recovery)},
+    {FLAG_PARSED("seeds", take_seeds)},
+    {FLAG_PARSED("time-budget", take_time_budget)},
+    {FLAG_PARSED("jobs", take_jobs)},
+    {FLAG_TEXT("maelstrom", AT(run.maelstrom))},
+    {FLAG_TEXT("workloads-dir", AT(workloads_dir))},
+    {FLAG_TEXT("bin-dir", AT(run.bin_dir))},
+    {FLAG_TEXT("broken-dir", AT(run.broken_dir))},
+    {FLAG_TEXT("store", AT(store))},
+    {FLAG_SWITCH("prune", AT(prunes))},
+    {FLAG_TEXT("junit", AT(junit))},
+    {FLAG_HELP},
     {0},
 };
-
-static void
-complain(const struct command_mistake *mistake)
-{
-	if (mistake->kind == MISTAKE_MISSING_VALUE)
-		cases_bad("%s needs a value", mistake->word);
-	if (mistake->kind == MISTAKE_UNWANTED_VALUE)
-		cases_bad("--%s takes no value", mistake->name);
-	cases_bad("unknown argument: %s (see --help)", mistake->word);
-}
 
 /* A project's own cases come before eddy's. */
 static const char *
@@ -177,18 +167,14 @@ find_workloads(void)
 void
 cases_parse(struct cases_options *o, int argc, char *argv[])
 {
-	const struct command_syntax syntax = {
-	    .usage = usage, .flags = flags, .flags_come_first = true, .complain = complain};
+	const struct command_syntax syntax = {.usage = usage, .flags = own_flags, .has_only_flags = true};
 	char **words;
 	int status;
 
 	*o = (struct cases_options){.workloads_dir = find_workloads()};
 	if ((words = command_flags_parse(&syntax, o, argc, argv, &status)) == NULL)
 		exit(status);
-	if (*words != NULL && strcmp(words[-1], "--") == 0)
-		o->flags = words;
-	else if (*words != NULL)
-		cases_bad("unknown argument: %s (see --help)", *words);
+	o->flags = *words != NULL ? words : NULL;
 	if (o->flags != NULL && o->workload == NULL)
 		cases_bad("flags after -- need a --workload");
 	if (o->prunes && o->store == NULL)

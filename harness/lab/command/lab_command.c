@@ -17,7 +17,7 @@
 #include "harness/lab/glomers/launcher.h"
 #include "harness/lab/student/confinement.h"
 #include "harness/lab/student/submission.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/options/options.h"
 #include "harness/options/start_date.h"
 #include "harness/os/home.h"
@@ -105,14 +105,14 @@ struct arguments {
 enum { MARK = 1 << 0, LIST = 1 << 1, START = 1 << 2, HINT = 1 << 3, GRADE = 1 << 4, GLOMERS = 1 << 5 };
 
 static bool
-take_variable(void *arguments, const char *variable)
+take_variable(struct parsing *p, const struct flag *flag, const char *variable)
 {
 	static struct arena arena; /* the command may end with exit(3) */
-	struct shell_words *variables = &((struct arguments *)arguments)->variables;
+	struct shell_words *variables = &((struct arguments *)p->target)->variables;
 
 	if (*variable == '=' || (strchr(variable, '=') == NULL && getenv(variable) == NULL))
-		errx(EXIT_ARGUMENTS, "--env takes NAME=VALUE, or the name of a variable that is set, not '%s'",
-		    variable);
+		return flag_bad(
+		    p, "--%s takes NAME=VALUE, or the name of a variable that is set, not '%s'", flag->name, variable);
 	variables->arena = &arena;
 	shell_words_add(variables, variable);
 	return true;
@@ -120,34 +120,34 @@ take_variable(void *arguments, const char *variable)
 
 #define AT(member) offsetof(struct arguments, member)
 
-static const struct command_flag flags[] = {
-    {.name = "lang", .offset = AT(lang), .subcommands = START},
-    {.name = "stage", .offset = AT(stage), .subcommands = MARK | HINT | GLOMERS},
-    {.name = "pay", .kind = FLAG_SWITCH, .offset = AT(pay), .subcommands = HINT},
-    {.name = "in", .offset = AT(in), .subcommands = MARK | HINT},
-    {.name = "out", .offset = AT(out), .subcommands = MARK | START | GRADE | GLOMERS},
-    {.name = "lab", .offset = AT(lab), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "secret", .offset = AT(secret), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "seeds", .offset = AT(seeds), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "date", .offset = AT(date), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "node", .offset = AT(node), .subcommands = MARK},
-    {.name = "bug", .offset = AT(bug), .subcommands = MARK},
-    {.name = "confine", .offset = AT(confine), .subcommands = MARK | GRADE},
-    {.name = "stage-limit", .offset = AT(stage_limit), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "jobs", .offset = AT(jobs), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "junit", .offset = AT(junit), .subcommands = MARK | GRADE | GLOMERS},
-    {.name = "minimise-budget", .alias = "minimize-budget", .offset = AT(minimise_budget), .subcommands = MARK},
-    {.name = "rates", .offset = AT(rates), .subcommands = MARK},
-    {.name = "run", .offset = AT(run), .subcommands = MARK},
-    {.name = "bin", .offset = AT(bin), .subcommands = GLOMERS},
-    {.name = "real", .kind = FLAG_SWITCH, .offset = AT(real), .subcommands = GLOMERS},
-    {.name = "search", .offset = AT(search), .subcommands = GLOMERS},
-    {.name = "message-limit", .offset = AT(message_limit), .subcommands = GLOMERS},
-    {.name = "init-timeout", .offset = AT(init_timeout), .subcommands = GLOMERS},
-    {.name = "turn-limit", .offset = AT(turn_limit), .subcommands = GLOMERS},
-    {.name = "env", .take = take_variable, .subcommands = GLOMERS},
-    {.name = "verbose", .letter = 'v', .kind = FLAG_SWITCH, .offset = AT(verbose), .subcommands = MARK | GLOMERS},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag own_flags[] = {
+    {FLAG_TEXT("lang", AT(lang)), .commands = START},
+    {FLAG_TEXT("stage", AT(stage)), .commands = MARK | HINT | GLOMERS},
+    {FLAG_SWITCH("pay", AT(pay)), .commands = HINT},
+    {FLAG_TEXT("in", AT(in)), .commands = MARK | HINT},
+    {FLAG_TEXT("out", AT(out)), .commands = MARK | START | GRADE | GLOMERS},
+    {FLAG_TEXT("lab", AT(lab)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("secret", AT(secret)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("seeds", AT(seeds)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("date", AT(date)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("node", AT(node)), .commands = MARK},
+    {FLAG_TEXT("bug", AT(bug)), .commands = MARK},
+    {FLAG_TEXT("confine", AT(confine)), .commands = MARK | GRADE},
+    {FLAG_TEXT("stage-limit", AT(stage_limit)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("jobs", AT(jobs)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("junit", AT(junit)), .commands = MARK | GRADE | GLOMERS},
+    {FLAG_TEXT("minimise-budget", AT(minimise_budget)), .alias = "minimize-budget", .commands = MARK},
+    {FLAG_TEXT("rates", AT(rates)), .commands = MARK},
+    {FLAG_TEXT("run", AT(run)), .commands = MARK},
+    {FLAG_TEXT("bin", AT(bin)), .commands = GLOMERS},
+    {FLAG_SWITCH("real", AT(real)), .commands = GLOMERS},
+    {FLAG_TEXT("search", AT(search)), .commands = GLOMERS},
+    {FLAG_TEXT("message-limit", AT(message_limit)), .commands = GLOMERS},
+    {FLAG_TEXT("init-timeout", AT(init_timeout)), .commands = GLOMERS},
+    {FLAG_TEXT("turn-limit", AT(turn_limit)), .commands = GLOMERS},
+    {FLAG_PARSED("env", take_variable), .commands = GLOMERS},
+    {FLAG_SWITCH("verbose", AT(verbose)), .letter = 'v', .commands = MARK | GLOMERS},
+    {FLAG_HELP},
     {0},
 };
 
@@ -328,13 +328,26 @@ static const struct subcommand glomers_command = {"", NULL, GLOMERS, glomers};
 
 /* ---- the command line --------------------------------------------------------------- */
 
+/* Returns the value that a flag was given, or the name of a switch that is on; otherwise NULL. */
+static const char *
+value_of(const struct arguments *a, const struct flag *flag)
+{
+	const void *member = (const char *)a + flag->offset;
+
+	if (flag->type == &flag_switch)
+		return *(const bool *)member ? flag->name : NULL;
+	if (flag->type == &flag_text)
+		return *(const char *const *)member;
+	return flag->type->parse == take_variable ? a->variables.items[0] : NULL;
+}
+
 static void
 check_flags(const struct arguments *a, const struct subcommand *c)
 {
-	for (const struct command_flag *flag = flags; flag->name != NULL; flag++) {
-		const char *value = flag->take != NULL ? a->variables.items[0] : command_flags_given(flag, a);
+	for (const struct flag *flag = own_flags; flag->name != NULL; flag++) {
+		const char *value = value_of(a, flag);
 
-		if (value != NULL && (flag->subcommands & c->bit) == 0)
+		if (value != NULL && (flag->commands & c->bit) == 0)
 			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help-all`", flag->name,
 			    c == &glomers_command ? GLOMERS_NAME : "lab");
 		if (value != NULL && value[0] == '\0')
@@ -397,7 +410,7 @@ run(const struct subcommand *command, const struct arguments *a)
 static char **
 read_flags(struct arguments *a, int argc, char *argv[], const char *help, const char *more_help)
 {
-	const struct command_syntax syntax = {.usage = help, .more_usage = more_help, .flags = flags};
+	const struct command_syntax syntax = {.usage = help, .more_usage = more_help, .flags = own_flags};
 	int status;
 	char **words = command_flags_parse(&syntax, a, argc, argv, &status);
 
@@ -433,13 +446,13 @@ names_challenge(const char *word)
 }
 
 /* Returns the flag of `eddy glomers` that a word gives or abbreviates, or NULL. */
-static const struct command_flag *
+static const struct flag *
 glomers_flag(const char *word)
 {
 	const size_t length = strcspn(word, "=");
 
-	for (const struct command_flag *flag = flags; word[0] == '-' && length >= 2 && flag->name != NULL; flag++)
-		if ((flag->kind == FLAG_HELP || (flag->subcommands & GLOMERS) != 0) &&
+	for (const struct flag *flag = own_flags; word[0] == '-' && length >= 2 && flag->name != NULL; flag++)
+		if ((flag->letter == 'h' || (flag->commands & GLOMERS) != 0) &&
 		    (word[1] == '-' ? strncmp(flag->name, word + 2, length - 2) == 0
 				    : length == 2 && word[1] == flag->letter))
 			return flag;
@@ -457,11 +470,11 @@ hide_launcher_flags(char **word)
 	const char *program = NULL;
 
 	for (; *word != NULL && strcmp(*word, "--") != 0 && hidden.count < SHELL_WORDS_MAX; word++) {
-		const struct command_flag *flag = glomers_flag(*word);
+		const struct flag *flag = glomers_flag(*word);
 		const bool is_bin = flag != NULL && strcmp(flag->name, "bin") == 0;
 
 		if (flag != NULL && !is_bin)
-			word += flag->kind == FLAG_VALUE && strchr(*word, '=') == NULL && word[1] != NULL;
+			word += flag_word_count(flag, *word) == 2 && word[1] != NULL;
 		else if (program == NULL)
 			program = **word != '-' && !names_challenge(*word) ? *word : NULL;
 		else if (folder_type(*word) == S_IFREG || program_is_module_flag(program, word[-1]))

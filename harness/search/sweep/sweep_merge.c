@@ -10,7 +10,7 @@
 
 #include "common/toolkit/array.h"
 #include "harness/exit.h"
-#include "harness/options/command_flags.h"
+#include "harness/options/flag_parser.h"
 #include "harness/os/version.h"
 #include "harness/value/listing.h"
 #include "sweep_inputs.h"
@@ -34,12 +34,12 @@ struct arguments {
 	bool quiet;
 };
 
-static const struct command_flag merge_flags[] = {
-    {.name = "seeds", .offset = offsetof(struct arguments, seeds)},
-    {.name = "summary", .offset = offsetof(struct arguments, summary)},
-    {.name = "junit", .offset = offsetof(struct arguments, junit)},
-    {.name = "quiet", .letter = 'q', .kind = FLAG_SWITCH, .offset = offsetof(struct arguments, quiet)},
-    {.name = "help", .letter = 'h', .kind = FLAG_HELP},
+static const struct flag merge_flags[] = {
+    {FLAG_TEXT("seeds", offsetof(struct arguments, seeds))},
+    {FLAG_TEXT("summary", offsetof(struct arguments, summary))},
+    {FLAG_TEXT("junit", offsetof(struct arguments, junit))},
+    {FLAG_SWITCH("quiet", offsetof(struct arguments, quiet)), .letter = 'q'},
+    {FLAG_HELP},
     {0},
 };
 

@@ -252,7 +252,7 @@ check 'a bad table' is 254 'echo/cases:1: not a verdict' cases 'echo perhaps'
 check 'a node that is not there, for real' is 0 '^1 passed' cases 'bogus crash --time-limit 2' --harness test
 check 'a bad harness' is 254 'not test, sim or maelstrom: bogus' cases 'echo valid' --harness bogus
 check 'a bad number' is 254 'not a number from 1' cases 'echo valid' --seeds 0
-check 'an unknown flag' is 254 'unknown argument: --bogus' cases 'echo valid' --bogus
+check 'an unknown flag' is 254 'unknown flag --bogus' cases 'echo valid' --bogus
 check 'a switch with a value' is 254 ' --list takes no value' cases 'echo valid' --list=x
 check 'the same in eddy build' is 254 ' --sim takes no value' one_line "$build/bin/eddy" build --sim=x
 check 'a workload that Maelstrom lacks' is 0 '^skipped lock: Maelstrom has no such workload' \
