@@ -7,7 +7,7 @@ editor_c := $(patsubst %,harness/vtime/%.c,guest guest_output turn_line turn_pro
 	$(patsubst %,harness/lab/%.c,folder student/kit $(addprefix glomers/,glomers glomers_figures glomers_verdict)) \
 	$(patsubst %,harness/cli/cases/%.c,casefile case_judge)
 # no_children.c stands in for these.
-wasm_absent += $(call object,harness/run/child/in_child.c harness/shrink/runner.c harness/search/series/worker_pool.c)
+wasm_absent += $(call object,harness/run/child/in_child.c harness/os/workers.c)
 
 editor_link := --js-library harness/playground/script_imports.js -Wl,--wrap=watchdog_end,--wrap=status_set
 editor_worker := harness/playground/interpreter/interpreter.js harness/playground/script_host.js

@@ -46,6 +46,12 @@ budget_deadline(void)
 	return deadline;
 }
 
+double
+budget_kill_time(void)
+{
+	return isinf(deadline) ? 0 : deadline + BUDGET_GRACE_S;
+}
+
 /* ---- the guard --------------------------------------------------------------------- */
 
 static void

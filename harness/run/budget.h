@@ -25,6 +25,8 @@ double budget_time_left(void);
 /* Set and return the deadline itself, on the clock of stopwatch_seconds(). HUGE_VAL stands for no limit. */
 void budget_set_deadline(double);
 double budget_deadline(void);
+/* Returns the end of the grace period on that clock, as the deadline of a child (child.h); 0 if there is no limit. */
+double budget_kill_time(void);
 
 /*
  * Guards a run in this process: if that outlasts the deadline and the grace, eddy says that the verdict is unknown, and

@@ -9,12 +9,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/types.h>
 
+#include "harness/os/child.h"
 #include "pace.h"
 
-#define JOB_GRACE_MS  4000  /* the time to clean up between SIGTERM and SIGKILL */
-#define JOB_REPORT_MS 20000 /* the time to report between SIGINT and SIGTERM: see `passes_sigint` */
+#define JOB_REPORT_S 20 /* the time to report between SIGINT and SIGTERM: see `passes_sigint` */
 
 enum job_state { JOB_WAITING, JOB_RUNNING, JOB_DONE };
 
@@ -32,9 +31,7 @@ struct job {
 
 	/* Set by the pool. */
 	enum job_state state;
-	pid_t pid;
-	int64_t started_ms; /* on the monotonic clock */
-	int64_t kill_ms;    /* when SIGKILL follows SIGTERM; 0: there was no SIGTERM */
+	struct child child;
 	bool timed_out;
 	int status; /* the exit status, or 128 + the signal, as in shells */
 };
@@ -49,6 +46,8 @@ struct pool {
 	bool (*ended)(void *arg, struct job *);
 	void (*tick)(void *arg); /* called a few times per second; may be NULL */
 	void *arg;
+
+	struct children children; /* private */
 };
 
 /*
@@ -60,9 +59,6 @@ int pool_run(struct pool *);
 void pool_run_one(struct job *);
 /* Exits in that way, after it has printed the output of a job. The job may be NULL. */
 _Noreturn void pool_exit(const struct job *, int signal);
-
-/* Returns the time on the monotonic clock. */
-int64_t pool_now_ms(void);
 
 /* Call it before you judge a job that has run eddy. If that could not go on (trouble.h), this eddy ends, too. */
 void pool_check_job(const struct job *);

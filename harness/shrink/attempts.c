@@ -1,10 +1,9 @@
-/* Gives the scenarios of a series to idle runners, and takes their outcomes in the order of their numbers. */
+/* Gives the scenarios of a series to idle workers, and takes their outcomes in the order of their numbers. */
 #include "attempts.h"
 
 #include <sys/param.h>
 
 #include <math.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,22 +33,13 @@ struct attempt {
 	struct rerun outcome;
 };
 
-struct job {
-	struct runner runner;
-	struct attempt *attempt; /* that it runs; NULL: none that still counts */
-};
-
 /* ---- the allowance ----------------------------------------------------------------- */
 
 /* Only the share of the attempts that count is spent. */
 static double
 processor_seconds(const struct attempts *a)
 {
-	double seconds = 0;
-
-	for (int i = 0; i < a->job_count; i++)
-		seconds += runner_processor_s(&a->jobs[i].runner);
-	return a->begun > 0 ? seconds * (double)a->runs / (double)a->begun : 0;
+	return a->begun > 0 ? a->workers.processor_s * (double)a->runs / (double)a->begun : 0;
 }
 
 static double
@@ -84,8 +74,8 @@ void
 attempts_limit_each(struct attempts *a, double failing_work)
 {
 	rerun_limit(a->rerun, failing_work);
-	for (int i = 0; i < a->job_count; i++)
-		rerun_limit(a->jobs[i].runner.rerun, failing_work);
+	for (int i = 0; i < a->workers.count; i++)
+		rerun_limit(a->workers.all[i].arg, failing_work);
 }
 
 enum shrink_limit
@@ -148,44 +138,36 @@ may_give(const struct series *s)
 }
 
 static void
-give(struct series *s, struct job *job)
+give(struct series *s)
 {
-	while (!job->runner.is_busy && may_give(s)) {
+	struct attempts *a = s->attempts;
+
+	for (struct worker *worker; (worker = workers_idle(&a->workers)) != NULL && may_give(s);) {
 		struct attempt *attempt = &s->ahead[s->given % s->room];
 		struct parts parts;
 
 		attempt->state = s->make(s->arg, s->given++, &parts) ? RUNNING : SKIPPED;
 		if (attempt->state == SKIPPED)
 			continue;
-		runner_begin(&job->runner, &parts);
+		rerun_workers_give(worker, &parts);
 		parts_free(&parts);
-		job->attempt = attempt;
-		s->attempts->begun++;
+		a->running[worker - a->workers.all] = attempt;
+		a->begun++;
 	}
 }
 
-/* Waits until a run has ended, or a signal has come. */
+/* Waits until a run has ended, or at most for one tick. */
 static void
 await_any(struct series *s)
 {
 	struct attempts *a = s->attempts;
-	struct pollfd fds[JOBS_MOST];
+	const struct worker *worker = rerun_workers_wait(&a->workers);
+	struct attempt *attempt = worker != NULL ? a->running[worker - a->workers.all] : NULL;
 
-	for (int i = 0; i < a->job_count; i++)
-		fds[i] = (struct pollfd){a->jobs[i].runner.is_busy ? a->jobs[i].runner.socket : -1, POLLIN, 0};
-	poll(fds, (nfds_t)a->job_count, -1);
-	for (int i = 0; i < a->job_count; i++) {
-		struct job *job = &a->jobs[i];
-
-		if (fds[i].revents == 0)
-			continue;
-		runner_await(&job->runner);
-		if (job->attempt != NULL) {
-			*job->attempt = (struct attempt){ENDED, *job->runner.rerun};
-			s->has_winner |= wins(a, &job->attempt->outcome);
-		}
-		job->attempt = NULL;
-	}
+	if (attempt == NULL)
+		return;
+	*attempt = (struct attempt){ENDED, *(const struct rerun *)worker->arg};
+	s->has_winner |= wins(a, &attempt->outcome);
 }
 
 static void
@@ -212,8 +194,7 @@ find_winner(struct series *s)
 	while (a->work < a->allowance.until[MEASURE_WORK] && (s->taken < s->given || may_give(s))) {
 		const struct attempt *next = &s->ahead[s->taken % s->room];
 
-		for (int i = 0; i < a->job_count; i++)
-			give(s, &a->jobs[i]);
+		give(s);
 		if (s->taken < s->given ? next->state == RUNNING : may_give(s)) {
 			await_any(s);
 		} else if (s->taken < s->given) {
@@ -238,11 +219,11 @@ attempts_first(struct attempts *a, size_t count, attempt_fn *make, void *arg)
 	const size_t before = a->runs;
 	size_t winner;
 
-	s.room = (size_t)a->job_count * AHEAD_PER_JOB;
+	s.room = (size_t)a->workers.count * AHEAD_PER_JOB;
 	s.ahead = memory_zero(s.room * sizeof(*s.ahead));
 	winner = find_winner(&s);
-	for (int i = 0; i < a->job_count; i++)
-		a->jobs[i].attempt = NULL;
+	for (int i = 0; i < a->workers.count; i++)
+		a->running[i] = NULL;
 	free(s.ahead);
 	if (a->runs == before + 1 && a->last_work > LONE_WORK)
 		a->work += a->last_work;
@@ -268,9 +249,8 @@ attempts_init(struct attempts *a, const struct shrink_limits *limits, struct buf
 	const int jobs = MIN(limits->jobs > 0 ? limits->jobs : os_processors(), JOBS_MOST);
 	bool made;
 
-	*a = (struct attempts){.rerun = rerun_new(error), .jobs = memory_zero((size_t)jobs * sizeof(*a->jobs))};
-	for (made = a->rerun != NULL; made && a->job_count < jobs; a->job_count++)
-		made = runner_init(&a->jobs[a->job_count].runner, a->job_count, jobs, error);
+	*a = (struct attempts){.running = memory_zero((size_t)jobs * sizeof(struct attempt *))};
+	made = rerun_workers_open(&a->workers, jobs, error) && (a->rerun = rerun_new(error)) != NULL;
 	attempts_allow(a, limits);
 	return made;
 }
@@ -278,8 +258,7 @@ attempts_init(struct attempts *a, const struct shrink_limits *limits, struct buf
 void
 attempts_free(struct attempts *a)
 {
-	for (int i = 0; i < a->job_count; i++)
-		runner_free(&a->jobs[i].runner);
-	free(a->jobs);
+	rerun_workers_close(&a->workers);
+	free(a->running);
 	rerun_free(a->rerun);
 }

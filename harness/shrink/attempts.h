@@ -8,7 +8,7 @@
 #ifndef ATTEMPTS_H
 #define ATTEMPTS_H
 
-#include "runner.h"
+#include "rerun_workers.h"
 
 /* What is spent: work, seconds of processor time, and seconds of real time. */
 enum measure { MEASURE_WORK, MEASURE_PROCESSOR, MEASURE_REAL };
@@ -31,8 +31,8 @@ struct attempts {
 	double work, last_work; /* of all runs that count, and of the last one that could be measured */
 	size_t begun;           /* attempts, also those behind a winner */
 	struct rerun *rerun;    /* for attempts_run() */
-	struct job *jobs;
-	int job_count;
+	struct worker_pool workers;
+	struct attempt **running; /* by workers: the attempt of each; NULL: none that still counts */
 };
 
 /* Returns false, with one line in `error`, if there are no scratch files. Call attempts_free() in either case. */

@@ -13,8 +13,6 @@
 #include "harness/run/child/in_child.h"
 #include "harness/run/workload/workload.h"
 
-#define OUTPUT_MAX 32767 /* bytes at the end of stderr that are searched for the reason of a crash */
-
 struct rerun *
 rerun_new(struct buffer *error)
 {
@@ -66,8 +64,6 @@ rerun_forget(struct rerun *rerun)
 	rerun->work = 0;
 	rerun->hash = 0;
 	rerun->witnesses.count = 0;
-	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
-		trouble_err("the output of a run");
 }
 
 /* Returns false if there was an obstacle. */
@@ -127,39 +123,52 @@ replay_of(struct replay *r, const struct parts *parts)
 	return &r->test;
 }
 
+struct trial {
+	struct rerun *rerun;
+	const struct test_options *test;
+};
+
 static int
 run_in_child(void *arg)
 {
-	struct rerun *rerun = arg;
-	struct replay replay;
-	struct parts parts;
+	const struct trial *trial = arg;
 
-	if (dup2(fileno(rerun->output), STDERR_FILENO) == -1)
-		return 0;
-	if (rerun->test != NULL)
-		run_here(rerun, rerun->test);
-	for (bool more = rerun->test == NULL; more && rerun->next(rerun->arg, &parts); parts_free(&parts))
-		more = run_here(rerun, replay_of(&replay, &parts)) && replay.test.cluster.node.simulator != NULL;
+	if (dup2(fileno(trial->rerun->output), STDERR_FILENO) != -1)
+		run_here(trial->rerun, trial->test);
 	return 0;
+}
+
+void
+rerun_note_end(struct rerun *rerun, int status, const char *output)
+{
+	rerun->is_cut |= status == IN_CHILD_LATE;
+	if (status > 128)
+		failure_of_end(rerun->failure, status, rerun->finding, output);
+}
+
+static void
+run_apart(struct rerun *rerun, const struct test_options *test)
+{
+	struct buffer output = {0};
+	int status;
+
+	rewind(rerun->output);
+	if (ftruncate(fileno(rerun->output), 0) == -1 || lseek(fileno(rerun->output), 0, SEEK_SET) == -1)
+		trouble_err("the output of a run");
+	if ((status = in_child_run(run_in_child, &(struct trial){rerun, test}, true)) > 128)
+		file_read_stream_end(&output, rerun->output, RERUN_OUTPUT_MAX);
+	rerun_note_end(rerun, status, buffer_string(&output));
+	buffer_free(&output);
 }
 
 void
 rerun_test(struct rerun *rerun, const struct test_options *test)
 {
-	struct buffer output = {0};
-	int status;
-
-	rerun->test = test;
-	rewind(rerun->output);
 	rerun_forget(rerun);
-	status = test != NULL && budget_time_left() <= 0 ? IN_CHILD_LATE : in_child_run(run_in_child, rerun, true);
-	rerun->test = NULL;
-	rerun->is_cut |= status == IN_CHILD_LATE;
-	if (status <= 128)
-		return;
-	file_read_stream_end(&output, rerun->output, OUTPUT_MAX);
-	failure_of_end(rerun->failure, status, rerun->finding, buffer_string(&output));
-	buffer_free(&output);
+	if (budget_time_left() > 0)
+		run_apart(rerun, test);
+	else
+		rerun->is_cut = true;
 }
 
 void
@@ -188,10 +197,17 @@ rerun_traced(struct rerun *rerun, const struct parts *parts, struct trace *trace
 	buffer_free(&error);
 }
 
-void
-rerun_series(struct rerun *rerun, rerun_next_fn *next, void *arg)
+bool
+rerun_in_worker(struct rerun *rerun, const struct parts *parts)
 {
-	rerun->next = next;
-	rerun->arg = arg;
-	rerun_test(rerun, NULL);
+	struct replay replay;
+	const struct test_options *test = replay_of(&replay, parts);
+	bool is_unhindered = true;
+
+	if (test->cluster.node.simulator != NULL)
+		is_unhindered = run_here(rerun, test);
+	else
+		run_apart(rerun, test);
+	watchdog_report_to(NULL);
+	return is_unhindered;
 }

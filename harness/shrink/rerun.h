@@ -5,11 +5,10 @@
 #include "harness/explain/trace.h"
 #include "shrink_internal.h"
 
+#define RERUN_OUTPUT_MAX 32767 /* bytes at the end of stderr that are searched for the reason of a crash */
+
 #define RERUN_WORK_FACTOR 3   /* a run may cost so many times as much as the failing one, ... */
 #define RERUN_WORK_LEAST  4.0 /* ... or else so much, since a failure may have ended that one early */
-
-/* Sets the parts of the next run of a series, which then owns them. Returns false if there is none. */
-typedef bool rerun_next_fn(void *arg, struct parts *);
 
 /* The outcome of the last run, in memory that is shared with the child. */
 struct rerun {
@@ -22,10 +21,7 @@ struct rerun {
 	char obstacle[SHRINK_LINE_MAX]; /* as in struct shrunk: it stays for later runs */
 	struct witnesses witnesses;     /* only of a run with a recorder */
 
-	double work_limit;               /* see rerun_limit() */
-	const struct test_options *test; /* NULL: those of a series */
-	rerun_next_fn *next;
-	void *arg;
+	double work_limit;             /* see rerun_limit() */
 	enum watchdog_finding finding; /* of a child that has ended with EXIT_CRASH */
 	FILE *output;                  /* the child's stderr */
 };
@@ -42,13 +38,17 @@ void rerun_test(struct rerun *, const struct test_options *);
 void rerun_parts(struct rerun *, const struct parts *);
 /* The same, and reads the run's messages into a brief trace. That stays empty if the run ends its process. */
 void rerun_traced(struct rerun *, const struct parts *, struct trace *);
-/*
- * Does one run after the other in the same child. `next` is called there, and sees the outcome of the run before. A
- * crash or an obstacle ends the series early, and so does a linked node, which may have damaged the child's memory.
- * Then the caller sees the outcome of the last run.
- */
-void rerun_series(struct rerun *, rerun_next_fn *next, void *arg);
-/* Forgets the outcome of the last run, but for its obstacle. `next` must call it before it returns another run. */
+
+/* ---- for rerun_workers.c ------------------------------------------------------------ */
+
+/* Forgets the outcome of the last run, but for its obstacle. */
 void rerun_forget(struct rerun *);
+/*
+ * Does what rerun_parts() does, but in this process, unless the nodes are linked in and could damage its memory.
+ * Returns false if there was an obstacle.
+ */
+bool rerun_in_worker(struct rerun *, const struct parts *);
+/* Completes the outcome after the run's process has ended with this status of in_child_run(), and these last words. */
+void rerun_note_end(struct rerun *, int status, const char *output);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * What the modules of shrinking share. shrink_steps.h has those that decide what to try, attempts.c and runner.c run
- * it, scenario_edit.c makes the smaller scenarios.
+ * What the modules of shrinking share. shrink_steps.h has those that decide what to try, attempts.c and rerun_workers.c
+ * run it, scenario_edit.c makes the smaller scenarios.
  */
 #ifndef SHRINK_INTERNAL_H
 #define SHRINK_INTERNAL_H

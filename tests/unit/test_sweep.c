@@ -7,7 +7,8 @@
 #include <poll.h>
 
 #include "harness/os/os.h"
-#include "harness/search/series/worker_pool.h"
+#include "harness/os/stopwatch.h"
+#include "harness/os/workers.h"
 #include "node.h"
 
 #define PATIENCE_MS 120000 /* for what should come at once */
@@ -22,104 +23,127 @@ assert_no_children(void)
 
 /* ---- a pool ------------------------------------------------------------------------- */
 
-/* Tasks succeed, fail, abort or exit, by their number modulo 5. */
-static void
-do_task(void *arg, uint64_t task, struct record *result)
+/* A task is one byte. It succeeds, ends its worker in order, aborts or exits, by its value modulo 5. */
+static bool
+do_task(void *arg, const struct buffer *task, struct buffer *answer)
 {
+	const int number = task->bytes[0];
+
 	(void)arg;
-	result->messages = 10 * task;
-	printf("task %d\n", (int)task);
-	switch (task % 5) {
-	case 1:
-		result->status = 7;
-		break;
-	case 2:
-		fflush(stdout);
+	buffer_printf(answer, "%d", 10 * number);
+	printf("task %d\n", number);
+	fflush(stdout);
+	if (number % 5 == 2)
 		abort();
-	case 3:
+	if (number % 5 == 3)
 		exit(3);
-	default:
-		break;
-	}
+	return number % 5 != 1;
 }
 
 static void
-check_result(struct record *result)
+check_result(struct worker *worker)
 {
-	char own[32];
+	static const char *const ends[] = {
+	    NULL, "", "The run was ended by signal 6 (Aborted).\n", "The run ended the process with status 3.\n", NULL};
+	const int number = worker->task.bytes[0];
+	struct buffer told = {0};
+	char expected[80];
 
-	snprintf(own, sizeof(own), "task %d\n", (int)result->seed);
-	switch (result->seed % 5) {
-	case 1:
-		assert_int_equal(result->status, 7);
-		assert_shows(buffer_string(&result->report), own);
-		break;
-	case 2:
-		assert_int_equal(result->status, RECORD_DIED);
-		assert_shows(buffer_string(&result->report), "signal 6 (Aborted)");
-		break;
-	case 3:
-		assert_int_equal(result->status, RECORD_DIED);
-		assert_shows(buffer_string(&result->report), "with status 3");
-		break;
-	default:
-		assert_int_equal(result->status, 0);
-		assert_int_equal(result->report.length, 0);
-		assert_int_equal(result->messages, 10 * result->seed);
+	assert_int_equal(worker->has_answered, number % 5 != 2 && number % 5 != 3);
+	snprintf(expected, sizeof(expected), "%d", 10 * number);
+	if (worker->has_answered)
+		assert_string_equal(buffer_string(&worker->answer), expected);
+	if (ends[number % 5] == NULL) {
+		assert_int_equal(worker->printed.length, 0);
+		return;
 	}
+	snprintf(expected, sizeof(expected), "task %d\n", number);
+	worker_tell_end(worker, &told);
+	assert_memory_equal(buffer_string(&told), expected, strlen(expected));
+	assert_shows(buffer_string(&told), ends[number % 5]);
+	buffer_free(&told);
+}
+
+static struct worker *
+await_worker(struct worker_pool *workers)
+{
+	const double began = stopwatch_seconds();
+	struct worker *worker;
+
+	while ((worker = workers_wait(workers, CHILD_TICK_MS)) == NULL && workers->children.signal == 0)
+		assert_true(stopwatch_seconds() - began < PATIENCE_MS / 1000.0);
+	return worker;
 }
 
 static void
 test_every_task_is_done_once(void **state)
 {
-	struct worker_pool *pool = workers_start(3, do_task, NULL);
+	struct worker_pool workers = {.run = do_task, .end = exit, .count = 3};
 	bool done[40] = {false};
-	struct record result;
-	uint64_t given = 0;
+	struct worker *worker;
+	char given = 0;
 
 	(void)state;
+	workers_open(&workers);
 	for (int count = 0; count < 40; count++) {
-		while (given < 40 && workers_is_idle(pool))
-			workers_give(pool, given++);
-		assert_int_equal(workers_wait(pool, PATIENCE_MS, &result), WORKERS_RESULT);
-		assert_false(done[result.seed]);
-		done[result.seed] = true;
-		check_result(&result);
-		record_free(&result);
+		for (; given < 40 && (worker = workers_idle(&workers)) != NULL; given++)
+			worker_give(worker, &given, 1);
+		assert_non_null(worker = await_worker(&workers));
+		assert_false(done[(int)worker->task.bytes[0]]);
+		done[(int)worker->task.bytes[0]] = true;
+		check_result(worker);
 	}
-	assert_int_equal(workers_wait(pool, 0, &result), WORKERS_TIMEOUT);
-	assert_true(workers_stop(pool));
+	assert_null(workers_wait(&workers, 0));
+	assert_true(workers_close(&workers, NULL));
 	assert_no_children();
 }
 
 /* A task that lasts until it is killed. */
-static void
-sleep_on(void *arg, uint64_t task, struct record *result)
+static bool
+sleep_on(void *arg, const struct buffer *task, struct buffer *answer)
 {
-	(void)arg, (void)task, (void)result;
+	(void)arg, (void)task, (void)answer;
 	while (pause() == -1)
 		;
+	return true;
 }
 
 static void
 test_signals_come_to_the_parent(void **state)
 {
 	static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
-	struct record result;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
-		struct worker_pool *pool = workers_start(2, sleep_on, NULL);
+		struct worker_pool workers = {.run = sleep_on, .end = exit, .count = 2};
 
-		workers_give(pool, 1);
-		workers_give(pool, 2);
-		assert_false(workers_is_idle(pool));
+		workers_open(&workers);
+		children_take_signals(&workers.children, true);
+		worker_give(workers_idle(&workers), "1", 1);
+		worker_give(workers_idle(&workers), "2", 1);
+		assert_null(workers_idle(&workers));
 		kill(getpid(), signals[i]);
-		assert_int_equal(workers_wait(pool, PATIENCE_MS, &result), WORKERS_SIGNAL);
-		assert_int_equal(result.status, signals[i]);
-		assert_true(workers_stop(pool));
+		assert_null(await_worker(&workers));
+		assert_int_equal(workers.children.signal, signals[i]);
+		assert_true(workers_close(&workers, NULL));
+		children_take_signals(&workers.children, false);
 		assert_no_children();
 	}
+}
+
+static void
+test_a_late_worker_is_killed(void **state)
+{
+	struct worker_pool workers = {.run = sleep_on, .end = exit, .count = 1, .deadline = stopwatch_seconds()};
+
+	(void)state;
+	workers_open(&workers);
+	worker_give(workers.all, "1", 1);
+	assert_ptr_equal(await_worker(&workers), workers.all);
+	assert_false(workers.all->has_answered);
+	assert_true(workers.all->child.is_late);
+	assert_true(workers_close(&workers, NULL));
+	assert_no_children();
 }
 
 /* Runs as a worker exits, like a sanitizer that finds a leak. */
@@ -131,29 +155,26 @@ end_badly(void)
 	_exit(23);
 }
 
-static void
-exit_badly_later(void *arg, uint64_t task, struct record *result)
+static bool
+exit_badly_later(void *arg, const struct buffer *task, struct buffer *answer)
 {
-	(void)arg, (void)task, (void)result;
-	atexit(end_badly);
+	(void)arg, (void)task, (void)answer;
+	return atexit(end_badly) == 0;
 }
 
 static void
 test_failing_exits_are_shown(void **state)
 {
-	struct worker_pool *pool = workers_start(1, exit_badly_later, NULL);
-	struct record result;
-	char output[256];
-	int saved;
+	struct worker_pool workers = {.run = exit_badly_later, .end = exit, .count = 1};
+	struct buffer output = {0};
 
 	(void)state;
-	workers_give(pool, 1);
-	assert_int_equal(workers_wait(pool, PATIENCE_MS, &result), WORKERS_RESULT);
-	assert_int_equal(result.status, 0);
-	saved = keep(stdout);
-	assert_false(workers_stop(pool));
-	kept(stdout, saved, output, sizeof(output));
-	assert_shows(output, "leaked\nThe run ended the process with status 23.\n");
+	workers_open(&workers);
+	worker_give(workers.all, "1", 1);
+	assert_true(await_worker(&workers)->has_answered);
+	assert_false(workers_close(&workers, &output));
+	assert_shows(buffer_string(&output), "leaked\nThe run ended the process with status 23.\n");
+	buffer_free(&output);
 	assert_no_children();
 }
 
@@ -437,6 +458,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_every_task_is_done_once),
 	    cmocka_unit_test(test_signals_come_to_the_parent),
+	    cmocka_unit_test(test_a_late_worker_is_killed),
 	    cmocka_unit_test(test_failing_exits_are_shown),
 	    cmocka_unit_test(test_workers_change_nothing),
 	    cmocka_unit_test(test_summary),

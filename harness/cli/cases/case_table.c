@@ -11,8 +11,9 @@
 #include "case_judge.h"
 #include "case_overview.h"
 #include "harness/os/safe_output.h"
+#include "harness/os/stopwatch.h"
 
-#define LIVE_MS 300 /* the interval at which runs under way are redrawn */
+#define LIVE_S 0.3 /* the interval at which runs under way are redrawn */
 
 /* ---- cells ------------------------------------------------------------------ */
 
@@ -285,13 +286,13 @@ void
 case_table_tick(struct case_table *view)
 {
 	struct winsize size = {0};
-	int64_t now = pool_now_ms();
+	const double now = stopwatch_seconds();
 	size_t ended = 0, running = 0;
 	int height;
 
-	if (!view->terminal || now - view->shown_ms < LIVE_MS)
+	if (!view->terminal || now - view->shown < LIVE_S)
 		return;
-	view->shown_ms = now;
+	view->shown = now;
 	ioctl(1, TIOCGWINSZ, &size);
 	case_table_wipe(view);
 	height = size.ws_row > 4 ? size.ws_row - 3 : 20;
@@ -302,7 +303,7 @@ case_table_tick(struct case_table *view)
 		ended += row_ended(&view->rows[i]);
 		running += find_running(&view->rows[i]) != NULL;
 	}
-	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started_ms) / 1000);
+	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started));
 	if (ended + running < view->count)
 		printf("; %zu waiting until the machine has time", view->count - ended - running);
 	putchar('\n');
@@ -318,7 +319,7 @@ case_table_begin(struct case_table *view)
 	const char *term = getenv("TERM");
 
 	view->terminal = isatty(1) && term != NULL && strcmp(term, "dumb") != 0;
-	view->started_ms = pool_now_ms();
+	view->started = stopwatch_seconds();
 	view->overview = view->terminal && view->prefers_overview && view->first_group > 0 && !view->compare;
 	measure_columns(view);
 	if (view->overview)
@@ -347,7 +348,7 @@ case_table_update(struct case_table *view)
 	}
 	buffer_free(&line);
 	fflush(stdout);
-	view->shown_ms = 0;
+	view->shown = 0;
 	case_table_tick(view);
 }
 
@@ -453,7 +454,7 @@ case_table_summary(const struct case_table *view)
 		}
 	}
 	printf("%zu %s, %zu %s in %lld s\n", passed, view->compare ? "agree" : "passed", failed,
-	    view->compare ? "differ" : "failed", (long long)(pool_now_ms() - view->started_ms) / 1000);
+	    view->compare ? "differ" : "failed", (long long)(stopwatch_seconds() - view->started));
 	if (view->overview)
 		case_overview_print_next(view);
 }

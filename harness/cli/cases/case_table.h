@@ -30,9 +30,9 @@ struct case_table {
 	/* Private. */
 	bool terminal, overview;
 	int workload_width, node_width, faults_width;
-	size_t printed; /* rows that were printed for good, in order: each waits for those before it */
-	int live;       /* lines below them, which are redrawn */
-	int64_t started_ms, shown_ms;
+	size_t printed;        /* rows that were printed for good, in order: each waits for those before it */
+	int live;              /* lines below them, which are redrawn */
+	double started, shown; /* on the clock of stopwatch_seconds() */
 };
 
 void case_table_begin(struct case_table *);  /* prints the header */

@@ -19,8 +19,8 @@
 
 struct trial {
 	const struct options *options;
-	int job, jobs; /* see affinity_assign() */
-	pid_t child;
+	int job, jobs;         /* see affinity_assign() */
+	struct in_child child; /* it has begun if there are messages */
 	FILE *messages;
 	char *line; /* of the messages: the one that is being compared */
 	size_t capacity;
@@ -50,13 +50,14 @@ static void
 begin(struct trial *trial)
 {
 	if (budget_time_left() > 0 && (trial->messages = tmpfile()) != NULL)
-		trial->child = in_child_begin(run_trial, trial, true);
+		in_child_begin(&trial->child, run_trial, trial, true);
 }
 
 static bool
 has_recorded(struct trial *trial)
 {
-	return trial->child != 0 && in_child_await(trial->child) == 0 && fseek(trial->messages, 0, SEEK_SET) == 0;
+	return trial->messages != NULL && in_child_await(&trial->child) == 0 &&
+	       fseek(trial->messages, 0, SEEK_SET) == 0;
 }
 
 /* Returns false if a run could not be recorded to its end. The sweep then has more to say about it. */

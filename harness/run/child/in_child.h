@@ -2,12 +2,9 @@
 #ifndef IN_CHILD_H
 #define IN_CHILD_H
 
-#include <sys/types.h>
-
-#include <stdbool.h>
 #include <stddef.h>
 
-typedef int in_child_fn(void *arg);
+#include "harness/os/child.h"
 
 /*
  * Forks, calls fn(arg) in the child, and waits for its end. Returns what fn returned (0 to 255), or 128 + the signal
@@ -16,10 +13,19 @@ typedef int in_child_fn(void *arg);
  * budget and its grace (budget.h) is killed, and gives IN_CHILD_LATE.
  */
 #define IN_CHILD_LATE (-1)
-int in_child_run(in_child_fn *, void *arg, bool quiet);
-/* The same in two steps, so that several children can run at a time. */
-pid_t in_child_begin(in_child_fn *, void *arg, bool quiet);
-int in_child_await(pid_t);
+int in_child_run(child_fn *, void *arg, bool quiet);
+
+/* The same in two steps, so that several children can run at a time. The struct must not move between them. */
+struct in_child {
+	struct child child;
+	child_fn *fn;
+	void *arg;
+};
+void in_child_begin(struct in_child *, child_fn *, void *arg, bool quiet);
+int in_child_await(struct in_child *);
+
+/* Ends such a child as the return of its function does, together with the processes that its runs have kept. */
+_Noreturn void in_child_finish(int status);
 /* Ends such a child at once, from anywhere, after flushing its files. */
 _Noreturn void in_child_exit(int status);
 

@@ -3,18 +3,19 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
+#include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/report/record_json.h"
 #include "harness/run/budget.h"
 #include "memory.h"
-#include "worker_pool.h"
 
 #define AHEAD_MAX 1024 /* seeds that may be started before the first one in flight is done */
-#define TICK_MS   100  /* the longest wait */
 
 bool
 series_open(const struct series *s, uint64_t seed, enum shown_origin origin, struct series_seed *one)
@@ -26,22 +27,50 @@ series_open(const struct series *s, uint64_t seed, enum shown_origin origin, str
 	return shown_run_init(&one->shown, &one->given, origin);
 }
 
-/* A run that a budget has cut short is no failure. */
-static void
-run_seed(void *arg, uint64_t seed, struct record *record)
+static uint64_t
+seed_of(const struct buffer *task)
+{
+	uint64_t seed;
+
+	memcpy(&seed, task->bytes, sizeof(seed));
+	return seed;
+}
+
+/* A run that a budget has cut short is no failure. After a failure the worker ends, so that its output is kept. */
+static bool
+run_seed(void *arg, const struct buffer *task, struct buffer *answer)
 {
 	const struct series *s = arg;
+	struct record record = {.status = EXIT_ARGUMENTS};
 	struct series_seed one;
+	bool has_passed;
 
-	record->status = EXIT_ARGUMENTS;
-	if (series_open(s, seed, SHOWN_SWEEP, &one)) {
-		s->run(s->arg, &one.shown, record);
+	status_mute();
+	if (series_open(s, seed_of(task), SHOWN_SWEEP, &one)) {
+		s->run(s->arg, &one.shown, &record);
 		shown_run_free(&one.shown);
 	}
-	record->seed = seed;
-	record->results = NULL;
-	if (record->cut != CUT_NONE)
-		record->status = 0;
+	record.seed = seed_of(task);
+	record.results = NULL;
+	if (record.cut != CUT_NONE)
+		record.status = 0;
+	record_json_put(answer, &record);
+	has_passed = record.status == 0;
+	record_free(&record);
+	return has_passed;
+}
+
+static struct record
+record_of_worker(const struct worker *worker)
+{
+	json_auto_t *answer = worker->has_answered ? record_json_parse(&worker->answer) : NULL;
+	struct record record;
+
+	if (!record_json_get(answer, &record))
+		record = (struct record){.seed = seed_of(&worker->task), .status = RECORD_DIED};
+	if (record.status != 0)
+		worker_tell_end(worker, &record.report);
+	return record;
 }
 
 /* Moves a record into the ring. */
@@ -57,7 +86,7 @@ keep(struct series *s, const struct record *record)
 static bool
 may_give(const struct series *s)
 {
-	if (s->signal != 0 || s->given - s->taken == AHEAD_MAX || !workers_is_idle(s->pool))
+	if (s->signal != 0 || s->given - s->taken == AHEAD_MAX || workers_idle(&s->workers) == NULL)
 		return false;
 	return s->given == 0 || (s->given <= s->last_seed - s->totals.first_seed && budget_time_left() > 0);
 }
@@ -71,7 +100,7 @@ give(struct series *s)
 	if (s->recall != NULL && s->recall(s->arg, seed, &record))
 		keep(s, &record);
 	else
-		workers_give(s->pool, seed);
+		worker_give(workers_idle(&s->workers), &seed, sizeof(seed));
 }
 
 /* Gives up the seeds in flight. Later ones may have finished, and failed. */
@@ -86,19 +115,21 @@ give_up(struct series *s, const char *why)
 static void
 await(struct series *s)
 {
+	const struct worker *worker = workers_wait(&s->workers, CHILD_TICK_MS);
 	struct record record;
-	const enum workers_event event = workers_wait(s->pool, TICK_MS, &record);
 
-	if (event == WORKERS_RESULT) {
+	status_tick();
+	if (worker != NULL) {
+		record = record_of_worker(worker);
 		keep(s, &record);
-	} else if (event == WORKERS_SIGNAL) {
+	} else if ((s->signal = s->workers.children.signal) != 0) {
+		interrupt_note(s->signal);
 		give_up(s, "it was interrupted");
-		s->signal = record.status;
 	} else if (budget_time_left() < -BUDGET_GRACE_S) {
 		give_up(s, "--time-budget ended " BUDGET_COMPUTING);
 	}
 	if (s->tick != NULL)
-		s->tick(s->arg, event == WORKERS_RESULT ? &record : NULL);
+		s->tick(s->arg, worker != NULL ? &record : NULL);
 	trouble_check();
 }
 
@@ -125,9 +156,17 @@ series_run(struct series *s)
 {
 	const uint64_t span = s->last_seed - s->totals.first_seed;
 	const int jobs = MIN(s->jobs > 0 ? s->jobs : os_processors(), WORKERS_MAX);
+	struct buffer complaints = {0};
+	bool is_clean;
 
 	s->ahead = memory_zero(AHEAD_MAX * sizeof(struct record *));
-	s->pool = workers_start(span < (uint64_t)jobs ? (int)span + 1 : jobs, run_seed, s);
+	/* Unlike _exit(), exit() lets a sanitizer look for leaks. */
+	s->workers =
+	    (struct worker_pool){.run = run_seed, .end = exit, .count = span < (uint64_t)jobs ? (int)span + 1 : jobs};
+	workers_open(&s->workers);
+	for (int i = 0; i < s->workers.count; i++)
+		s->workers.all[i].arg = s;
+	children_take_signals(&s->workers.children, true);
 	while (!totals_are_final(&s->totals) && (s->taken < s->given || may_give(s))) {
 		if (s->tick == NULL)
 			status_set(STATUS_STEP, "run %" PRIu64 " of %" PRIu64, s->taken + 1, span + 1);
@@ -146,5 +185,10 @@ series_run(struct series *s)
 	status_clear(STATUS_STEP);
 	if (s->ended != NULL)
 		s->ended(s->arg);
-	return workers_stop(s->pool);
+	is_clean = workers_close(&s->workers, &complaints);
+	fputs(buffer_string(&complaints), stdout);
+	buffer_free(&complaints);
+	status_clear(STATUS_RUN);
+	children_take_signals(&s->workers.children, false);
+	return is_clean;
 }

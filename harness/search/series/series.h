@@ -6,6 +6,7 @@
 #ifndef SERIES_H
 #define SERIES_H
 
+#include "harness/os/workers.h"
 #include "harness/present/present.h"
 #include "totals.h"
 
@@ -29,13 +30,13 @@ struct series {
 	/* Private. */
 	uint64_t given, taken; /* numbers of seeds */
 	int signal;
-	struct worker_pool *pool;
+	struct worker_pool workers;
 	struct record **ahead;
 };
 
 /*
  * Runs until all seeds are done, the totals are final, the time of budget.h is used up, or a signal comes. Seeds that
- * are given up then have a record with CUT_TIME. Returns what workers_stop() does. The caller frees the totals.
+ * are given up then have a record with CUT_TIME. Returns what workers_close() does. The caller frees the totals.
  */
 bool series_run(struct series *);
 

@@ -5,7 +5,7 @@
 
 #include "harness/os/status_line.h"
 #include "harness/run/budget.h"
-#include "harness/shrink/runner.h"
+#include "harness/shrink/rerun_workers.h"
 #include "harness/value/bisect.h"
 #include "observation.h"
 #include "overtaking.h"
@@ -19,8 +19,9 @@ struct experiment {
 	struct parts parts; /* of the unchanged scenario */
 	struct observation failing;
 	const char *failure;
-	struct runner runner;
-	double work_left; /* for single faults and operations; see budget_work() */
+	struct worker_pool workers; /* there is one */
+	struct rerun *rerun;        /* its outcome, and that of the other runs */
+	double work_left;           /* for single faults and operations; see budget_work() */
 	struct cause *cause;
 	size_t last_needed; /* the index of that fault */
 };
@@ -29,7 +30,7 @@ struct experiment {
 static enum cause_outcome
 outcome_of(struct experiment *e, bool has_time)
 {
-	const struct rerun *rerun = e->runner.rerun;
+	const struct rerun *rerun = e->rerun;
 
 	if (!has_time || rerun->is_cut) {
 		e->cause->lacks_time = true;
@@ -49,9 +50,10 @@ try_parts(struct experiment *e, struct parts parts)
 	const bool has_time = budget_time_left() > 0;
 
 	if (has_time) {
-		runner_begin(&e->runner, &parts);
-		runner_await(&e->runner);
-		e->work_left -= e->runner.rerun->work;
+		rerun_workers_give(e->workers.all, &parts);
+		while (rerun_workers_wait(&e->workers) == NULL)
+			continue;
+		e->work_left -= e->rerun->work;
 	}
 	parts_free(&parts);
 	return outcome_of(e, has_time);
@@ -113,7 +115,7 @@ static void
 try_original(struct experiment *e, const struct test_options *original)
 {
 	memcpy(e->cause->originally, e->cause->without, sizeof(e->cause->without));
-	rerun_limit(e->runner.rerun, 0);
+	rerun_limit(e->rerun, 0);
 	for (enum cause_condition condition = CAUSE_STALE_READS; original != NULL && condition < CAUSE_CONDITIONS;
 	     condition++) {
 		const bool has_time = budget_time_left() > 0;
@@ -123,7 +125,7 @@ try_original(struct experiment *e, const struct test_options *original)
 			continue;
 		turn_off(&test, condition);
 		if (has_time)
-			rerun_test(e->runner.rerun, &test);
+			rerun_test(e->rerun, &test);
 		e->cause->originally[condition] = outcome_of(e, has_time);
 	}
 }
@@ -138,7 +140,7 @@ try_conditions(struct experiment *e)
 		if (has_condition(e, condition))
 			e->cause->without[condition] = try_parts(e, without_condition(e, condition));
 		if (condition == CAUSE_FAULTS)
-			e->cause->other_failure = arena_printf(e->arena, "%s", e->runner.rerun->failure);
+			e->cause->other_failure = arena_printf(e->arena, "%s", e->rerun->failure);
 	}
 	for (size_t i = 0; i < MIN(choices->count, CHOICES_TOLD); i++) {
 		buffer_append_string(&list, i > 0 ? ", " : "");
@@ -158,7 +160,7 @@ fails_with_order(struct experiment *e, struct link_trial trial)
 	struct parts parts = without_condition(e, CAUSE_ORDER);
 
 	parts.options.test.link_trial = trial;
-	rerun_parts(e->runner.rerun, &parts);
+	rerun_parts(e->rerun, &parts);
 	parts_free(&parts);
 	return outcome_of(e, true) == CAUSE_SAME;
 }
@@ -170,7 +172,7 @@ try_ordered_links(struct experiment *e)
 	struct observation ordered;
 	enum cause_outcome outcome;
 
-	observation_make(&ordered, e->runner.rerun, &parts);
+	observation_make(&ordered, e->rerun, &parts);
 	outcome = overtaking_has_resets(&ordered.trace) ? CAUSE_UNTRIED : outcome_of(e, true);
 	observation_free(&ordered);
 	parts_free(&parts);
@@ -280,7 +282,7 @@ find_parting(struct experiment *e)
 		parts = without_item(e, PART_FAULTS, e->last_needed);
 	else
 		parts = without_condition(e, condition);
-	observation_make(&passing, e->runner.rerun, &parts);
+	observation_make(&passing, e->rerun, &parts);
 	e->cause->parting = observation_parting(e->arena, &e->failing, &passing);
 	if (transcript_is_background(&e->failing.explanation.transcript, e->cause->parting.row))
 		e->cause->parting = (struct cause_parting){0};
@@ -373,12 +375,12 @@ find_no_return(struct experiment *e)
 static void
 try_all(struct experiment *e, double budget_s)
 {
-	const double work = e->runner.rerun->work;
+	const double work = e->rerun->work;
 	const bool is_long = shrunk_is_large((struct shrunk_size){
 	    .operations = parts_count(&e->parts, PART_OPS), .faults = parts_count(&e->parts, PART_FAULTS)});
 
 	e->work_left = budget_s * WORK_PER_S;
-	rerun_limit(e->runner.rerun, work);
+	rerun_limit(e->rerun, work);
 	try_conditions(e);
 	if (e->cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
 		try_each_fault(e);
@@ -399,10 +401,10 @@ experiment_cause(struct arena *arena, const struct scenario *scenario, const str
 	struct buffer error = {0};
 
 	status_set(STATUS_STEP, "finding out which faults matter");
-	if (runner_init(&e.runner, 0, 1, &error) && failure[0] != '\0') {
-		const struct rerun *rerun = e.runner.rerun;
+	if (rerun_workers_open(&e.workers, 1, &error) && failure[0] != '\0') {
+		const struct rerun *rerun = e.rerun = e.workers.all->arg;
 
-		observation_make(&e.failing, e.runner.rerun, &e.parts);
+		observation_make(&e.failing, e.rerun, &e.parts);
 		e.cause = arena_alloc(arena, sizeof(*e.cause));
 		*e.cause = (struct cause){.hash = rerun->hash, .lacks_time = rerun->is_cut};
 		if (failure_is_same(failure, rerun->failure)) {
@@ -414,7 +416,7 @@ experiment_cause(struct arena *arena, const struct scenario *scenario, const str
 		observation_free(&e.failing);
 	}
 	status_clear(STATUS_STEP);
-	runner_free(&e.runner);
+	rerun_workers_close(&e.workers);
 	parts_free(&e.parts);
 	buffer_free(&error);
 	return e.cause;
