@@ -170,13 +170,13 @@ load(struct history *history, FILE *file, struct buffer *error)
 static void
 name_history_beside(struct buffer *error, const char *path)
 {
-	struct buffer folder = {0}, name = {0};
+	struct arena arena = {0};
+	struct buffer name = {0};
 
-	buffer_append_string(&folder, path);
-	find_file(&name, dirname(folder.bytes));
+	find_file(&name, dirname(arena_printf(&arena, "%s", path)));
 	if (access(buffer_string(&name), F_OK) == 0)
 		buffer_printf(error, ". That is in %s", buffer_string(&name));
-	buffer_free(&folder);
+	arena_free(&arena);
 	buffer_free(&name);
 }
 
