@@ -103,6 +103,21 @@ is_same_json(struct arena *scratch, const char *a, const char *b)
 	return one != NULL && other != NULL && value_equal(one, other);
 }
 
+/* Clients rely on what JSON allows, such as strings for keys, but an exception is EDN. Returns NULL if it is too deep.
+ */
+static const struct value *
+as_json(struct arena *arena, const struct value *value)
+{
+	struct buffer text = {0};
+	const char *at, *error;
+
+	json_write(&text, value);
+	at = buffer_string(&text);
+	value = json_read(arena, &at, at + text.length, &error);
+	buffer_free(&text);
+	return value;
+}
+
 /*
  * The exception of an operation quotes the error or the malformed reply that has caused it. Gives that to the client,
  * unless it answers a later request of the operation.
@@ -113,7 +128,7 @@ answer_from_exception(struct stage *stage, struct player *player, const struct o
 	const struct value *body = evidence_field(value_get(completion->exception, "data"), "body");
 	const char *request = client_pending(player->client), *type, *error;
 
-	if (request == NULL || body->type != VALUE_MAP)
+	if (request == NULL || body->type != VALUE_MAP || (body = as_json(stage->arena, body)) == NULL)
 		return;
 	type = evidence_text(json_read(&stage->scratch, &request, request + strlen(request), &error), "type");
 	stage->clients.protocol = stage->protocol;
