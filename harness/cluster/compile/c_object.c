@@ -21,6 +21,9 @@
 /* A hidden struct program gets this name, since eddy may have a node of its own name in it. */
 #define HIDDEN_ENTRY "program_of_the_user"
 
+/* Defines a function for the shell. Unless it gets a plugin, GNU's nm loads all, which takes ten times its own work. */
+#define NM "symbols() { nm --plugin=/dev/null \"$@\" 2>/dev/null || nm \"$@\"; }; "
+
 #ifdef __APPLE__
 #define SYMBOL_PREFIX "_"
 #else
@@ -70,8 +73,11 @@ read_symbols(struct c_object *o)
 {
 	struct arena *arena = o->program->arena;
 	char *lines;
-	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs nm: install binutils"},
-	    arena_printf(arena, "nm -gP %s", quoted(o, o->path)), "has symbols that cannot be listed", arena, &lines);
+	const int status =
+	    c_cache_take(o->program, &(struct tool){.source = o->tool.source, .missing = "needs nm: install binutils"},
+		(struct c_step){.command = arena_printf(arena, NM "symbols -gP %s", quoted(o, o->path)),
+		    .problem = "has symbols that cannot be listed",
+		    .answer = &lines});
 
 	o->exports = o->imports = (struct c_list){0};
 	for (char *line; (line = strsep(&lines, "\n")) != NULL;) {
@@ -102,14 +108,14 @@ c_object_variables(const struct c_object *o, struct c_list *names)
 {
 	struct arena *arena = o->program->arena;
 	const char *command = arena_printf(arena,
-	    "object=%s; { nm -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
-	    "-e 's/^(__|[.])compound_?literal[^ |]*/(literals)/' "
-	    "-e '/^(__|[.])| ___|[.]rel[.]ro/d' -e 's/.*,__(data|bss|common)[)].* _//p' "
-	    "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
+	    NM "object=%s; { symbols -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
+	       "-e 's/^(__|[.])compound_?literal[^ |]*/(literals)/' "
+	       "-e '/^(__|[.])| ___|[.]rel[.]ro/d' -e 's/.*,__(data|bss|common)[)].* _//p' "
+	       "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
 	    quoted(o, o->path));
 	char *lines;
-	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs sed"}, command,
-	    "has symbols that cannot be listed", arena, &lines);
+	const int status = c_cache_take(o->program, &(struct tool){.source = o->tool.source, .missing = "needs sed"},
+	    (struct c_step){.command = command, .problem = "has symbols that cannot be listed", .answer = &lines});
 
 	for (const char *name; (name = strsep(&lines, "\n")) != NULL;)
 		if (*name != '\0' && strcmp(name, o->entry) != 0)
@@ -142,9 +148,11 @@ add_programs(const struct c_object *o, const char *source, struct c_list *names)
 	regmatch_t match[3];
 	regex_t regex;
 	char *code;
-	const int status =
-	    tool_ask(&o->tool, c_program_command(p, "%s -E -P -w %s", c_object_compiler(p), c_program_input(p, source)),
-		"does not compile", p->arena, &code);
+	const int status = c_cache_take(p, &o->tool,
+	    (struct c_step){
+		.command = c_program_command(p, "%s -E -P -w %s", c_object_compiler(p), c_program_input(p, source)),
+		.problem = "does not compile",
+		.answer = &code});
 
 	if (status != 0 || regcomp(&regex, pattern, REG_EXTENDED) != 0)
 		return status;
@@ -185,6 +193,13 @@ find_program(struct c_object *o)
 }
 
 /* Not every system has objcopy(1). */
+static int
+change_quietly(const struct c_object *o, const char *command)
+{
+	return c_cache_take(
+	    o->program, &(struct tool){.source = o->tool.source, .quiet = true}, (struct c_step){.command = command});
+}
+
 int
 c_object_hide(struct c_object *o)
 {
@@ -192,7 +207,7 @@ c_object_hide(struct c_object *o)
 	const char *command = arena_printf(o->program->arena,
 	    "objcopy --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s -G " SYMBOL_PREFIX "%s %s", o->entry, entry,
 	    entry, quoted(o, o->path));
-	const int status = tool_run(&(struct tool){.source = o->tool.source, .quiet = true}, command, NULL);
+	const int status = change_quietly(o, command);
 
 	if (status == 0)
 		o->entry = entry;
@@ -210,8 +225,7 @@ c_object_redirect(const struct c_object *o, const char *const *functions, const 
 		if (c_list_has(&o->imports, *functions))
 			command = arena_printf(arena, "%s --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s%s",
 			    command, *functions, prefix, *functions);
-	status = tool_run(&(struct tool){.source = o->tool.source, .quiet = true},
-	    arena_printf(arena, "%s %s", command, quoted(o, o->path)), NULL);
+	status = change_quietly(o, arena_printf(arena, "%s %s", command, quoted(o, o->path)));
 	return status == EXIT_CRASH ? 0 : status;
 }
 
@@ -227,6 +241,18 @@ c_object_compiler(const struct c_program *p)
 	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
+/* With a cache the compiler writes into a file, so it cannot tell that its messages reach a terminal. */
+static const char *
+colour_flag(const struct c_program *p)
+{
+	const char *terminal = getenv("TERM");
+
+	if (p->cache == NULL || isatty(STDERR_FILENO) != 1 || terminal == NULL || strcmp(terminal, "dumb") == 0 ||
+	    getenv("NO_COLOR") != NULL || strstr(p->request.cflags, "color") != NULL)
+		return "";
+	return " -fdiagnostics-color=always";
+}
+
 static int
 compile_sources(struct c_object *o, const char *flags, const char *macro)
 {
@@ -238,18 +264,18 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];
+		const char *command = c_program_command(p, "%s%s %s %s -c -o %s %s", c_object_compiler(p),
+		    colour_flag(p), flags, macro, part, c_program_input(p, source));
 
-		status = tool_run(&o->tool,
-		    c_program_command(p, "%s %s %s -c -o %s %s", c_object_compiler(p), flags, macro, part,
-			c_program_input(p, source)),
-		    "does not compile");
+		status = c_cache_take(p, &o->tool, (struct c_step){.command = command, .problem = "does not compile"});
 		parts = arena_printf(p->arena, "%s %s", parts, part);
 	}
 	if (status == 0 && (p->sources.count > 1 || *p->objects != '\0')) {
 		o->path = arena_printf(p->arena, "%s/all.o", o->folder);
-		status = tool_run(&o->tool,
-		    c_program_command(p, "$CC -r -nostdlib -o %s%s%s", quoted(o, o->path), parts, p->objects),
-		    "does not link");
+		status = c_cache_take(p, &o->tool,
+		    (struct c_step){.command = c_program_command(
+					p, "$CC -r -nostdlib -o %s%s%s", quoted(o, o->path), parts, p->objects),
+			.problem = "does not link"});
 	}
 	return status != 0 ? status : read_symbols(o);
 }
@@ -308,10 +334,11 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 {
 	const struct c_program *p = o->program;
 	const char *glue = arena_printf(p->arena, "%s/glue.c", o->folder), *output = l->output, *command;
+	const char *text = arena_printf(p->arena, "%s", buffer_string(&l->glue));
 	FILE *out = fopen(glue, "w");
 
 	if (out != NULL)
-		fputs(buffer_string(&l->glue), out);
+		fputs(text, out);
 	buffer_free(&l->glue);
 	if (out == NULL || fclose(out) != 0)
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
@@ -320,7 +347,10 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 	command = arena_printf(p->arena, "%s -w -std=gnu11 %s -o %s %s -x c - -x none%s %s <%s", c_object_compiler(p),
 	    l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries, quoted(o, glue));
 	if (l->is_temporary)
-		command = tool_link_quickly(p->arena, command);
-	return tool_run(&o->tool, c_program_command(p, "%s", command),
-	    "does not link. " TOOL_CC_MORE_FILES ". Libraries go into LDFLAGS");
+		command = tool_link_quickly(p->arena, command, l->has_harness);
+	return c_cache_take(p, &o->tool,
+	    (struct c_step){.command = c_program_command(p, "%s", command),
+		.problem = "does not link. " TOOL_CC_MORE_FILES ". Libraries go into LDFLAGS",
+		.input = text,
+		.output = output});
 }

@@ -2,9 +2,7 @@
 #ifndef C_OBJECT_H
 #define C_OBJECT_H
 
-#include "c_program.h"
-#include "common/runtime/buffer.h"
-#include "tool.h"
+#include "c_cache.h"
 
 struct c_object {
 	const struct c_program *program;
@@ -45,6 +43,7 @@ struct c_linking {
 	const char *libraries; /* behind the user's, quoted for the shell */
 	const char *output;
 	bool is_temporary; /* so the fastest linker will do */
+	bool has_harness;
 };
 
 /* Adds a constant with a text or NULL to the glue. */

@@ -326,10 +326,16 @@ static int
 add_includes(struct c_program *p, const char *source)
 {
 	const char *command =
-	    c_program_command(p, "$CC -MM -MG -w $CFLAGS %s %s", TOOLCHAIN_CFLAGS, c_program_input(p, source));
+	    c_program_command(p, "$CC -MM -MG -v -H -w $CFLAGS %s %s", TOOLCHAIN_CFLAGS, c_program_input(p, source));
+	struct buffer said = {0};
 	char *rules;
-	const int status = tool_ask(&(struct tool){.source = p->name, .quiet = true}, command, NULL, p->arena, &rules);
+	const int status =
+	    tool_ask(&(struct tool){.source = p->name, .quiet = true, .said = &said}, command, NULL, p->arena, &rules);
 
+	if (p->preprocessing != NULL)
+		p->preprocessing =
+		    status == 0 ? arena_printf(p->arena, "%s%s", p->preprocessing, buffer_string(&said)) : NULL;
+	buffer_free(&said);
 	for (const char *at = rules; *at != '\0';) {
 		struct buffer word = {0};
 
@@ -357,7 +363,7 @@ c_program_open(struct c_program *p, struct arena *arena, const char *word)
 	struct c_origin origin;
 	int status = 0;
 
-	*p = (struct c_program){.arena = arena, .name = word, .objects = "", .libraries = ""};
+	*p = (struct c_program){.arena = arena, .name = word, .objects = "", .libraries = "", .preprocessing = ""};
 	if (c_program_is_source(word))
 		p->request = request_of_user(arena, word);
 	else if (c_origin_read(&origin, arena, word))

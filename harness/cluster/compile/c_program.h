@@ -9,6 +9,8 @@
 
 #include "harness/value/arena.h"
 
+struct c_cache;
+
 /* A list of words in an arena. It is empty if it is zeroed. */
 struct c_list {
 	const char **items;
@@ -36,6 +38,9 @@ struct c_program {
 	struct c_list files;   /* sources, objects and headers, by their real paths; none is eddy's or the system's */
 	bool uses_runtime;     /* it includes eddy's node.h */
 	bool is_cxx;           /* a source is in C++, and so the request has that compiler and its flags */
+
+	const char *preprocessing; /* what the compiler says of itself and of all headers; NULL: it has failed */
+	struct c_cache *cache;     /* see c_cache.h; NULL: each step of a build runs */
 };
 
 /* Returns whether a word has the form of one C file or of several. */

@@ -10,9 +10,11 @@
 
 #define FLAGS "-w -O0 -gdwarf-4" /* Valgrind 3.19 cannot read clang's DWARF 5 */
 /* The limit is for a program that goes on after the end of its input. */
-#define VALGRIND \
-	"timeout --foreground -s KILL 20 valgrind -q --vgdb=no --track-origins=yes --num-callers=40 --fullpath-after="
-#define ORIGIN "Uninitialised value was created by a "
+#define VALGRIND "timeout --foreground -s KILL 20 valgrind -q --vgdb=no --leak-check=no "
+/* Most programs set their memory. To see that takes half the time that it takes to find the origin. */
+#define BRIEFLY    "--read-inline-info=no --vex-iropt-level=1 --vex-guest-chase=no"
+#define THOROUGHLY "--track-origins=yes --num-callers=40 --fullpath-after="
+#define ORIGIN     "Uninitialised value was created by a "
 
 bool
 c_valgrind_is_there(void)
@@ -72,8 +74,10 @@ static bool
 build(struct c_object *o)
 {
 	struct arena *arena = o->program->arena;
-	struct c_linking linking = {
-	    .flags = FLAGS, .libraries = c_linking_runtime(arena), .output = arena_printf(arena, "%s/node", o->folder)};
+	struct c_linking linking = {.flags = FLAGS,
+	    .libraries = c_linking_runtime(arena),
+	    .output = arena_printf(arena, "%s/node", o->folder),
+	    .is_temporary = true};
 
 	if (c_object_compile(o, FLAGS) != 0 || (!o->has_main && c_object_hide(o) != 0))
 		return false;
@@ -81,23 +85,25 @@ build(struct c_object *o)
 	return c_object_link(o, &linking) == 0;
 }
 
-static const char *
-run(const struct c_object *o, const char *arguments, const char *input)
+/* Returns the log, or NULL. */
+static char *
+run(const struct c_object *o, const char *flags, const char *arguments, const char *input)
 {
 	struct arena *arena = o->program->arena;
 	const char *command = arena_printf(arena,
 	    "cd %s && mkdir run || exit; (cd run && " VALGRIND
-	    " --log-file=../log ../node %s <../input >/dev/null); rm -rf run; cat log",
-	    tool_quote(arena, o->folder), arguments);
+	    "%s --log-file=../log ../node %s <../input >/dev/null 2>&1); rm -rf run; cat log",
+	    tool_quote(arena, o->folder), flags, arguments);
 	FILE *file = fopen(arena_printf(arena, "%s/input", o->folder), "we");
 	char *log;
 
 	if (file == NULL)
 		return NULL;
 	fputs(input, file);
-	if (fclose(file) != 0 || tool_ask(&o->tool, command, NULL, arena, &log) != 0)
+	if (fclose(file) != 0 || c_cache_take(o->program, &o->tool,
+				     (struct c_step){.command = command, .input = input, .answer = &log}) != 0)
 		return NULL;
-	return read_log(o->program, log);
+	return log;
 }
 
 const char *
@@ -105,11 +111,13 @@ c_valgrind_find(struct arena *arena, const char *word, const char *arguments, co
 {
 	struct c_program program;
 	struct c_object object;
-	const char *finding;
+	const char *finding = NULL, *log;
 
 	if (c_program_open(&program, arena, word) != 0 || c_object_begin(&object, &program, true) != 0)
 		return NULL;
-	finding = build(&object) ? run(&object, arguments, input) : NULL;
+	c_cache_begin(&program, object.folder);
+	if (build(&object) && (log = run(&object, BRIEFLY, arguments, input)) != NULL && *log != '\0')
+		finding = read_log(&program, run(&object, THOROUGHLY, arguments, input));
 	c_object_remove(object.folder);
 	return finding;
 }

@@ -115,10 +115,11 @@ messages_of(const struct c_program *p, const char *source)
 
 	for (const char *const *flags = attempts + p->is_cxx; *flags != NULL && status != 0 && status != 128 + SIGINT;
 	     flags++)
-		status = tool_ask(&(struct tool){.source = p->name, .quiet = true},
-		    c_program_command(p, "ulimit -t " SECONDS_MAX "; LC_ALL=C %s %s -S -o /dev/null %s 2>&1",
-			c_object_compiler(p), *flags, c_program_input(p, source)),
-		    NULL, p->arena, &lines);
+		status = c_cache_take(p, &(struct tool){.source = p->name, .quiet = true},
+		    (struct c_step){.command = c_program_command(p,
+					"ulimit -t " SECONDS_MAX "; LC_ALL=C %s %s -S -o /dev/null %s 2>&1",
+					c_object_compiler(p), *flags, c_program_input(p, source)),
+			.answer = &lines});
 	return status != 128 + SIGINT ? lines : NULL;
 }
 
@@ -131,6 +132,7 @@ c_warnings_find(struct arena *arena, const char *word)
 
 	if (c_program_open(&p, arena, word) != 0)
 		return warnings;
+	c_cache_begin(&p, NULL);
 	for (size_t i = 0; i < p.sources.count && (lines = messages_of(&p, p.sources.items[i])) != NULL; i++)
 		while (lines != NULL)
 			take_line(&p, strsep(&lines, "\n"), &places, &warnings);

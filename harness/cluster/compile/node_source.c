@@ -7,7 +7,7 @@
 #include <err.h>
 #include <errno.h>
 #include <fnmatch.h>
-#include <inttypes.h>
+#include <libgen.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +21,6 @@
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/version.h"
-#include "harness/value/path_digest.h"
 
 /* jansson counts references atomically, but the detector sees only the part of that which is in its header. */
 #define RACE_GLUE                                                 \
@@ -35,6 +34,7 @@ struct build {
 	const char *word;
 	const char *output; /* NULL: a temporary simulator */
 	bool quiet;
+	bool is_for_user; /* so it does without the cache */
 
 	struct c_program program;
 	struct c_object object;
@@ -54,7 +54,11 @@ node_source_is_checked(void)
 void
 node_source_begin(void)
 {
-	c_object_remove(node_source_folder);
+	char *self = node_source_maker != NULL ? os_self() : NULL;
+
+	if (self != NULL && fnmatch("*/eddy-build.*/eddy", self, 0) == 0)
+		c_object_remove(dirname(self));
+	free(self);
 	home_set_program(node_source_maker);
 }
 
@@ -83,7 +87,9 @@ open_program(struct build *b)
 
 	if (status == 0 && (b->program.uses_runtime || c_program_mentions(b->word, "const struct program ")))
 		status = check_home(b);
-	return status != 0 ? status : c_object_begin(&b->object, &b->program, b->quiet);
+	if (status == 0 && (status = c_object_begin(&b->object, &b->program, b->quiet)) == 0 && !b->is_for_user)
+		c_cache_begin(&b->program, b->object.folder);
+	return status;
 }
 
 static int
@@ -153,14 +159,16 @@ build_checked(struct build *b)
 
 /* ---- simulators ------------------------------------------------------------ */
 
-static const char *
-digest_of(struct build *b)
+/* It is a step of the build, since only a build that runs its tools has an object file. */
+static int
+find_digest(struct build *b, char **digest)
 {
-	uint64_t digest = path_digest(0, b->object.path);
+	const char *command = arena_printf(&b->arena, "cksum <%s && cksum <%s && cksum <%s",
+	    tool_quote(&b->arena, b->object.path), tool_quote(&b->arena, home_path(HOME_NODE_LIBRARY)),
+	    tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)));
 
-	digest = path_digest(digest, home_path(HOME_NODE_LIBRARY));
-	digest = path_digest(digest, home_path(HOME_HARNESS_LIBRARY));
-	return arena_printf(&b->arena, "%016" PRIx64, digest);
+	return c_cache_take(&b->program, &(struct tool){.source = b->word, .missing = "needs cksum"},
+	    (struct c_step){.command = command, .problem = "has no checksum", .answer = digest});
 }
 
 static const char *
@@ -182,17 +190,20 @@ link_simulator(struct build *b)
 	    .libraries = arena_printf(&b->arena, "%s %s", tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)),
 		c_linking_runtime(&b->arena)),
 	    .output = is_temporary ? arena_printf(&b->arena, "%s/eddy", b->object.folder) : b->output,
-	    .is_temporary = is_temporary};
+	    .is_temporary = is_temporary,
+	    .has_harness = true};
+	char *digest;
 	int status;
 
+	if ((status = find_digest(b, &digest)) != 0)
+		return status;
 	buffer_printf(&linking.glue,
 	    "extern const struct program %s;\nconst struct program *const node_source_program = &%s;\n",
 	    b->object.entry, b->object.entry);
 	c_linking_define(&linking, "version_of_eddy", version_of_eddy);
 	c_linking_define(&linking, "node_source_path", b->word);
-	c_linking_define(&linking, "node_source_folder", is_temporary ? b->object.folder : NULL);
 	c_linking_define(&linking, "node_source_maker", is_temporary ? path_of_self(b) : NULL);
-	c_linking_define(&linking, "node_source_digest", digest_of(b));
+	c_linking_define(&linking, "node_source_digest", digest);
 	if ((status = c_object_link(&b->object, &linking)) != 0 || !is_temporary)
 		return status;
 	execv(linking.output, os_arguments);
@@ -310,8 +321,8 @@ compile_perhaps_again(struct build *b)
 	return status;
 }
 
-int
-node_source_build(const char *word, enum node_product product, const char *output, bool quiet)
+static int
+build_product(struct build *b, enum node_product product)
 {
 	static step_fn *const steps[][5] = {
 	    [NODE_PROGRAM] = {compile_perhaps_again, hide_names, link_program, set_facts},
@@ -320,7 +331,19 @@ node_source_build(const char *word, enum node_product product, const char *outpu
 	    [NODE_SIMULATOR] = {compile, doubt_linking, hide_names, link_simulator},
 	};
 
-	return take_steps(&(struct build){.word = word, .output = output, .quiet = quiet}, steps[product]);
+	return take_steps(b, steps[product]);
+}
+
+int
+node_source_build(const char *word, enum node_product product, const char *output)
+{
+	return build_product(&(struct build){.word = word, .output = output, .is_for_user = true}, product);
+}
+
+int
+node_source_build_cached(const char *word, enum node_product product, const char *output, bool quiet)
+{
+	return build_product(&(struct build){.word = word, .output = output, .quiet = quiet}, product);
 }
 
 /*

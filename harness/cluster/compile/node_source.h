@@ -23,8 +23,10 @@ enum node_product {
 #define NODE_SOURCE_CHECKED_VARIABLE "EDDY_CHECKED"
 bool node_source_is_checked(void);
 
-/* Builds the file `output`. A plain build sets the program's facts. With `quiet` the compiler says nothing. */
-int node_source_build(const char *word, enum node_product, const char *output, bool quiet);
+/* Builds the file `output` for the user, without the cache. */
+int node_source_build(const char *word, enum node_product, const char *output);
+/* The same for eddy's own use. A plain build sets the program's facts. With `quiet` the compiler says nothing. */
+int node_source_build_cached(const char *word, enum node_product, const char *output, bool quiet);
 /* Sets the facts of a binary that leads back to its sources, and says so if they are stale. It ignores other files. */
 int node_source_examine(const char *binary);
 
@@ -40,7 +42,6 @@ void node_source_begin(void);
 /* What such a simulator was built with. All are NULL in any other eddy. */
 extern const char *const node_source_path;
 extern const struct program *const node_source_program;
-extern const char *const node_source_folder; /* the folder of a temporary one */
 extern const char *const node_source_maker;  /* the path of the eddy that has made a temporary one */
 extern const char *const node_source_digest; /* of the compiled node and of eddy's libraries */
 

@@ -3,6 +3,5 @@
 
 const char *const node_source_path = NULL;
 const struct program *const node_source_program = NULL;
-const char *const node_source_folder = NULL;
 const char *const node_source_digest = NULL;
 const char *const node_source_maker = NULL;

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -47,15 +48,57 @@ tool_quote(struct arena *arena, const char *path)
 }
 
 const char *
-tool_link_quickly(struct arena *arena, const char *command)
+tool_link_quickly(struct arena *arena, const char *command, bool is_large)
 {
-	return arena_printf(
-	    arena, "{ { command -v ld.gold && %s -fuse-ld=gold; } >/dev/null 2>&1 || %s; }", command, command);
+	const char *lld = arena_printf(arena, "{ command -v ld.lld && %s -fuse-ld=lld -Wl,--threads=1; } || ", command);
+
+	return arena_printf(arena, "{ { %s{ command -v ld.gold && %s -fuse-ld=gold; }; } >/dev/null 2>&1 || %s; }",
+	    is_large ? lld : "", command, command);
 }
 
-/* As system(3), with the descriptor `out` as stdout. */
+/* tmpfile(3) ignores TMPDIR, which may be the only folder that a confined build can write to. */
+static FILE *
+scratch_file(void)
+{
+	const char *folder = getenv("TMPDIR");
+	FILE *file = tmpfile();
+	char path[PATH_MAX];
+	int fd;
+
+	if (file != NULL)
+		return file;
+	snprintf(path, sizeof(path), "%s/eddy-answer.XXXXXX", folder != NULL ? folder : "/tmp");
+	if ((fd = mkstemp(path)) == -1 || unlink(path) == -1 || (file = fdopen(fd, "w+")) == NULL)
+		trouble_err("cannot make a temporary file");
+	return file;
+}
+
+/* Appends all of such a file, and closes it. It ignores NULL. */
+static void
+take_file(struct buffer *text, FILE *file)
+{
+	if (file == NULL)
+		return;
+	if (fseek(file, 0, SEEK_SET) == -1 || !file_read_stream(text, file, FILE_READ_ALL))
+		trouble_err("cannot read a temporary file");
+	fclose(file);
+}
+
+/* The stream stderr would escape the compiler's colours. */
+void
+tool_repeat(const struct tool *tool, const struct buffer *said)
+{
+	if (tool->quiet || said->length == 0)
+		return;
+	fflush(NULL);
+	status_erase();
+	for (ssize_t done = 0, length = 0; length >= 0 && (size_t)done < said->length; done += length)
+		length = write(STDERR_FILENO, said->bytes + done, said->length - (size_t)done);
+}
+
+/* As system(3). Without a file of its own, stdout goes to stderr. */
 static int
-shell(const char *command, int out, bool quiet)
+shell(const char *command, FILE *out, FILE *errors, bool quiet)
 {
 	struct sigaction before;
 	pid_t pid, ended;
@@ -66,9 +109,9 @@ shell(const char *command, int out, bool quiet)
 	sigaction(SIGINT, &(struct sigaction){.sa_handler = SIG_IGN}, &before);
 	if ((ended = pid = fork()) == 0) {
 		signal(SIGINT, SIG_DFL);
-		if (quiet)
-			dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
-		dup2(out, STDOUT_FILENO);
+		if (errors != NULL || quiet)
+			dup2(errors != NULL ? fileno(errors) : open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
+		dup2(out != NULL ? fileno(out) : STDERR_FILENO, STDOUT_FILENO);
 		execl("/bin/sh", "sh", "-c", command, (char *)NULL);
 		_exit(NOT_FOUND);
 	}
@@ -81,17 +124,23 @@ shell(const char *command, int out, bool quiet)
 }
 
 static int
-run(const struct tool *tool, const char *command, const char *problem, int out)
+run(const struct tool *tool, const char *command, const char *problem, struct buffer *answer)
 {
-	int status;
+	FILE *out = answer != NULL ? scratch_file() : NULL, *errors = tool->said != NULL ? scratch_file() : NULL;
+	int status, error;
 
 	status_set(STATUS_STEP, "building %s", tool->source);
-	status = shell(command, out, tool->quiet);
+	status = shell(command, out, errors, tool->quiet);
+	error = errno;
 	status_clear(STATUS_STEP);
+	take_file(answer, out);
+	take_file(tool->said, errors);
+	if (tool->said != NULL)
+		tool_repeat(tool, tool->said);
 	if (status == 0)
 		return 0;
 	if (status == -1)
-		return tool_fail(EXIT_CRASH, "cannot start the compiler: %s", strerror(errno));
+		return tool_fail(EXIT_CRASH, "cannot start the compiler: %s", strerror(error));
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGINT)
 		return 128 + SIGINT;
 	if (WIFEXITED(status) && WEXITSTATUS(status) == NOT_FOUND)
@@ -102,40 +151,16 @@ run(const struct tool *tool, const char *command, const char *problem, int out)
 int
 tool_run(const struct tool *tool, const char *command, const char *problem)
 {
-	return run(tool, command, problem, STDERR_FILENO);
-}
-
-/* tmpfile(3) ignores TMPDIR, which may be the only folder that a confined build can write to. */
-static FILE *
-scratch_file(struct arena *arena)
-{
-	const char *folder = getenv("TMPDIR");
-	FILE *file = tmpfile();
-	char *path;
-	int fd;
-
-	if (file != NULL || folder == NULL)
-		return file;
-	if ((fd = mkstemp(path = arena_printf(arena, "%s/eddy-answer.XXXXXX", folder))) == -1)
-		return NULL;
-	unlink(path);
-	return fdopen(fd, "w+");
+	return run(tool, command, problem, NULL);
 }
 
 int
 tool_ask(const struct tool *tool, const char *command, const char *problem, struct arena *arena, char **answer)
 {
 	struct buffer text = {0};
-	FILE *out = scratch_file(arena);
-	int status;
+	const int status = run(tool, command, problem, &text);
 
-	if (out == NULL)
-		trouble_err("cannot make a temporary file");
-	status = run(tool, command, problem, fileno(out));
-	if (fseek(out, 0, SEEK_SET) == -1 || !file_read_stream(&text, out, FILE_READ_ALL))
-		trouble_err("cannot read a temporary file");
 	*answer = arena_copy(arena, buffer_string(&text), text.length);
 	buffer_free(&text);
-	fclose(out);
 	return status;
 }

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "common/runtime/buffer.h"
 #include "harness/value/arena.h"
 
 /* For C. */
@@ -21,6 +22,7 @@ struct tool {
 	const char *source;  /* what it works on; all messages begin with this */
 	const char *missing; /* how a message goes on if the shell does not find the tool */
 	bool quiet;          /* a command that fails prints nothing */
+	struct buffer *said; /* gets what a command prints for the user, also if that is not shown; may be NULL */
 };
 
 /*
@@ -31,8 +33,14 @@ int tool_run(const struct tool *, const char *command, const char *problem);
 /* The same, but `answer` gets the command's stdout, in the arena. */
 int tool_ask(const struct tool *, const char *command, const char *problem, struct arena *, char **answer);
 
-/* Returns a command that first tries a command of the C compiler with gold, which links in half the time. */
-const char *tool_link_quickly(struct arena *, const char *command);
+/* Shows what a command has said, unless the tool is quiet. */
+void tool_repeat(const struct tool *, const struct buffer *said);
+
+/*
+ * Returns a command that first tries a command of the C compiler with gold, which links in half the time. lld halves
+ * that again for a large program, but is slow to start.
+ */
+const char *tool_link_quickly(struct arena *, const char *command, bool is_large);
 /* Quotes a path for the shell, and keeps a compiler from taking it for a flag or a file of flags. */
 const char *tool_quote(struct arena *, const char *path);
 /* Prints a message on stderr, and returns `status`. */

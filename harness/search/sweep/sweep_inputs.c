@@ -301,7 +301,7 @@ void
 inputs_watch(struct input_watch *watch, const struct options *o)
 {
 	const struct node_options *node = &o->test.cluster.node;
-	const char *source = node_source_folder != NULL ? node_source_path : o->bin_source;
+	const char *source = node_source_maker != NULL ? node_source_path : o->bin_source;
 	struct options trial = *o;
 	struct arena arena = {0};
 

@@ -47,7 +47,7 @@ same_path_again() { before=$(programs) && forget && ids "$@" && [ "$(programs)" 
 
 # builds_once STATUS ARGUMENT...: the plain build, the checked one, and at most one for Valgrind.
 builds_once() {
-	: >"$scratch/calls"
+	forget && : >"$scratch/calls"
 	ending=$1 && shift
 	expect "$ending" env CC="$scratch/tools/logging-cc" "$eddy" "$@" &&
 		[ "$(grep -v -e -fsanitize -e -gdwarf-4 "$scratch/calls" | grep -c -e ' -c ')" = 1 ] &&
