@@ -161,6 +161,20 @@ keep_text(struct trace *trace, const struct value *value, const char *otherwise)
 							    : otherwise;
 }
 
+/* Replies that grow with the run would otherwise take memory that grows with its square. */
+static const struct value *
+share_body(struct trace *trace, const struct value *body)
+{
+	struct value_pool *pool = &trace->pool;
+
+	pool->arena = &trace->arena;
+	if (body->type != VALUE_MAP)
+		return value_pool_copy(pool, body);
+	for (size_t i = 0; i < body->count; i++)
+		value_pool_push(pool, value_pool_share(pool, body->items[i]));
+	return value_pool_collect(pool, VALUE_MAP, 0);
+}
+
 static void
 keep_body(struct trace *trace, struct trace_message *message, const struct value *body, size_t bytes)
 {
@@ -170,8 +184,8 @@ keep_body(struct trace *trace, struct trace_message *message, const struct value
 		excerpt_json(&text, body, TRACE_EXCERPT_MAX);
 		message->excerpt = arena_copy(&trace->arena, text.bytes, text.length);
 	} else {
-		message->body = value_copy(&trace->arena, body);
-		message->content = hash_content(message);
+		message->content = hash_content(&(struct trace_message){.body = body});
+		message->body = share_body(trace, body);
 		if (bytes == 0)
 			json_write(&text, body);
 		message->bytes = (uint32_t)(bytes + text.length);
@@ -376,7 +390,7 @@ skim_sent(struct trace *trace, int64_t id, int64_t time, const char *at, const c
 	       trace->message_count + 1 < trace->limit && add_sent(trace, id, time, sending) == NULL;
 }
 
-/* A line that says that a message has arrived repeats the message, so its beginning is enough. */
+/* A line that says that a message has arrived may repeat the message, but its beginning is enough. */
 static bool
 skim_line(void *trace, const char *line, const char *end)
 {
@@ -418,6 +432,7 @@ trace_free(struct trace *trace)
 	free(trace->steps);
 	number_map_free(&trace->requests);
 	value_table_free(&trace->names);
+	value_pool_free(&trace->pool);
 	arena_free(&trace->arena);
 	arena_free(&trace->scratch);
 	*trace = (struct trace){0};

@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "harness/value/history.h"
+#include "harness/value/value_pool.h"
 #include "harness/value/value_table.h"
 
 #define TRACE_MESSAGES_MAX 1000000
@@ -31,7 +32,7 @@ struct trace_message {
 	int64_t id;
 	int src, dest;            /* indices of endpoints */
 	const char *type;         /* the body's; "" if it has none */
-	const struct value *body; /* NULL in a brief trace */
+	const struct value *body; /* NULL in a brief trace; take the items of its fields with value_at() */
 	uint64_t content;         /* see trace_content() */
 	const char *excerpt;      /* only there: the body as JSON, cut to about TRACE_EXCERPT_MAX bytes */
 	int64_t sent_ns, ended_ns;
@@ -71,6 +72,7 @@ struct trace {
 	bool has_queues; /* some message has `queued_ns`, so the log records that */
 	struct arena arena;
 	struct arena scratch;           /* for the line that is being read */
+	struct value_pool pool;         /* of the bodies */
 	struct trace_message *messages; /* in the order in which they were sent */
 	size_t message_count, message_capacity;
 	struct trace_event *events; /* an event's place is its index */

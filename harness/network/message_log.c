@@ -46,8 +46,10 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 		buffer_append_string(out, ",\"queued\":");
 		encode_integer(out, line->queued_ns);
 	}
-	buffer_append(out, ",\"message\":{", 12);
-	buffer_append(out, text, line->length);
+	if (log->bytes < MESSAGE_LOG_FULL_BYTES || memcmp(line->type, "recv", TYPE_LENGTH) != 0) {
+		buffer_append(out, ",\"message\":{", 12);
+		buffer_append(out, text, line->length);
+	}
 	if (line->trigger.kind == TRIGGER_TIMER) {
 		buffer_append_string(out, ",\"cause\":\"timer\"");
 	} else if (line->trigger.kind == TRIGGER_DELIVERY) {
@@ -58,6 +60,7 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 		buffer_printf(out, ",\"why\":\"%s\"}\n", line->why);
 	else
 		buffer_append(out, "}\n", 2);
+	log->bytes += out->length;
 	fwrite_unlocked(out->bytes, 1, out->length, log->file);
 }
 

@@ -6,6 +6,8 @@
  *	{"type":"recv", ...}                      its receiver has it; a second time if the network doubled it
  *	{"type":"drop", ..., "why":"partition"}   it is lost: "partition", "loss" and so on (docs/reference/history.md)
  *
+ * Once the file has MESSAGE_LOG_FULL_BYTES, a "recv" no longer repeats the "message" of its "send".
+ *
  * "why":"lie" marks the drop of a message that a liar has withheld or altered, and the sending and receiving of one
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.
  * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
@@ -32,6 +34,8 @@
 #include "common/runtime/buffer.h"
 #include "net.h"
 
+#define MESSAGE_LOG_FULL_BYTES ((size_t)16 << 20)
+
 /* Zero-initialise before use, then set what is wanted. */
 struct message_log {
 	FILE *file; /* borrowed; NULL: no file is written */
@@ -44,6 +48,7 @@ struct message_log {
 	int64_t queued_ns; /* of the next one */
 	struct buffer line;
 	size_t lines; /* in the file and in `early` */
+	size_t bytes; /* of those in the file */
 	size_t steps;
 
 	/* Until it is known when operations begin, lines wait in `early`. */

@@ -57,6 +57,8 @@ read_file(struct stored_run *run, const char *directory, const char *name,
 static bool
 read_history(struct stored_run *run, FILE *file, struct buffer *error)
 {
+	if (run->workload != NULL && run->workload->client.replies_grow)
+		return history_read_growing(&run->history, file, &run->trace.pool.pieces, error);
 	return history_read(&run->history, file, error);
 }
 
@@ -126,6 +128,7 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 {
 	if (maelstrom_run_is_in(directory))
 		return read_of_maelstrom(run, directory, workload, error);
+	run->workload = workload != NULL ? workload : store_workload_of(directory);
 	if (!read_file(run, directory, "history.edn", read_history, error))
 		return false;
 	if (!is_missing(run, directory, STORE_CRASH))
@@ -136,8 +139,6 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 	run->source = value_file_map(&run->history.arena, directory, SOURCE_FILE);
 	if (outside_has_judged(run->results))
 		run->workload = outside_stored();
-	else
-		run->workload = workload != NULL ? workload : store_workload_of(directory);
 	if (run->workload == NULL) {
 		buffer_printf(error, "%s: the folder above is not named after a workload: name it with -w", directory);
 		return false;

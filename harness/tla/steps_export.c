@@ -19,7 +19,7 @@ readable(struct arena *arena, const struct value *value)
 	if (value->type == VALUE_MAP || value->type == VALUE_VECTOR) {
 		copy = value_collection(arena, value->type);
 		for (size_t i = 0; i < value->count; i++)
-			value_push(arena, copy, readable(arena, value->items[i]));
+			value_push(arena, copy, readable(arena, value_at(value, i)));
 		return copy;
 	}
 	json_write(&json, value);

@@ -116,7 +116,12 @@ bool history_has_success(const struct history *, const char *f);
  */
 #define HISTORY_SIZE_MAX ((size_t)1 << 30) /* bytes */
 bool history_read(struct history *, FILE *, struct buffer *error);
-/* The same from text in memory, which is no longer needed afterwards. */
+/*
+ * The same for a workload whose replies grow with the run. What operations have read may come in pieces (value_at()).
+ * The map gets these, for another pool that is to share them.
+ */
+bool history_read_growing(struct history *, FILE *, struct number_map *pieces, struct buffer *error);
+/* The same as history_read() from text in memory, which is no longer needed afterwards. */
 bool history_parse(struct history *, const char *text, size_t length, struct buffer *error);
 
 /*

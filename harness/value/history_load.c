@@ -146,6 +146,26 @@ map(FILE *file, size_t length)
 	return NULL;
 }
 
+bool
+history_read_growing(struct history *history, FILE *file, struct number_map *pieces, struct buffer *error)
+{
+	const size_t length = size_of(file);
+	char *mapped = length <= HISTORY_SIZE_MAX ? map(file, length) : NULL;
+	struct history_reader reader;
+	bool good;
+
+	if (mapped == NULL)
+		return history_read(history, file, error);
+	history_reader_start(&reader, history, mapped, length, error);
+	reader.owned = reader.shares_reads = true;
+	good = history_read_edn(&reader);
+	*pieces = reader.pool.pieces;
+	reader.pool.pieces = (struct number_map){0};
+	good = history_reader_end(&reader, good);
+	munmap(mapped, length);
+	return good;
+}
+
 static bool
 load(struct history *history, FILE *file, struct buffer *error)
 {

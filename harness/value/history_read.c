@@ -74,8 +74,12 @@ read_usual_start(struct history_reader *reader, struct op *op)
 	    !has_text(&p, end, ", :f "))
 		return false;
 	f = edn_read_shared(&reader->pool, &p, end, &error);
-	if (f == NULL || f->type != VALUE_KEYWORD || strlen(f->text) != f->length || !has_text(&p, end, ", :value ") ||
-	    (op->value = edn_read_shared(&reader->pool, &p, end, &error)) == NULL)
+	if (f == NULL || f->type != VALUE_KEYWORD || strlen(f->text) != f->length || !has_text(&p, end, ", :value "))
+		return false;
+	reader->pool.makes_pieces = reader->shares_reads && op->type == OP_OK;
+	op->value = edn_read_shared(&reader->pool, &p, end, &error);
+	reader->pool.makes_pieces = false;
+	if (op->value == NULL)
 		return false;
 	op->f = f->text;
 	reader->cursor = p;

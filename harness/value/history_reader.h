@@ -18,6 +18,7 @@ struct history_reader {
 	struct value_pool pool;          /* for what the history keeps */
 	struct arena scratch;            /* for the operation that is being read */
 	struct value_pool fleeting;      /* the same, as a pool */
+	bool shares_reads;               /* the values of operations that succeeded may come in pieces */
 	bool loose;                      /* operations may lack :f and :process, as for Elle */
 	bool anonymous;                  /* they have no process */
 	int64_t time_unit;               /* once a :time had a fraction, all are multiplied by this; 0: none had */

@@ -15,6 +15,8 @@
 #define STACK_FIRST 256
 #define LONG_ITEMS  32 /* so many items make a collection long */
 
+static const struct value *share_vector(struct value_pool *, const struct value *const *items, size_t count);
+
 /* ---- caches ------------------------------------------------------------------------- */
 
 /* Where a value with this hash is, if it is there. */
@@ -179,6 +181,17 @@ has_items(const struct value *collection, const struct value *const *items, size
 	return i == count;
 }
 
+static bool
+fits_pieces(enum value_type type, const struct value *const *items, size_t count)
+{
+	if (type != VALUE_VECTOR || items == NULL || count <= VALUE_PIECE_ITEMS)
+		return false;
+	for (size_t i = 0; i < count; i++)
+		if (items[i]->type != VALUE_INT)
+			return false;
+	return true;
+}
+
 /* The items are mostly the same if they are equal, since they come from the pool, too. */
 const struct value *
 value_pool_collect(struct value_pool *pool, enum value_type type, size_t depth)
@@ -194,6 +207,8 @@ value_pool_collect(struct value_pool *pool, enum value_type type, size_t depth)
 	pool->depth = depth;
 	if (pool->forgets)
 		return collection_of(pool, type, copy_items(pool, items, count), count);
+	if (pool->makes_pieces && fits_pieces(type, items, count))
+		return share_vector(pool, items, count);
 	if (count >= LONG_ITEMS)
 		return collection_of(pool, type, share_items(pool, items, count), count);
 	for (size_t i = 0; i < count; i++)
@@ -298,12 +313,9 @@ share_vector(struct value_pool *pool, const struct value *const *items, size_t c
 const struct value *
 value_pool_share(struct value_pool *pool, const struct value *value)
 {
-	if (value->type != VALUE_VECTOR || value->items == NULL || value->count <= VALUE_PIECE_ITEMS)
-		return value_pool_copy(pool, value);
-	for (size_t i = 0; i < value->count; i++)
-		if (value->items[i]->type != VALUE_INT)
-			return value_pool_copy(pool, value);
-	return share_vector(pool, value->items, value->count);
+	if (value->type == VALUE_VECTOR && fits_pieces(value->type, value->items, value->count))
+		return share_vector(pool, value->items, value->count);
+	return value_pool_copy(pool, value);
 }
 
 void

@@ -23,7 +23,8 @@ struct value_cache {
 /* Zero-initialise, and set `arena`, before use. The arena must live as long as the values. */
 struct value_pool {
 	struct arena *arena;
-	bool forgets; /* shares nothing: for values that do not live long, and for those that will change */
+	bool forgets;      /* shares nothing: for values that do not live long, and for those that will change */
+	bool makes_pieces; /* value_pool_collect() treats a vector as value_pool_share() does */
 	struct value_cache numbers, texts;
 	struct value_pool_recent {
 		uint64_t hash;

@@ -16,6 +16,8 @@
 #define TICK_NS    (20 * MS_NS)       /* how soon the console shows an operation */
 #define STDERR_MAX ((size_t)64 << 20) /* bytes of all nodes' stderr that the file takes */
 #define LINE_HEAD  64                 /* about what stands before each of these lines */
+#define FULL_BYTES ((size_t)16 << 20) /* of operations. Behind them, only history.edn has the long values */
+#define LONG_ITEMS 100
 #define RUNNER     "jepsen test runner"
 
 struct jepsen_log {
@@ -27,7 +29,7 @@ struct jepsen_log {
 	uint64_t timer;
 
 	size_t written; /* operations */
-	size_t stderr_bytes;
+	size_t op_bytes, stderr_bytes;
 	bool recovery_is_written;
 	int64_t origin_ns; /* the wall clock at time 0 of the loop */
 	int64_t last_ns;   /* the loop's time of the last entry */
@@ -99,9 +101,22 @@ begin_entry(struct jepsen_log *log, const char *thread)
 
 /* ---- operations ---------------------------------------------------------------------- */
 
+/* What stands for a long value is no EDN, so that nothing takes the file for a whole history. */
 static void
-append_op(struct buffer *text, const struct op *op)
+append_value(struct jepsen_log *log, const struct value *value)
 {
+	if (log->op_bytes >= FULL_BYTES && !log->options->called_maelstrom && value_is_sequence(value) &&
+	    value->count > LONG_ITEMS)
+		buffer_printf(&log->text, "#<%zu items, only in history.edn>", value->count);
+	else
+		edn_write(&log->text, value);
+}
+
+static void
+append_op(struct jepsen_log *log, const struct op *op)
+{
+	struct buffer *text = &log->text;
+
 	if (op_is_client(op))
 		encode_integer(text, op->process);
 	else
@@ -111,7 +126,7 @@ append_op(struct buffer *text, const struct op *op)
 	buffer_append_string(text, "\t:");
 	buffer_append_string(text, op->f);
 	buffer_append_char(text, '\t');
-	edn_write(text, op->value);
+	append_value(log, op->value);
 	if (op->error != NULL) {
 		buffer_append_char(text, '\t');
 		edn_write(text, op->error);
@@ -140,7 +155,8 @@ write_op(struct jepsen_log *log, const struct op *op)
 		write_entry(log, time_ns, "WARN", "jepsen.generator.interpreter");
 	}
 	begin_entry_of_worker(log, op);
-	append_op(&log->text, op);
+	append_op(log, op);
+	log->op_bytes += log->text.length;
 	write_entry(log, time_ns, "INFO", "jepsen.util");
 	fwrite_unlocked(log->text.bytes, 1, log->text.length, log->history_txt);
 }
