@@ -81,7 +81,7 @@ machine_turn(struct machine *m, const struct buffer *message)
 	files_synced(m);
 	vclock_update(m);
 	if (message != NULL) {
-		races_message(m);
+		races_message(m, message);
 		buffer_append(&m->streams.input, message->bytes, message->length);
 		buffer_append_char(&m->streams.input, '\n');
 	}

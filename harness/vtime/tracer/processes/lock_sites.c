@@ -1,6 +1,8 @@
 /* Follows the calls and returns of a stretch, to know how deep it is. */
 #include "lock_sites.h"
 
+#include <sys/param.h>
+
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/machine.h"
 
@@ -12,19 +14,27 @@
  */
 #define FIRST_MESSAGE 20
 #define LAST_MESSAGE  1000
-#define STEPS_FIRST   25000
-#define STEPS_EACH    70
+#define STEPS_FIRST   6000
+#define STEPS_EACH    3
+#define STEPS_NEW     4    /* for 16 bytes of new code */
+#define STEPS_TYPE    1500 /* at least, for the first message of a type */
+#define OVERDRAFT     2000
 #define STRETCH_MAX   25000
 #define SKIP_STEPS    3 /* what running over a function costs */
 
-static const int depths[] = {0, 1, 1, 2, 2, 3};
+static const int depths[] = {0, 0, 0, 0, 0, 0, 0, 1, 1, 2, 2, 3};
 
 void
-lock_sites_grant(struct lock_sites *sites)
+lock_sites_grant(struct lock_sites *sites, uint64_t type)
 {
+	bool *is_followed = &sites->is_followed[type % MESSAGE_TYPES];
+
 	if (sites->messages == LAST_MESSAGE || ++sites->messages < FIRST_MESSAGE)
 		return;
 	sites->steps_left += sites->messages == FIRST_MESSAGE ? STEPS_FIRST : STEPS_EACH;
+	if (!*is_followed)
+		sites->steps_left = MAX(sites->steps_left, STEPS_TYPE);
+	*is_followed = true;
 }
 
 /* Functions begin at multiples of 16. */
@@ -60,7 +70,7 @@ lock_sites_end_stretch(struct lock_sites *sites, struct stretch *stretch)
 void
 lock_sites_draw_stretch(struct lock_sites *sites, struct stretch *stretch, struct random *random)
 {
-	if (sites->steps_left <= 0 || random_below(random, 2 + stretch->in_vain / 4) > 0)
+	if (sites->steps_left <= 0 || random_below(random, 1 + stretch->in_vain / 2) > 0)
 		return;
 	stretch->on = true;
 	stretch->deepest = depths[random_below(random, sizeof(depths) / sizeof(depths[0]))];
@@ -107,7 +117,10 @@ lock_sites_step(struct lock_sites *sites, struct stretch *stretch, const struct 
 	stretch->calling = false;
 	stretch->return_to = 0;
 	sites->steps_left--;
-	stretch->on = ++stretch->steps < STRETCH_MAX;
+	if (!has(&sites->stepped, next.address))
+		sites->steps_left += STEPS_NEW;
+	add(&sites->stepped, next.address);
+	stretch->on = ++stretch->steps < STRETCH_MAX && sites->steps_left > -OVERDRAFT;
 	if (!stretch->on || (called && !enter(sites, stretch, t, next.address)))
 		return;
 	if (next.kind == INSTRUCTION_ATOMIC)

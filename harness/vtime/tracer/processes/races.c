@@ -1,4 +1,5 @@
 /* Draws priorities, delays and stalls. The numbers were tuned on the programs in tests/programs/races/. */
+#include "harness/network/gist.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/machine.h"
 
@@ -74,7 +75,7 @@ choose_site(struct races *races)
  * company.
  */
 void
-races_message(struct machine *m)
+races_message(struct machine *m, const struct buffer *message)
 {
 	struct races *races = &m->races;
 
@@ -82,7 +83,7 @@ races_message(struct machine *m)
 	if (!are_on(m))
 		return;
 	if (races->points == RACES_LOCKS)
-		lock_sites_grant(&races->sites);
+		lock_sites_grant(&races->sites, gist_of((struct body_text){message->bytes, message->length}).type);
 	races->site = NULL;
 	if (m->streams.input.length > 0 &&
 	    races->input_due > m->now) { /* company has come, and a stall may follow at once */

@@ -45,7 +45,7 @@ struct races {
 /* Prepares the races of a new machine. */
 void races_begin(struct machine *);
 /* To be called before a message is added to the machine's input. May set `input_due`. */
-void races_message(struct machine *);
+void races_message(struct machine *, const struct buffer *message);
 /* To be called when the machine has been given input. */
 void races_fed(struct machine *);
 /* Returns whether of two threads that can run the first goes before the second, although it has waited less long. */
