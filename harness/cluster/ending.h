@@ -10,7 +10,7 @@ enum ending_kind {
 	ENDING_EXITED,       /* by itself, with the status `number` */
 	ENDING_SIGNALLED,    /* by the signal `number` */
 	ENDING_RACE,         /* its race detector has reported a data race */
-	ENDING_HUNG,         /* a turn of a simulated process did not end */
+	ENDING_HUNG,         /* a turn of a simulated process did not end; `number`: see below */
 	ENDING_SPINS,        /* the same, but it has threads: in real time another one might have ended the loop */
 	ENDING_STOPPED,      /* eddy has stopped it, since it exceeded a limit or broke a rule of its turns */
 	ENDING_UNSUPPORTED,  /* it did something that cannot be simulated */
@@ -40,6 +40,13 @@ struct ending {
 	 */
 	const char *signature;
 };
+
+/* Returns whether that turn has sent the same messages again and again, `number` in all. No clock has ended it. */
+static inline bool
+ending_is_flood(const struct ending *ending)
+{
+	return ending->kind == ENDING_HUNG && ending->number > 0;
+}
 
 /* What a node has left that may explain its end. No string is NULL. */
 struct remains {

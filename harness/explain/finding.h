@@ -74,7 +74,8 @@ struct finding {
 		const char *detail;      /* a picture adds it, since it lacks the title; NULL: none */
 	} moments[FINDING_MOMENTS];      /* in the order of time */
 	size_t moment_count;
-	const char *printed;  /* lines that a node wrote, such as a traceback */
+	const char *stray, *stray_node; /* a line on stdout that `seen` quotes, and who wrote it; NULL: none */
+	const char *printed;            /* lines that a node wrote, such as a traceback */
 	const char *survived; /* a clause that quotes the error or warning in them, if the node ran on; or NULL */
 	const char *fact;     /* its key in the table of advice.c */
 };

@@ -153,6 +153,10 @@ tell_silence(struct finding *finding, const struct run *run)
 		finding_printf(
 		    finding, title, "%s answered none of its %d requests", mishap->node, mishap->ending.number);
 	}
+	if (violation != NULL && violation->cuts_off && mishap->ending.kind == ENDING_NO_ANSWER) {
+		finding->stray = violation->line->text;
+		finding->stray_node = violation->node;
+	}
 	if (violation != NULL)
 		finding_printf(finding, seen, "It %s.%s%s", violation->cause,
 		    violation->line->length > 0 ? "\nThe line was " : "", violation->line->text);

@@ -59,14 +59,15 @@ gets_messages(const struct run *run, const struct test_options *options)
 {
 	const enum ending_kind ending = run->mishap.ending.kind;
 
-	if (run->cut == CUT_MESSAGES || report_explains_interrupt(run, options))
+	if (run->cut == CUT_MESSAGES || report_explains_interrupt(run, options) || ending_is_flood(&run->mishap.ending))
 		return true;
 	if (!server_is_simulated(&options->cluster.node) || run->cut != CUT_NONE)
 		return false;
 	/* A flood, or a node that hung or was stopped, would take as long again. checked_run.c has cut that time. */
 	return options->transcript || (options->cluster.node.as_linked && ending == ENDING_HUNG) ||
 	       (run->net.all.sent <= TRACE_MESSAGES_MAX &&
-		   (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED || ending == ENDING_SPINS));
+		   (!run->crashed || ending == ENDING_EXITED || ending == ENDING_SIGNALLED || ending == ENDING_SPINS ||
+		       (ending == ENDING_NO_ANSWER && run->protocol.entry_count > 0)));
 }
 
 /*

@@ -137,6 +137,12 @@ budget_message_limit(const struct test_options *test, uint64_t operations, int64
 	return MIN(limit, MAX(of_budget, BUDGET_MESSAGES_MIN));
 }
 
+uint64_t
+budget_turn_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
+{
+	return MAX(default_limit(test, operations, time_ns), test->schedule.message_limit);
+}
+
 double
 budget_work(const struct test_options *test, uint64_t events, size_t starts)
 {

@@ -41,6 +41,9 @@ void budget_guard_end(void);
  */
 uint64_t budget_message_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
 
+/* The same for a single turn. A replay with a limit of its own, or of a scenario, gets the same number as its run. */
+uint64_t budget_turn_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
+
 /*
  * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
  * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.

@@ -47,6 +47,8 @@
 
 /* How many violations of the protocol are announced at once. */
 #define ANNOUNCED_MAX 3
+/* After an early violation for which Maelstrom cuts a node off, it has so long to answer after all, or to exit. */
+#define LAST_CHANCE_NS S_NS
 
 struct test {
 	struct run *run;
@@ -71,6 +73,7 @@ struct test {
 	const char *warning;   /* of a storm in real time, or a crash off the record; NULL: there is none */
 	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
 	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
+	bool is_refuted;       /* give_up_on_operations() has ended the run */
 	bool probing;          /* the history is complete, and storm_probe() is at work */
 	bool abandoned;        /* by the scheduler or the spectator: there is no verdict */
 };
@@ -254,6 +257,44 @@ note_stalls(struct run *run, const struct test_options *options)
 		buffer_printf(&run->report, "%s\n", machine_stalls_words(&run->history.arena, run->stalls));
 }
 
+static void
+give_up_on_set_up(void *arg)
+{
+	struct test *test = arg;
+	const struct protocol *protocol = &test->run->protocol;
+
+	for (size_t i = 0; i < protocol->entry_count && test->generator == NULL; i++)
+		if (protocol->entries[i].cuts_off)
+			cluster_give_up_on(test->cluster, protocol->entries[i].node);
+}
+
+/* The verdict is known, no finding can be more severe, and nothing works that the rest of the run could test. */
+static void
+give_up_on_operations(void *arg)
+{
+	struct test *test = arg;
+
+	if (test->ended || generator_progress(test->generator)->ok > 0 ||
+	    generator_progress(test->generator)->phase == PHASE_DONE)
+		return;
+	test->is_refuted = true;
+	end_early(test);
+}
+
+/* Other text on stdout may be the greeting of a program that starts slowly. */
+static void
+consider_giving_up(struct test *test, const struct protocol_entry *entry)
+{
+	const struct test_options *o = test->options;
+
+	if (!entry->cuts_off || strcmp(entry->rule, "late-reply") == 0 || o->spectator != NULL)
+		return;
+	if (test->generator == NULL && (o->as_maelstrom || strcmp(entry->rule, "stdout") != 0))
+		loop_after(test->loop, LAST_CHANCE_NS, give_up_on_set_up, test);
+	else if (test->generator != NULL && !entry->warning && generator_progress(test->generator)->ok == 0)
+		loop_after(test->loop, LAST_CHANCE_NS, give_up_on_operations, test);
+}
+
 /* Announces a violation at once, since the run may take long. The report has all of them. */
 static void
 on_notice(void *arg, struct protocol_entry *entry)
@@ -265,6 +306,7 @@ on_notice(void *arg, struct protocol_entry *entry)
 	if (test->run->protocol.entry_count <= ANNOUNCED_MAX)
 		progress_say(test->progress, "%s: %s %s", entry->warning ? "warning" : "protocol error", entry->node,
 		    entry->cause);
+	consider_giving_up(test, entry);
 }
 
 static void
@@ -517,11 +559,23 @@ work_so_far(struct test *test)
 }
 
 static uint64_t
+operations_so_far(const struct test *test)
+{
+	return test->generator != NULL ? generator_progress(test->generator)->invoked : 0;
+}
+
+static uint64_t
 message_limit(const struct test *test)
 {
-	const uint64_t operations = test->generator != NULL ? generator_progress(test->generator)->invoked : 0;
+	return budget_message_limit(test->options, operations_so_far(test), loop_now(test->loop));
+}
 
-	return budget_message_limit(test->options, operations, loop_now(test->loop));
+static uint64_t
+turn_limit(void *arg)
+{
+	const struct test *test = arg;
+
+	return budget_turn_limit(test->options, operations_so_far(test), loop_now(test->loop));
 }
 
 static void
@@ -875,6 +929,7 @@ run_phases(struct test *test)
 		.died = on_died,
 		.arg = test,
 		.late = o->as_maelstrom ? NULL : on_late,
+		.message_limit = turn_limit,
 		.reply = on_reply,
 		.state = takes_remarks(test) ? on_state : NULL,
 		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
@@ -950,7 +1005,7 @@ result_of_cut(const struct test *test)
 	const bool too_many = test->run->cut == CUT_MESSAGES;
 	const struct value *result =
 	    check_with(arena, check_failed(arena, "%s", test->why_cut), "too-many-messages?", value_bool(too_many));
-	const uint64_t operations = test->generator != NULL ? generator_progress(test->generator)->invoked : 0;
+	const uint64_t operations = operations_so_far(test);
 
 	if (too_many && operations > 0)
 		result = check_with(arena, result, "msgs-per-op",
@@ -974,6 +1029,8 @@ judge(struct test *test)
 		judge_claims(run);
 	} else if (run->storm != NULL) {
 		judge_ended(run, "storm", run->storm);
+	} else if (test->is_refuted) {
+		judge_ended(run, NULL, NULL);
 	} else if (run->cut != CUT_NONE) {
 		judge_ended(run, "budget", result_of_cut(test));
 	} else if (!test->abandoned) {

@@ -178,6 +178,21 @@ add_open_request(struct choosing *c, const struct finding_unanswered *u)
 	}
 }
 
+/* Such a line is written in the set-up, so its step is the node's last one at the latest. */
+static void
+add_stray(struct choosing *c, const struct finding *finding)
+{
+	const struct trace *trace = c->t->trace;
+	const int node = trace_endpoint(trace, finding->stray_node);
+
+	if (node >= 0)
+		insert(c, (struct deciding_point){.kind = POINT_MOMENT,
+			      .node = node,
+			      .time_ns = trace->events[trace->event_count - 1].time_ns,
+			      .printed = finding->stray,
+			      .weight = WEIGHT_EXACT});
+}
+
 static void
 add_exact(struct choosing *c)
 {
@@ -186,6 +201,10 @@ add_exact(struct choosing *c)
 	const struct trace_message *repeated = most_repeated(c->e);
 	const bool is_race = finding->printed != NULL && finding->fact != NULL && strcmp(finding->fact, "race") == 0;
 
+	if (finding->stray != NULL) {
+		add_stray(c, finding);
+		return;
+	}
 	for (size_t i = 0; i < finding->message_count && finding->moment_count == 0; i++)
 		add(c, POINT_SENDING, finding->messages[i], WEIGHT_EXACT);
 	if (finding->unanswered.request != NULL) {

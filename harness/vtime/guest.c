@@ -2,7 +2,9 @@
 #include "guest.h"
 
 #include <assert.h>
+#include <limits.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 
 #include "harness/cluster/watchdog.h"
@@ -117,6 +119,7 @@ turn(struct guest *guest, const struct buffer *message)
 	net_mark_trigger(guest->node.net, trigger_of(guest, message));
 	guest->unfinished = guest->has_sent = guest->stirred = false;
 	guest->in_turn = true;
+	guest->flood.sent = 0;
 	guest->server.handling = message;
 	guest->driver->turn(guest, message);
 	net_mark_trigger(guest->node.net, (struct net_trigger){0});
@@ -376,6 +379,22 @@ guest_fail(struct guest *guest, enum ending_kind kind, const char *signature, co
 }
 
 void
+guest_floods(struct guest *guest)
+{
+	const struct ending ending = {
+	    .kind = ENDING_HUNG, .number = (int)MIN(guest->flood.sent, INT_MAX), .signature = GUEST_ENDLESS_CALLS};
+	struct buffer how = {0};
+
+	buffer_printf(&how,
+	    "it sent %d messages without waiting, and kept repeating itself (--message-limit)\n"
+	    "is it in an endless loop? Time passes only while all threads wait; `eddy test` has no such rule",
+	    ending.number);
+	if (begin_dying(guest))
+		server_died(&guest->server, ending, buffer_string(&how));
+	buffer_free(&how);
+}
+
+void
 guest_exited(struct guest *guest, int status)
 {
 	guest->status = status;
@@ -415,6 +434,7 @@ guest_free(struct server *server)
 	framing_free(&guest->out);
 	framing_free(&guest->err);
 	buffer_free(&guest->line);
+	number_map_free(&guest->flood.gists);
 	buffer_free(&guest->storing.bytes);
 	free(guest);
 }

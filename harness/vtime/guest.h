@@ -10,7 +10,10 @@
 #include "common/runtime/storing.h"
 #include "harness/cluster/node_clocks.h"
 #include "harness/cluster/server_shared.h"
+#include "harness/value/number_map.h"
 #include "harness/value/random.h"
+
+#define GUEST_ENDLESS_CALLS "it-made-system-calls-for-seconds-without-waiting" /* a signature */
 
 #define GUEST_NEVER INT64_MAX
 #define GUEST_CHUNK ((size_t)64 << 10) /* bytes of one read from a pipe */
@@ -59,6 +62,10 @@ struct guest {
 	int status;             /* as of waitpid(2), if it has ended by itself */
 	size_t logged;          /* bytes in its log */
 	struct buffer line;     /* the message of this turn */
+	struct guest_flood {
+		uint64_t sent, repeats;  /* in this turn. Repeats only count beyond the limit on messages */
+		struct number_map gists; /* of the messages beyond that limit */
+	} flood;
 };
 
 /* ---- guest.c --------------------------------------------------------------------- */
@@ -82,6 +89,8 @@ bool guest_may_change(struct guest *);
  */
 void guest_fail(struct guest *, enum ending_kind, const char *signature, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* The same for one that sends without end. */
+void guest_floods(struct guest *);
 /* The same for a process that has ended by itself, with this status of waitpid(2). */
 void guest_exited(struct guest *, int status);
 

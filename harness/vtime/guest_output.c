@@ -8,6 +8,11 @@
 #include "harness/cluster/checked_node.h"
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/network/gist.h"
+#include "harness/value/digest.h"
+
+#define FLOOD_LEAST   1000 /* messages in one turn, below which eddy does not even ask for the limit */
+#define FLOOD_REPEATS 1000
 
 ssize_t
 guest_read(struct framing *framing, int fd)
@@ -51,6 +56,42 @@ guest_warn(struct guest *guest, const char *rule, const char *fmt, ...)
 	buffer_free(&cause);
 }
 
+/*
+ * Counts the message that the guest has just sent. A turn with more messages than the whole run may have leaves it
+ * without a verdict in any case. If the turn also repeats itself, eddy need not wait until its time is up.
+ */
+static void
+watch_for_flood(struct guest *guest)
+{
+	const struct server *server = &guest->server;
+	const struct parsed_envelope *m = &server->parsed;
+	struct guest_flood *flood = &guest->flood;
+	uint64_t gist;
+
+	if (++flood->sent == FLOOD_LEAST) {
+		flood->repeats = 0;
+		number_map_free(&flood->gists);
+	}
+	if (flood->sent < FLOOD_LEAST || server->events.message_limit == NULL ||
+	    flood->sent <= server->events.message_limit(server->events.arg))
+		return;
+	gist = digest_bytes(gist_of((struct body_text){m->body, m->length}).hash, m->dest.bytes, m->dest.length);
+	if ((*number_map_add(&flood->gists, gist, 0))++ > 0 && ++flood->repeats == FLOOD_REPEATS)
+		guest_floods(guest);
+}
+
+static void
+send_line(struct guest *guest, const char *line, size_t length)
+{
+	const struct net_stats *stats = net_stats(guest->node.net);
+	const uint64_t before = stats->all.sent;
+
+	guest->has_sent = true;
+	server_output(&guest->server, line, length);
+	if (stats->all.sent > before)
+		watch_for_flood(guest);
+}
+
 void
 guest_take_lines(struct guest *guest)
 {
@@ -66,12 +107,10 @@ guest_take_lines(struct guest *guest)
 			guest_log(guest, line, length);
 	}
 	while (guest_runs(guest) && (frame = framing_next(&guest->out, &line, &length)) != FRAME_NONE) {
-		if (frame == FRAME_OVERSIZED) {
+		if (frame == FRAME_OVERSIZED)
 			server_output_oversized(&guest->server, length);
-		} else if (guest->driver->intercept == NULL || !guest->driver->intercept(guest, line, length)) {
-			guest->has_sent = true;
-			server_output(&guest->server, line, length);
-		}
+		else if (guest->driver->intercept == NULL || !guest->driver->intercept(guest, line, length))
+			send_line(guest, line, length);
 	}
 }
 

@@ -327,6 +327,7 @@ why_not_simulated(const struct submission *s, const struct glomers_run *run)
 /*
  * A program that ends by itself while clients are at work has crashed. One that ends earlier may just miss something,
  * such as a variable of the environment. The words for a process in real time may go on behind the simulated ones.
+ * A single thread that sends without end, and never looks for input or at the clock, does the same in real time.
  */
 struct glomers_run
 glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
@@ -336,7 +337,7 @@ glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 	const char *how = evidence_text(crash, "how");
 	struct glomers_run real;
 
-	if (simulated->record.results != NULL ||
+	if (simulated->record.results != NULL || record_crash_is(&simulated->record, "floods") ||
 	    (record_crash_is(&simulated->record, "by-itself") && evidence_number(crash, "operations") > 0))
 		return *simulated;
 	real = glomers_run_once(e, simulated->test, NULL, arena_printf(s->arena, "%s-real", simulated->folder),

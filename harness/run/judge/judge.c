@@ -160,7 +160,8 @@ judge_ended(struct run *run, const char *key, const struct value *part)
 	struct value *all = value_collection(arena, VALUE_MAP);
 
 	run->verdict = run->protocol.errors > 0 ? VERDICT_INVALID : verdict_of(part);
-	value_put_keyword(arena, all, key, part);
+	if (key != NULL)
+		value_put_keyword(arena, all, key, part);
 	value_put_keyword(arena, all, "protocol", protocol_result(&run->protocol));
 	value_put_keyword(arena, all, "valid?", verdict_value(run->verdict));
 	run->results = all;

@@ -25,7 +25,10 @@ bool judge_ignores_a_node(const struct run *);
  * that the workload's rules find (rules.h), missing final reads, and requests without a reply.
  */
 void judge_further(struct run *, const struct test_options *, struct inspection *, const struct reminders *);
-/* The same for a run that was ended for another reason: `part` has it, with the verdict, and is put under the key. */
+/*
+ * The same for a run that was ended for another reason: `part` has it, with the verdict, and is put under the key. Both
+ * are NULL if the reason is an error of the protocol.
+ */
 void judge_ended(struct run *, const char *key, const struct value *part);
 /* Adds a warning to the results, where results_warning() finds it. */
 void judge_warn(struct run *, const char *warning);

@@ -8,7 +8,8 @@
  *
  * A run that crashed has STORE_CRASH in place of results: {"node": its name or null, "how": one line for people,
  * "by-itself": whether the node exited or died of a signal, "hung": whether a simulated turn did not end,
- * "operations": how many lines the history has}. It also has "not-started" if the system could not start the node.
+ * "operations": how many lines the history has}. It also has "not-started" if the system could not start the node,
+ * and "floods" if the node has only one thread, which sent messages without end.
  */
 #ifndef STORE_H
 #define STORE_H

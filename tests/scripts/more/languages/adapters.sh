@@ -168,7 +168,7 @@ fi
 about='flushing: '
 asks() { says 255 'did not answer init' eddy "$1" echo ./adapter --node-count 1 --init-timeout "$2" -- "$3" && "${@:4}"; }
 for mode in nameless trace; do
-	check "no question of a node that is $mode" asks sim 5 $mode lacks flush
+	check "no question of a node that is $mode" asks sim 5 $mode lacks 'flush([^=]|$)' # its source has flush=True
 done
 check 'but of a silent one' asks sim 5 mute has_line flush
 printf '#!/bin/sh\necho %s\nexec cat >/dev/null\n' "'{\"src\":0,\"dest\":0,\"body\":{}}'" >numeric && chmod +x numeric
