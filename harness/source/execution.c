@@ -397,8 +397,9 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 		line->function->requests |= line->requests;
 		x->requests |= line->requests;
 	}
-	note_routine(turn, line);
-	if (++turn->visits == EXECUTION_TURN_VISITS) {
+	if (turn->is_watched)
+		note_routine(turn, line);
+	if (++turn->visits == EXECUTION_TURN_VISITS && (x->detail != WATCH_SENDS || turn->has_lines)) {
 		step->turn.is_watched = turn->is_watched = false;
 		x->nodes[strand->node].gaps++;
 	}

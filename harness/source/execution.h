@@ -74,6 +74,7 @@ struct code_turn {
 	const struct trace_message *after; /* the message that has just arrived; NULL: none has */
 	bool is_arrival;                   /* that message has begun this very turn */
 	bool is_watched, is_start;         /* `is_start`: the node has not answered init before */
+	bool has_lines;                    /* all of them are noted in spite of WATCH_SENDS */
 	size_t number, visits;
 	size_t gaps; /* how many earlier turns of its node were not watched to their end */
 };
@@ -117,6 +118,13 @@ struct code_node {
 	} crash;
 };
 
+/* How closely a replay watches. */
+enum watch_detail {
+	WATCH_ALL,
+	WATCH_LINES, /* but no variables */
+	WATCH_SENDS, /* their stacks. Each line is only noted when it first runs, in whatever turn */
+};
+
 struct execution {
 	struct arena arena;
 	const struct trace *trace;
@@ -127,7 +135,8 @@ struct execution {
 	size_t step_count, step_capacity, visit_count, visit_capacity;
 	struct code_file *files; /* the newest first, like the strands */
 	struct strand *strands;
-	const char *strand_word;             /* "thread" */
+	const char *strand_word; /* "thread" */
+	enum watch_detail detail;
 	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
 	bool is_stand_in;                    /* the program is the checked build of the one that has run */

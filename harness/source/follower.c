@@ -22,8 +22,19 @@ follower_watch(struct follower *f, int endpoint, int64_t from_ns, int64_t to_ns)
 	if (f->trace->endpoints[endpoint].kind != ENDPOINT_NODE)
 		return;
 	ARRAY_GROW(f->windows, f->window_count, f->window_capacity);
-	f->windows[f->window_count++] = (struct follower_window){endpoint, from_ns - f->slack_ns, to_ns + f->slack_ns};
+	f->windows[f->window_count++] =
+	    (struct follower_window){.node = endpoint, .from_ns = from_ns - f->slack_ns, .to_ns = to_ns + f->slack_ns};
 	f->end_ns = MAX(f->end_ns, to_ns + f->slack_ns);
+}
+
+void
+follower_watch_lines(struct follower *f, const struct trace_message *m)
+{
+	const size_t count = f->window_count;
+
+	follower_watch(f, m->src, m->sent_ns, m->sent_ns);
+	if (f->window_count > count)
+		f->windows[count] = (struct follower_window){m->src, m->sent_ns, m->sent_ns, .has_lines = true};
 }
 
 void
@@ -150,9 +161,11 @@ see_turn(struct follower *f, int node, int64_t time_ns, bool has_message)
 	if (has_message || (f->reacts_late && time_ns - n->arrived_ns < f->slack_ns))
 		turn.after = n->arrived;
 	turn.is_watched = f->watches_all || turn.is_start;
-	for (size_t i = 0; i < f->window_count && !turn.is_watched; i++)
-		turn.is_watched =
-		    f->windows[i].node == node && f->windows[i].from_ns <= time_ns && time_ns <= f->windows[i].to_ns;
+	for (const struct follower_window *w = f->windows;
+	     !turn.is_watched && w != NULL && w < f->windows + f->window_count; w++) {
+		turn.is_watched = w->node == node && w->from_ns <= time_ns && time_ns <= w->to_ns;
+		turn.has_lines = turn.is_watched && w->has_lines;
+	}
 	f->tell(&(struct news){.kind = time_ns > f->end_ns ? NEWS_END : NEWS_TURN, .node = node, .turn = turn});
 }
 

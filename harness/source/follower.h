@@ -27,6 +27,7 @@ struct news {
 struct follower_window {
 	int node;
 	int64_t from_ns, to_ns;
+	bool has_lines; /* as in a turn */
 };
 
 /* Zero-initialise it, and set the first group. */
@@ -51,6 +52,8 @@ struct follower {
 
 /* Watches a node around these times, and moves `end_ns` behind them. It ignores clients and services. */
 void follower_watch(struct follower *, int endpoint, int64_t from_ns, int64_t to_ns);
+/* The same for the turn in which a message is sent, with `has_lines`. Of two windows, the earlier one decides that. */
+void follower_watch_lines(struct follower *, const struct trace_message *);
 /* The same for the sending and the arrival of a message, which may be NULL. */
 void follower_watch_message(struct follower *, const struct trace_message *);
 /* To be given to the run, with the follower as its argument. */

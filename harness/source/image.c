@@ -220,7 +220,7 @@ load(struct image *image, pid_t pid)
 	if (image->count == 0)
 		return;
 	if ((image->hook = add_hook(image, "send_observed")) != 0) {
-		add_hook(image, "send_line"); /* a stop between two of the hook */
+		image->send_hook = add_hook(image, "send_line");
 		image->queue_hook = add_hook(image, "startup_queue_take");
 		image->defer_hook = add_hook(image, "node_defer");
 		image->turn_hook = add_hook(image, "node_turn");

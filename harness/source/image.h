@@ -33,6 +33,7 @@ struct image {
 	const char *newer;   /* a source that has changed since it was built; NULL: none has */
 	uint64_t *code;      /* native.c: what stands at each address */
 	uint64_t hook;       /* the address of send_observed() in eddy's runtime; 0: it has none */
+	uint64_t send_hook;  /* that of send_line(), which is a stop between two of the hook */
 	uint64_t queue_hook; /* that of startup_queue_take() */
 	uint64_t defer_hook; /* that of node_defer() */
 	uint64_t turn_hook, receive_hook, free_hook; /* those of node_turn(), node_receive() and node_free() */

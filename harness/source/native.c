@@ -21,6 +21,7 @@ struct native {
 	size_t epoch, turn;
 	bool is_checking; /* a stand-in is calling describe() or stop(), which the run itself did not */
 	size_t *out, out_count, out_capacity; /* until the next epoch that is watched */
+	size_t *met, met_count, met_capacity; /* those that are needed once, until the next turn with `has_lines` */
 };
 
 /* A forked process has the breakpoints of its parent. */
@@ -138,6 +139,8 @@ native_prepare(struct execution *x, const struct thread *t, int node)
 		leave_last(n, t, false);
 	while (n->out_count > 0)
 		put_back(n, t, n->out[--n->out_count]);
+	while (turn->has_lines && n->met_count > 0)
+		put_back(n, t, n->met[--n->met_count]);
 	number_map_free(&n->hits);
 	n->epoch = x->epoch;
 	n->turn = turn->number;
@@ -197,14 +200,27 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		image->execution->nodes[node].is_dispatching = address == image->receive_hook;
 		image->uses_runtime = true;
 		n->is_checking = false;
-		c_watch_runtime(image, t, node, address == image->receive_hook);
+		if (image->execution->detail == WATCH_ALL)
+			c_watch_runtime(image, t, node, address == image->receive_hook);
 	} else if (address == image->free_hook || address == image->describe_hook) {
 		c_watch_end(image->execution, node);
 		n->is_checking = image->execution->is_stand_in;
 	} else if (!n->is_checking && (line = image_line(image, address)) != NULL) {
-		c_watch_line(image, t, node, line, n->out_count == 0);
+		if (image->execution->detail == WATCH_ALL)
+			c_watch_line(image, t, node, line, n->out_count == 0);
 		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
 	}
+}
+
+/* Returns whether a breakpoint stays out once it has been met. Linked nodes share theirs, and each has its start. */
+static bool
+is_needed_once(struct image *image, const struct code_turn *turn, uint64_t address)
+{
+	if (image->execution->detail != WATCH_SENDS || address == image->hook || address == image->send_hook)
+		return false;
+	if (turn->has_lines && turn->is_watched)
+		return false;
+	return turn->time_ns > 0 || (turn->is_start && turn->is_watched);
 }
 
 bool
@@ -227,8 +243,13 @@ native_trapped(struct execution *x, const struct thread *stopped, int node)
 	cpu_store(t.tid, &t.regs, -1);
 	leave_last(n, &t, is_watched);
 	thread_patch(&t, address, &image->code[i], cpu.trap.length);
-	n->last = i;
-	if (is_watched)
+	if (is_needed_once(image, &x->nodes[node].turn, address)) {
+		ARRAY_GROW(n->met, n->met_count, n->met_capacity);
+		n->met[n->met_count++] = i;
+	} else {
+		n->last = i;
+	}
+	if (is_watched || n->last == NONE)
 		note_address(n, &t, node, address);
 	return true;
 }

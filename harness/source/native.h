@@ -1,6 +1,7 @@
 /*
  * Watches a compiled program, with a breakpoint on each line of the user's code. A breakpoint is taken out when a
  * thread meets it, and put back at the next one. So no instruction is ever stepped, and a hot loop can be left alone.
+ * With WATCH_SENDS only those in eddy's runtime are put back.
  */
 #ifndef NATIVE_H
 #define NATIVE_H

@@ -43,6 +43,8 @@ probe_prepare(struct execution *x, struct thread *t, int node)
 	struct probe *probe = probe_of(x, t->tracee->id);
 	const uint64_t epoch = x->nodes[node].turn.is_watched ? x->epoch : 0;
 
+	if (probe->epoch_address != 0) /* a probe keeps to one detail */
+		x->nodes[node].turn.has_lines = false;
 	if (probe->epoch_address != 0 && probe->epoch != epoch &&
 	    thread_write(t, probe->epoch_address, &epoch, sizeof(epoch)))
 		probe->epoch = epoch;
@@ -122,7 +124,7 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 	probe_of(x, t->id)->jobs += task == 0 && strcmp(kind, "end") == 0;
 	if (strcmp(kind, "set") != 0 && strcmp(kind, "print") != 0 && strcmp(kind, "ran") != 0)
 		strand->stack = stack;
-	if (!x->nodes[node].turn.is_watched)
+	if (!x->nodes[node].turn.is_watched && (x->detail != WATCH_SENDS || strcmp(kind, "ran") != 0))
 		return;
 	if (strcmp(kind, "print") == 0) {
 		probe_of(x, t->tracee->id)->tells_output = true;
@@ -185,9 +187,9 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 		vclock_set_readings(t, probe_of(x, t->tracee->id)->readings);
 	else if (strcmp(kind, "ask") == 0)
 		x->lacks_debugger = true;
-	else
+	else if (strcmp(kind, "detail") != 0)
 		note_event(x, t, node, event);
-	thread_answer(t, strcmp(kind, "ask") == 0 && x->needs_lines);
+	thread_answer(t, strcmp(kind, "detail") == 0 ? x->detail : strcmp(kind, "ask") == 0 && x->needs_lines);
 	arena_free(&arena);
 }
 

@@ -5,6 +5,7 @@
  *	["line", TASK, STACK]        the first frame begins a line. The result 1 says to open the debugger there
  *	["ran", TASK, STACK]         the same where no strand ever waits at a line, and there is no debugger
  *	["ask"]                      the result 1 says that eddy needs "ran", however slow that is
+ *	["detail"]                   the result is the execution's enum watch_detail
  *	["set", TASK, STACK, TEXT]   the line of the first frame has changed these variables; "": unknown ones
  *	["at", TASK, STACK]          only the stack has changed; it is empty if it is unknown
  *	["end", TASK, []]            it has left the user's code, so its next job is another strand

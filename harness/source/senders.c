@@ -139,6 +139,8 @@ sender_of(struct execution *x, const struct code_sending *sending, const char *t
 		for (size_t i = 0; i < helpers; i++)
 			stack->frames[i]->function->is_helper |= !stack->frames[i]->is_routine;
 		sender.line = stack->frames[helpers];
+	} else if (x->detail == WATCH_SENDS && x->visit_count > 0 && !x->steps[sending->step].turn.has_lines) {
+		sender.needs_lines = true;
 	} else {
 		sender = last_line_before(x, sending, type);
 	}

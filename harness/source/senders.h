@@ -12,6 +12,7 @@ struct sender {
 	const struct code_line *line; /* NULL: unknown */
 	/* A library or the main loop has sent it. Then the line is the last one before that which is no routine. */
 	bool is_before;
+	bool needs_lines; /* that line is unknown, since the replay had WATCH_SENDS */
 	size_t step;
 };
 

@@ -42,7 +42,8 @@ struct plan {
 	struct explanation *explanation;
 	const struct deciding_point *points;
 	size_t point_count;
-	FILE *result; /* gets a map as JSON */
+	const struct trace_message *const *examples; /* whose places are wanted, up to NULL */
+	FILE *result;                                /* gets a map as JSON */
 };
 
 /* ---- before the replay -------------------------------------------------------------- */
@@ -480,40 +481,109 @@ source_attach(struct explanation *e, const struct value *source)
 
 /* ---- costs ------------------------------------------------------------------------ */
 
+/* The "turns" of the result have the "node" and the "time" of each turn whose lines a second replay must watch. */
+static void
+add_turn(struct value *turns, struct execution *x, const struct trace_message *m)
+{
+	struct value *turn = value_collection(&x->arena, VALUE_MAP);
+
+	value_put_int(&x->arena, turn, "node", m->src);
+	value_put_int(&x->arena, turn, "time", x->steps[execution_sending(x, m)->step].turn.time_ns);
+	value_push(&x->arena, turns, turn);
+}
+
+/* The first reply of each type tells senders.h which file is a library. */
+static const struct value *
+turns_for_lines(struct plan *p, const struct sender *senders)
+{
+	struct execution *x = &p->replay.execution;
+	struct value *turns = value_collection(&x->arena, VALUE_VECTOR);
+	const struct trace *trace = x->trace;
+	struct number_map types = {0};
+
+	for (const struct trace_message *const *m = p->examples; *m != NULL; m++)
+		if (senders[*m - trace->messages].needs_lines)
+			add_turn(turns, x, *m);
+	for (const struct trace_message *m = trace->messages;
+	     turns->count > 0 && m < trace->messages + trace->message_count; m++)
+		if (execution_sending(x, m) != NULL && trace_is_client(trace, m->dest) &&
+		    ++*number_map_add(&types, trace_type(m), 0) == 1)
+			add_turn(turns, x, m);
+	number_map_free(&types);
+	return turns;
+}
+
 static void
 finish_placing(struct source_replay *r)
 {
+	struct plan *p = (struct plan *)r;
 	struct execution *x = &r->execution;
 	struct value *map = value_collection(&x->arena, VALUE_MAP);
+	const struct sender *senders;
 
-	if (!has_lines((struct plan *)r, map))
+	if (!has_lines(p, map))
 		return;
-	source_data_put_senders(map, x, senders_find(x));
-	write_result((struct plan *)r, map, "listing", "");
+	source_data_put_senders(map, x, senders = senders_find(x));
+	value_put_string(&x->arena, map, "turns", turns_for_lines(p, senders));
+	write_result(p, map, "listing", "");
 }
 
+/* Replays for the places that are still unknown. Returns the turns that need another replay. */
+static const struct value *
+place_examples(struct arena *arena, struct costs *costs, struct plan *p)
+{
+	const struct value *source = carry_out(arena, p, finish_placing);
+
+	free(p->replay.follower.windows);
+	if (*evidence_text(source, "listing") != '\0')
+		costs->no_places = evidence_text(source, "listing");
+	for (const struct trace_message *const *m = p->examples; *m != NULL; m++) {
+		const char *place = evidence_text(sender_of(value_get(source, "senders"), *m), "place");
+		const char **known = &costs->places[*m - p->replay.follower.trace->messages];
+
+		if (*known == NULL && *place != '\0')
+			*known = place;
+	}
+	return value_get(source, "turns");
+}
+
+/* A second replay of processes costs more than the lines of these few turns. One of linked nodes costs less. */
+static void
+watch_paths(struct follower *f, const struct costs *costs)
+{
+	for (const struct cost_path *path = costs->paths; path < costs->paths + costs->path_count; path++)
+		for (size_t i = 0; i < path->row_count; i++)
+			follower_watch_lines(f, path->rows[i].example);
+}
+
+/* The stack names the sender of most messages. Only those that a library or a main loop sends need the lines before. */
 void
 source_place_costs(struct arena *arena, struct costs *costs, const struct test_options *test)
 {
 	const struct trace *trace = costs->transcript->trace;
-	const struct trace_message **examples = costs_examples(arena, costs);
-	const struct value *source;
-	struct plan p = {0};
+	struct plan stacks = {.examples = costs_examples(arena, costs), .replay.detail = WATCH_SENDS};
+	struct plan lines = {.examples = stacks.examples, .replay.detail = WATCH_LINES};
+	const struct value *turns;
 
-	if (!source_is_observable(test) || *examples == NULL)
+	if (!source_is_observable(test) || *stacks.examples == NULL)
 		return;
-	begin_replay(&p.replay, test, trace);
-	for (const struct trace_message **m = examples; *m != NULL; m++)
-		follower_watch(&p.replay.follower, (*m)->src, (*m)->sent_ns, (*m)->sent_ns);
-	source = carry_out(arena, &p, finish_placing);
-	free(p.replay.follower.windows);
-	if (*evidence_text(source, "listing") != '\0')
-		costs->no_places = evidence_text(source, "listing");
-	for (const struct trace_message **m = examples; *m != NULL; m++) {
-		const char *place = evidence_text(sender_of(value_get(source, "senders"), *m), "place");
+	begin_replay(&stacks.replay, test, trace);
+	if (test->cluster.node.program == NULL)
+		watch_paths(&stacks.replay.follower, costs);
+	for (const struct trace_message *const *m = stacks.examples; *m != NULL; m++)
+		follower_watch(&stacks.replay.follower, (*m)->src, (*m)->sent_ns, (*m)->sent_ns);
+	if (evidence_length(turns = place_examples(arena, costs, &stacks)) == 0)
+		return;
+	begin_replay(&lines.replay, test, trace);
+	lines.replay.follower.slack_ns = 0;
+	for (size_t i = 0; i < evidence_length(turns); i++) {
+		const int64_t time_ns = evidence_number(evidence_item(turns, i), "time");
 
-		costs->places[*m - trace->messages] = *place != '\0' ? place : NULL;
+		follower_watch(
+		    &lines.replay.follower, (int)evidence_number(evidence_item(turns, i), "node"), time_ns, time_ns);
 	}
+	lines.replay.follower.end_ns += stacks.replay.follower.slack_ns + NODE_STARTUP_MS * MS_NS;
+	place_examples(arena, costs, &lines);
 }
 
 /* ---- the debugger ----------------------------------------------------------------- */

@@ -63,7 +63,7 @@ end_step(int node)
 static void
 begin_step(int node, const struct state_inputs *inputs)
 {
-	if (x->nodes[node].turn.is_watched) {
+	if (x->nodes[node].turn.is_watched && x->detail == WATCH_ALL) {
 		state_steps_begin(x, node, inputs);
 		c_watch_begin(x, node);
 	}
@@ -304,6 +304,7 @@ observe(void)
 	x = &replay->execution;
 	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
 	x->is_stand_in = replay->is_stand_in;
+	x->detail = replay->detail;
 	x->needs_lines = replay->unanswered != NULL;
 	observer = &watching;
 	replay->follower.tell = take_news;

@@ -20,6 +20,7 @@ struct source_replay {
 	const struct trace_message *unanswered; /* eddy looks where its receiver waits; NULL: it does not look */
 	int64_t waits_ns;                       /* when it does so, unless the node ends before */
 	bool is_stand_in;                       /* as in struct execution */
+	enum watch_detail detail;
 	size_t stop;                            /* the visit at which a debugger takes over */
 	int port;                               /* as for debugger_open() */
 	void (*finish)(struct source_replay *); /* gets the results, unless a debugger has taken over */

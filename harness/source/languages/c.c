@@ -117,12 +117,16 @@ is_node(const char *name)
 
 /* eddy has all nodes in it, and reading their lines would take longer than the replay. */
 static bool
-is_other_node(const struct image *image, const char *name)
+is_other_node(const struct image *image, const struct image_unit *unit)
 {
-	const char *linked = image->execution->linked;
+	const char *linked = image->execution->linked, *name = unit->name;
+	const char *checkout = ((const struct c *)image->of_language)->checkout;
 
-	if (linked == NULL || c_program_is_source(linked) || !is_node(name))
+	if (linked == NULL || !is_node(name))
 		return false;
+	if (c_program_is_source(linked))
+		return *checkout != '\0' && image_begins(unit->path, checkout) &&
+		       strstr(linked, strrchr(name, '/') + 1) == NULL;
 	return strstr(name, strchr(linked, ':') != NULL ? strchr(linked, ':') + 1 : linked) == NULL;
 }
 
@@ -131,7 +135,7 @@ owns_unit(struct image *image, const struct image_unit *unit)
 {
 	if (image->of_language == NULL)
 		image->of_language = c_new(image);
-	return !is_other_node(image, unit->name) && owns_file(image, unit->path) && access(unit->path, R_OK) == 0;
+	return !is_other_node(image, unit) && owns_file(image, unit->path) && access(unit->path, R_OK) == 0;
 }
 
 const struct source_language c_language = {

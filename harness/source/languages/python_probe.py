@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 EDDY = 0x7EDD0000
 REPEATS = 32  # EXECUTION_REPEATS
 FRAMES = 12  # EXECUTION_FRAMES
+WATCH_SENDS = 2  # as in execution.h
+HOT = 200  # runs of a line, for trace_once()
 VALUE_CHARACTERS = 60
 STATE_ITEMS = 3000  # after so many in one epoch, a line gets no reading of the variables
 RESTING_ITEMS = 20000  # nor does the place where a step may end
@@ -302,14 +304,32 @@ def forget_stack(task: int) -> None:
         tell("at", task, [])
 
 
+def follow_threads(frame: FrameType, function: Any) -> None:
+    if frame.f_code.co_name == "start" and frame.f_globals.get("__name__") == "threading":
+        frame.f_globals["settrace"](function)
+
+
 def trace(frame: FrameType, event: str, argument: object) -> Any:
     """A coroutine that is resumed keeps its Call."""
-    if frame.f_code.co_name == "start" and frame.f_globals.get("__name__") == "threading":
-        frame.f_globals["settrace"](trace)
+    follow_threads(frame, trace)
     if not is_users(frame.f_code):
         return None
     python_state.note_call(frame, not has_written)
     return (frame.f_trace or Call())(frame, event, argument)
+
+
+def trace_once(frame: FrameType, event: str, argument: object) -> Any:
+    """Tells each line only when it first runs, and leaves a frame alone in which one line has run very often."""
+    if event == "call":
+        follow_threads(frame, trace_once)
+        return trace_once if is_users(frame.f_code) else None
+    key = frame.f_code, frame.f_lineno
+    counts[key] = counts.get(key, 0) + (event == "line")
+    if counts[key] == 1 and event == "line":
+        tell("ran", current_task(), [place(*key)])
+    elif counts[key] > HOT:
+        frame.f_trace_lines = False
+    return trace_once
 
 
 def observe_stdout(stdout: Any) -> None:
@@ -329,4 +349,4 @@ def observe_stdout(stdout: Any) -> None:
 def begin() -> None:
     tell("epoch", ctypes.addressof(epoch), [])
     observe_stdout(sys.stdout)
-    sys.settrace(trace)
+    sys.settrace(trace_once if tell("detail") == WATCH_SENDS else trace)
