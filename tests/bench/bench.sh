@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source class sandbox messages"
+parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -477,6 +477,11 @@ part_linearizable() {
 }
 
 # ---- pages -----------------------------------------------------------------------------
+
+part_commands() {
+	heading "The commands that users type"
+	tests/bench/commands.sh
+}
 
 part_source() {
 	heading "Source lines"
