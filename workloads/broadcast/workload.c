@@ -196,6 +196,8 @@ static const struct checked_promise checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"broadcast", "$message", NULL, NULL}, {0}};
+
 const struct workload broadcast_workload = {
     .name = "broadcast",
     .summary = "values told to one node reach all, in spite of partitions",
@@ -209,6 +211,7 @@ const struct workload broadcast_workload = {
 
     .client.setup = setup,
     .client.ops = ops,
+    .client.unique = unique,
     .client.invoke = invoke,
     .client.replies_grow = true,
     .client.catches_errors = true,

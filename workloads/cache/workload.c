@@ -120,6 +120,8 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct phrase unique[] = {{"put", "[$key $value]", NULL, NULL}, {0}};
+
 const struct workload cache_workload = {
     .name = "cache",
     .summary = "values from the service lin-kv that are at most 2 s old, and no flood of requests when it fails",
@@ -132,6 +134,7 @@ const struct workload cache_workload = {
     .generator.read_back = read_back,
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

@@ -101,6 +101,8 @@ static const struct phrase phrases[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"post", "[$post $_]", NULL, NULL}, {0}};
+
 const struct workload causal_workload = {
     .name = "causal",
     .summary = "posts that answer each other: nobody sees an answer before the question",
@@ -112,6 +114,7 @@ const struct workload causal_workload = {
     .generator.final = {.f = "read", .flagged = true},
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.replies_grow = true,

@@ -347,6 +347,8 @@ static const struct checked_promise checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"produce", "[$partition $record]", NULL, NULL}, {0}};
+
 const struct workload consumer_group_workload = {
     .name = "consumer-group",
     .summary = "each record of a log gets a result: at most, at least or exactly once",
@@ -363,6 +365,7 @@ const struct workload consumer_group_workload = {
     .generator.final = {.flagged = true, .due = final_due, .generate = final_generate},
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

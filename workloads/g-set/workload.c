@@ -95,6 +95,8 @@ static const struct checked_promise checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"add", "$element", NULL, NULL}, {0}};
+
 const struct workload g_set_workload = {
     .name = "g-set",
     .summary = "a set that only grows: every added element is in every node's set in the end",
@@ -107,6 +109,7 @@ const struct workload g_set_workload = {
     .generator.final = {.f = "read", .flagged = true},
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.invoke = invoke,
     .client.replies_grow = true,
 

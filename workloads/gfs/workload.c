@@ -302,6 +302,8 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct phrase unique[] = {{"append", "[:record $record]", NULL, NULL}, {0}};
+
 const struct workload gfs_workload = {
     .name = "gfs",
     .summary = "record append: every acknowledged record is whole, at its offset, in every replica that is read",
@@ -318,6 +320,7 @@ const struct workload gfs_workload = {
     .generator.final = {.flagged = true, .due = final_due, .generate = final_generate},
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = idempotent,

@@ -396,6 +396,9 @@ static const struct checked_promise checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {
+    {"send", "[:send $key $message]", NULL, NULL}, {"txn", "[:send $key $message]", NULL, NULL}, {0}};
+
 const struct workload kafka_workload = {
     .name = "kafka",
     .summary = "append-only logs: no acknowledged message is lost, and all are read in order",
@@ -412,6 +415,7 @@ const struct workload kafka_workload = {
     .generator.final.progressed = kafka_final_progressed,
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

@@ -191,6 +191,8 @@ static const struct checked_promise checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"write", "[$key $value]", NULL, NULL}, {0}};
+
 const struct workload register_workload = {
     .name = "register",
     .summary = "registers that are read and written: linearizable, or at least equal in the end",
@@ -207,6 +209,7 @@ const struct workload register_workload = {
     .generator.final = {.flagged = true, .due = final_due, .generate = final_generate},
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

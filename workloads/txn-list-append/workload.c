@@ -320,6 +320,8 @@ const struct checked_promise txn_checked[] = {
     {0},
 };
 
+static const struct phrase unique[] = {{"txn", "[:append $key $value]", NULL, NULL}, {0}};
+
 const struct workload txn_list_append_workload = {
     .name = "txn-list-append",
     .summary = "transactions that read lists and append to them: strict serializable, unless a weaker model is chosen",
@@ -332,6 +334,7 @@ const struct workload txn_list_append_workload = {
     .generator.read_back = txn_read_back,
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

@@ -47,6 +47,8 @@ static const struct opening_op opening[] = {
     {.f = NULL},
 };
 
+static const struct phrase unique[] = {{"txn", "[:w $key $value]", NULL, NULL}, {0}};
+
 const struct workload txn_rw_register_workload = {
     .name = "txn-rw-register",
     .summary = "transactions that read and write registers: strict serializable, unless a weaker model is chosen",
@@ -60,6 +62,7 @@ const struct workload txn_rw_register_workload = {
     .generator.read_back = txn_read_back,
 
     .client.ops = ops,
+    .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,

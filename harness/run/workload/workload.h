@@ -229,6 +229,8 @@ struct workload_client {
 	const struct op_kind *ops;
 	/* The words for values whose parts have no names, such as [key value]. */
 	const struct phrase *phrases;
+	/* What no two operations may share: a value, or an item of one, that fits the pattern. These have no words. */
+	const struct phrase *unique;
 	/* Does one operation: see struct call. */
 	void (*invoke)(struct call *);
 
