@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "check_doubts.h"
+#include "check_isolation.h"
 #include "check_review.h"
 #include "check_screen.h"
 #include "check_words.h"
@@ -17,6 +18,7 @@
 #include "harness/explain/finding.h"
 #include "harness/os/status_line.h"
 #include "harness/run/child/in_child.h"
+#include "harness/run/store/output_file.h"
 #include "harness/run/workload/workload.h"
 #include "memory.h"
 
@@ -51,7 +53,7 @@ named(struct arena *arena, const struct options *options, const char *path, cons
 
 static void
 answer(struct arena *arena, const struct options *options, const char *path, const struct judgement *judgement,
-    const struct check_run *run)
+    const struct check_run *run, const char *page)
 {
 	const struct value *results = judgement->results;
 	struct buffer text = {0}, warnings = {0};
@@ -60,7 +62,7 @@ answer(struct arena *arena, const struct options *options, const char *path, con
 		results = check_with(arena, results, "eddy/flags", value_string(arena, run->flags));
 	switch (answer_of(options)) {
 	case ANSWER_WORDS:
-		check_screen(path, judgement, run);
+		check_screen(path, judgement, run, page);
 		break;
 	case ANSWER_LINE:
 		check_line(&text, path, results);
@@ -86,6 +88,9 @@ answer(struct arena *arena, const struct options *options, const char *path, con
 struct job {
 	const struct options *options;
 	const char *path;
+	int number;              /* among the histories, from 1 */
+	check_judged_fn *judged; /* may be NULL */
+	void *arg;
 };
 
 /* The limit that this process has inherited, in MiB. */
@@ -131,18 +136,43 @@ judge_maelstrom_run(struct maelstrom_run *m, const struct options *options)
 	    .is_workload = true};
 }
 
+/* Returns the path of the page, or NULL if there is none. It does not replace that of one of eddy's runs. */
+static const char *
+write_page(struct arena *arena, const struct job *job, const struct judgement *judgement, const struct check_run *run)
+{
+	const char *folder = job->options->test.check.directory, *name = "report.html";
+	struct buffer error = {0};
+	bool is_written;
+	FILE *out;
+
+	if (folder == NULL || verdict_of(judgement->results) != VERDICT_INVALID)
+		return NULL;
+	if (job->options->histories[1] != NULL || check_run_is_own(folder))
+		name = arena_printf(arena, "report-%d.html", job->number);
+	if ((out = output_open(folder, name)) != NULL)
+		check_page(job->path, judgement, run, check_isolation(arena, judgement, &run->options).words, out);
+	if (!(is_written = output_close(out, folder, name, &error)))
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
+	return is_written ? arena_printf(arena, "%s/%s", folder, name) : NULL;
+}
+
 static int
 judge_history(const struct check_run *run, const struct job *job)
 {
 	struct arena *arena = &run->history->arena;
 	struct judgement judgement;
+	const char *page;
 
 	status_set(STATUS_RUN, "checking %s", job->path);
 	judgement = check_run_is_judged_whole(run) ? judge_maelstrom_run(run->maelstrom, &run->options)
 						   : check_with_doubts(arena, run->history, &run->options);
 	check_review(arena, &judgement, job->options, run);
+	page = write_page(arena, job, &judgement, run);
 	status_clear(STATUS_RUN);
-	answer(arena, job->options, job->path, &judgement, run);
+	answer(arena, job->options, job->path, &judgement, run, page);
+	if (job->judged != NULL)
+		job->judged(job->arg, job->path, &judgement, run);
 	return verdict_exit_status(verdict_of(judgement.results));
 }
 
@@ -171,9 +201,9 @@ judge_file(void *arg)
 }
 
 int
-check_file(const struct options *options, const char *path)
+check_file(const struct options *options, const char *path, check_judged_fn *judged, void *arg)
 {
-	return judge_file(&(struct job){options, path});
+	return judge_file(&(struct job){options, path, 1, judged, arg});
 }
 
 /* Names the lowest of all limits on memory, since that is the one that was reached. */
@@ -213,7 +243,7 @@ tell_crash(const struct options *options, const char *path, int status)
 	else
 		why = arena_printf(&none.arena, "eddy crashed with status %d", status);
 	judgement = check_unjudged(&none.arena, &none, why);
-	answer(&none.arena, options, path, &judgement, &(struct check_run){0});
+	answer(&none.arena, options, path, &judgement, &(struct check_run){0}, NULL);
 	history_free(&none);
 }
 
@@ -221,10 +251,14 @@ int
 check_command(const struct options *options)
 {
 	int worst = verdict_exit_status(VERDICT_VALID);
+	struct buffer error = {0};
 	bool complete = true;
 
+	if (options->test.check.directory != NULL && !output_folder(options->test.check.directory, &error))
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
 	for (const char *const *path = options->histories; *path != NULL; path++) {
-		struct job job = {options, *path};
+		struct job job = {.options = options, .path = *path, .number = (int)(path - options->histories) + 1};
 		int status = in_child_run(judge_file, &job, false);
 
 		status_clear(STATUS_RUN);

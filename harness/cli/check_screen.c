@@ -2,10 +2,16 @@
  */
 #include "check_screen.h"
 
+#include <unistd.h>
+
 #include "check_words.h"
+#include "harness/cluster/claims.h"
 #include "harness/explain/finding_run.h"
 #include "harness/report/maelstrom_report.h"
+#include "harness/report/page.h"
+#include "harness/report/stored_run.h"
 #include "harness/report/summary.h"
+#include "harness/run/store/remarks.h"
 #include "harness/run/workload/workload.h"
 
 struct view {
@@ -16,6 +22,11 @@ struct view {
 	struct maelstrom_run *maelstrom; /* NULL: no folder of Maelstrom was judged as a whole */
 	const char *subject;
 	const char *reading; /* how the history was judged; NULL: it was not */
+
+	/* Of a failure. */
+	struct trace trace;
+	struct explanation e;
+	struct screen screen;
 };
 
 /* ---- a failure --------------------------------------------------------------------------- */
@@ -55,8 +66,9 @@ timed_history(struct view *v)
 }
 
 static void
-read_trace(struct view *v, struct trace *trace)
+read_trace(struct view *v)
 {
+	struct trace *trace = &v->trace;
 	struct buffer error = {0};
 	FILE *file;
 
@@ -70,9 +82,9 @@ read_trace(struct view *v, struct trace *trace)
 	buffer_free(&error);
 }
 
-/* Returns whether there is a finding. */
+/* Begins the explanation. Returns whether it has a finding. */
 static bool
-add_explanation(struct view *v, struct screen *screen)
+find(struct view *v)
 {
 	const struct evidence evidence = {
 	    .explainer = explainer_of(v),
@@ -81,55 +93,120 @@ add_explanation(struct view *v, struct screen *screen)
 	    .refusals = v->workload != NULL ? v->workload->liveness.answers : NULL,
 	    .check = &v->run->options.test.check,
 	};
-	struct trace trace = {0};
-	struct explanation e;
-	bool is_found;
 
 	if (v->maelstrom == NULL &&
 	    (evidence.explainer == NULL || evidence.history == NULL || verdict_of(evidence.results) != VERDICT_INVALID))
 		return false;
-	read_trace(v, &trace);
-	explanation_begin(&e, evidence.history, &trace);
-	is_found = v->maelstrom != NULL ? maelstrom_report_find(&e.finding, v->maelstrom)
-					: finding_of_run(&e.finding, &evidence);
-	if (is_found) {
-		explanation_finish(&e);
-		screen_add_explanation(screen, &e, NULL);
-	}
-	explanation_free(&e);
-	trace_free(&trace);
-	return is_found;
+	read_trace(v);
+	explanation_begin(&v->e, evidence.history, &v->trace);
+	return v->maelstrom != NULL ? maelstrom_report_find(&v->e.finding, v->maelstrom)
+				    : finding_of_run(&v->e.finding, &evidence);
 }
 
 static void
-print_failure(struct view *v)
+fill_screen(struct view *v, bool is_found)
 {
 	const struct value *results = v->judgement->results;
-	const bool is_invalid = verdict_of(results) == VERDICT_INVALID;
 	const char *unfinished = evidence_text(value_get(results, "run"), "error");
-	struct screen screen = {0};
 	struct buffer text = {0};
+
+	if (v->workload != NULL && !v->workload->maelstrom_lacks &&
+	    (v->maelstrom == NULL || v->maelstrom->run.results == v->maelstrom->ours) && *unfinished == '\0' &&
+	    !(v->run->is_of_maelstrom && result_is_failure(value_get(v->run->stored, "workload"))))
+		screen_add(&v->screen, SCREEN_CAVEAT, results_overlooked(&v->arena, results));
+	if (is_found) {
+		explanation_finish(&v->e);
+		screen_add_explanation(&v->screen, &v->e, NULL);
+		if (*unfinished != '\0' && strstr(v->e.finding.title, unfinished) == NULL)
+			buffer_printf(&text, "warning: %s\n", unfinished);
+	}
+	check_warnings(&text, "", results);
+	screen_add(&v->screen, SCREEN_CAVEAT, words_take(&v->arena, &text));
+}
+
+static const char *
+reasons_of(struct view *v)
+{
+	struct buffer text = {0};
+
+	check_reasons(&text, v->judgement->results);
+	return words_take(&v->arena, &text);
+}
+
+static void
+print_failure(struct view *v, const char *page)
+{
+	const bool is_invalid = verdict_of(v->judgement->results) == VERDICT_INVALID, is_found = find(v);
 
 	screen_print_verdict(v->subject, is_invalid ? SCREEN_BAD : SCREEN_DOUBTFUL, is_invalid ? "INVALID" : "UNKNOWN",
 	    v->maelstrom != NULL ? maelstrom_report_own_verdict(v->maelstrom) : "", stdout);
 	putchar('\n');
-	if (v->workload != NULL && !v->workload->maelstrom_lacks &&
-	    (v->maelstrom == NULL || v->maelstrom->run.results == v->maelstrom->ours) && *unfinished == '\0' &&
-	    !(v->run->is_of_maelstrom && result_is_failure(value_get(v->run->stored, "workload"))))
-		screen_add(&screen, SCREEN_CAVEAT, results_overlooked(&v->arena, results));
-	if (!add_explanation(v, &screen)) {
-		check_reasons(&text, results);
-		fputs(words_take(&v->arena, &text), stdout);
-	} else if (*unfinished != '\0' && strstr(screen_text(&v->arena, &screen, SCREEN_TITLE), unfinished) == NULL) {
-		buffer_printf(&text, "warning: %s\n", unfinished);
-	}
-	check_warnings(&text, "", results);
-	screen_add(&screen, SCREEN_CAVEAT, words_take(&v->arena, &text));
-	screen_add(&screen, SCREEN_CAUSE, v->reading);
+	if (!is_found)
+		fputs(reasons_of(v), stdout);
+	fill_screen(v, is_found);
+	screen_add(&v->screen, SCREEN_CAUSE, v->reading);
+	screen_add(&v->screen, SCREEN_DIAGRAM, page);
 	if (v->maelstrom != NULL)
-		maelstrom_report_add_next(&screen, v->maelstrom);
-	screen_print(&screen, stdout);
-	screen_free(&screen);
+		maelstrom_report_add_next(&v->screen, v->maelstrom);
+	screen_print(&v->screen, stdout);
+}
+
+/* ---- a failure that only its checker words ------------------------------------------------- */
+
+/* Makes a witness of an operation that a result quotes. The indices of the history need not ascend. */
+static void
+cite(struct view *v, const struct value *quoted)
+{
+	const struct history *history = v->e.transcript.history;
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (op->index == evidence_number(quoted, "index") && op_is_client(op)) {
+			finding_op(
+			    &v->e.finding, op->type == OP_INVOKE && op->pair >= 0 ? op_partner(history, op) : op);
+			return;
+		}
+}
+
+/* Cites the operations in the first invalid part of a result. Of a search for an order, two tell where it has ended. */
+static void
+cite_all(struct view *v, const struct value *part)
+{
+	if (part == NULL || v->e.finding.op_count == FINDING_OPS ||
+	    value_equal(evidence_field(part, "valid?"), &value_true))
+		return;
+	if (part->type == VALUE_TAGGED) {
+		cite_all(v, part->items[0]);
+	} else if (value_get(part, "index") != NULL && value_get(part, "process") != NULL) {
+		cite(v, part);
+	} else if (value_get(part, "valid?") != NULL && v->e.finding.op_count > 0) {
+		return;
+	} else if (value_get(part, "previous-ok") != NULL) {
+		cite_all(v, value_get(part, "previous-ok"));
+		cite_all(v, value_get(part, "op"));
+	} else {
+		for (size_t i = 0; i < (part->type == VALUE_MAP ? part->count : evidence_length(part)); i++)
+			cite_all(v, part->type == VALUE_MAP ? part->items[i] : evidence_item(part, i));
+	}
+}
+
+static void
+take_reasons(struct view *v)
+{
+	const struct history *timed = timed_history(v);
+	const struct value *result = value_get(v->judgement->results, "workload");
+	const struct value *cycle = NULL, *anomalies = evidence_field(result, "anomalies");
+
+	explanation_free(&v->e);
+	explanation_begin(&v->e, timed != NULL ? timed : v->judgement->history, &v->trace);
+	for (size_t i = 1; anomalies->type == VALUE_MAP && i < anomalies->count && cycle == NULL; i += 2)
+		if (value_get(evidence_item(anomalies->items[i], 0), "cycle") != NULL)
+			cycle = evidence_item(anomalies->items[i], 0);
+	if (cycle != NULL)
+		finding_cycle(&v->e.finding, &(struct evidence){.history = v->e.transcript.history}, cycle);
+	else
+		cite_all(v, result);
+	v->e.finding.title = words_join(&v->arena, "The history is not valid", " as ", v->judgement->name);
+	v->e.finding.seen = words_join(&v->arena, v->e.finding.seen, "\n", reasons_of(v));
 }
 
 /* ---- a pass ------------------------------------------------------------------------------ */
@@ -149,24 +226,80 @@ print_pass(struct view *v)
 	summary_print(&summary);
 }
 
-void
-check_screen(const char *path, const struct judgement *judgement, const struct check_run *run)
+/* ---- both ---------------------------------------------------------------------------------- */
+
+static void
+view_init(struct view *v, const char *path, const struct judgement *judgement, const struct check_run *run)
 {
 	const struct workload *given = run->options.test.workload;
-	struct view v = {.judgement = judgement, .run = run, .subject = path};
 
-	v.maelstrom = check_run_is_judged_whole(run) ? run->maelstrom : NULL;
+	*v = (struct view){.judgement = judgement, .run = run, .subject = path};
+	v->maelstrom = check_run_is_judged_whole(run) ? run->maelstrom : NULL;
 	if (judgement->is_workload)
-		v.workload = workload_find(judgement->name);
+		v->workload = workload_find(judgement->name);
 	else if (given != NULL && given->folder != NULL)
-		v.workload = given;
-	v.reading = check_reading(&v.arena, judgement, run->flags);
+		v->workload = given;
+	v->reading = check_reading(&v->arena, judgement, run->flags);
 	if (run->is_of_maelstrom && run->stored != NULL && verdict_of(run->stored) == verdict_of(judgement->results))
-		v.reading = words_join(
-		    &v.arena, v.reading, " ", arena_printf(&v.arena, "It is %s for Maelstrom, too.", run->verdict));
+		v->reading = words_join(
+		    &v->arena, v->reading, " ", arena_printf(&v->arena, "It is %s for Maelstrom, too.", run->verdict));
+}
+
+static void
+view_free(struct view *v)
+{
+	screen_free(&v->screen);
+	explanation_free(&v->e);
+	trace_free(&v->trace);
+	arena_free(&v->arena);
+}
+
+void
+check_screen(const char *path, const struct judgement *judgement, const struct check_run *run, const char *page)
+{
+	struct view v;
+
+	view_init(&v, path, judgement, run);
 	if (verdict_of(judgement->results) == VERDICT_VALID)
 		print_pass(&v);
 	else
-		print_failure(&v);
-	arena_free(&v.arena);
+		print_failure(&v, page);
+	view_free(&v);
+}
+
+void
+check_page(
+    const char *path, const struct judgement *judgement, const struct check_run *run, const char *remark, FILE *out)
+{
+	static const struct remarks untimed;
+	static const struct claims none;
+	struct recording recording;
+	struct scene scene;
+	struct view v;
+
+	view_init(&v, path, judgement, run);
+	if (!find(&v))
+		take_reasons(&v);
+	fill_screen(&v, true);
+	recording = (struct recording){
+	    .workload = v.workload,
+	    .model = judgement->name != NULL ? judgement->name : "history",
+	    .program = path,
+	    .verdict = "Invalid: a promise was broken.",
+	    .figures = words_join(&v.arena, v.reading, " ", remark),
+	    .folder = run->options.test.check.directory,
+	    .history = v.e.transcript.history,
+	    .results = judgement->results,
+	    .trace = v.e.transcript.trace,
+	    .sent = v.trace.message_count,
+	    .simulated = run->is_whole && access(arena_printf(&v.arena, "%s/" STORED_REPLAY, run->folder), F_OK) == 0,
+	    .remarks = &untimed,
+	    .claims = &none,
+	    .explanation = &v.e,
+	    .screen = &v.screen,
+	};
+	scene_make(&scene, &recording);
+	page_write(&scene, out);
+	scene_free(&scene);
+	view_free(&v);
 }

@@ -90,7 +90,9 @@ send_listing(const struct http_exchange *exchange, const char *path)
 	if (!http_begin(exchange, "200 OK", "text/html; charset=utf-8"))
 		return;
 	count = scandir(path, &entries, NULL, alphasort);
-	fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><title>Files</title><ul>\n", out);
+	fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><link rel=\"icon\" href=\"data:,\">"
+	      "<title>Files</title><ul>\n",
+	    out);
 	if (maelstrom_run_is_in(path))
 		fputs("<li><a href=\"" PAGE "\">" PAGE "</a> (made by eddy)\n", out);
 	for (int i = 0; i < count; i++) {
@@ -191,6 +193,16 @@ find_maelstrom_run(const char *store, const char *path, char found[PATH_MAX])
 	       !leads_outside(store, folder, 2);
 }
 
+/* Earlier releases may have left an index.html in a run, which would hide its files. */
+static bool
+is_run(const char *folder)
+{
+	char path[PATH_MAX];
+
+	return maelstrom_run_is_in(folder) ||
+	       (snprintf(path, sizeof(path), "%s/history.edn", folder) < (int)sizeof(path) && access(path, F_OK) == 0);
+}
+
 /* Relative links in a folder's page need the slash at the end of its address. */
 static void
 answer_folder(const struct http_exchange *exchange, const char *store, const char *path, const char *folder)
@@ -205,10 +217,10 @@ answer_folder(const struct http_exchange *exchange, const char *store, const cha
 			fprintf(out, strchr("/-_.", *at) != NULL || (*at >= '0' && *at <= 'z') ? "%c" : "%%%02x",
 			    (unsigned char)*at);
 		fputs("/\r\n\r\n", out);
-	} else if (strcmp(folder, store) == 0 && !maelstrom_run_is_in(store)) {
+	} else if (strcmp(folder, store) == 0 && !is_run(store)) {
 		if (http_begin(exchange, "200 OK", type_of(PAGE)))
 			index_serve(store, out);
-	} else if (snprintf(page, sizeof(page), "%s/index.html", path) < (int)sizeof(page) &&
+	} else if (!is_run(folder) && snprintf(page, sizeof(page), "%s/index.html", path) < (int)sizeof(page) &&
 		   find_file(store, page, page)) {
 		send_file(exchange, page);
 	} else {
@@ -242,7 +254,6 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 {
 	const char *latest = stored_test_latest(arena, directory), *url;
 	struct serve_address address;
-	struct buffer error = {0};
 	char store[PATH_MAX];
 	int listener;
 
@@ -261,9 +272,6 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 								    : "--port 0 takes a free one");
 		return EXIT_ARGUMENTS;
 	}
-	if (!maelstrom_run_is_in(store) && !index_write(store, &error))
-		fprintf(stderr, "eddy serve: %s\n", buffer_string(&error));
-	buffer_free(&error);
 	url = arena_printf(arena, strchr(host, ':') != NULL ? "http://[%s]:%d" : "http://%s:%d", host, port);
 	printf("%s is at %s/ until you press Ctrl-C\n", directory, url);
 	if (access(arena_printf(arena, "%s/" EXPLANATION_FILE, latest), F_OK) == 0)

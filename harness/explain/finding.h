@@ -53,6 +53,14 @@ struct finding {
 	enum finding_miss misses;
 	const struct op *failed; /* the witness of finding_of_failed(); NULL: the finding is about more than that */
 
+	/* If the finding is a cycle. Its transactions are called T1, T2 and so on. */
+	struct finding_link {
+		const struct op *op;     /* NULL: the history lacks it */
+		const char *relation;    /* to the next one: "was read by" */
+		const struct value *key; /* that relates them; NULL: none */
+	} * cycle;
+	size_t cycle_length;
+
 	/* If the finding is a request without a reply. */
 	struct finding_unanswered {
 		enum unanswered_way way;

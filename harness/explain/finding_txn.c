@@ -60,6 +60,18 @@ edge_text(struct arena *arena, size_t from, size_t to, const struct value *edge)
 	return arena_printf(arena, "T%zu wrote %s to key %s, after the %s of T%zu", to, next, key, value, from);
 }
 
+static const char *
+relation_of(const struct value *edge)
+{
+	static const char *const words[][2] = {
+	    {"realtime", "ended before"}, {"process", "ran before"}, {"wr", "was read by"}, {"rw", "did not see"}};
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		if (strcmp(evidence_text(edge, "type"), words[i][0]) == 0)
+			return words[i][1];
+	return "wrote before";
+}
+
 void
 finding_cycle(struct finding *finding, const struct evidence *evidence, const struct value *anomaly)
 {
@@ -71,13 +83,16 @@ finding_cycle(struct finding *finding, const struct evidence *evidence, const st
 	    SENTENCE("txn-cycle count last",
 		"%zu transactions form a cycle: each must come before the next, and T%zu before T1."),
 	    count, count);
+	finding->cycle = arena_zero(finding->arena, count * sizeof(*finding->cycle));
+	finding->cycle_length = count;
 	for (size_t i = 0; i < count; i++) {
 		const struct value *edge = evidence_item(edges, i), *written = value_get(edge, "value'");
+		const struct op *op = evidence_op(evidence, evidence_item(cycle, i));
 		const size_t from = i + 1, to = from % count + 1;
 
+		finding->cycle[i] = (struct finding_link){op, relation_of(edge), value_get(edge, "key")};
 		finding_printf(finding, seen, "%s\nT%zu%s comes before T%zu: %s.", finding->seen, from,
-		    finding_cite(finding, evidence_op(evidence, evidence_item(cycle, i))), to,
-		    edge_text(finding->arena, from, to, edge));
+		    finding_cite(finding, op), to, edge_text(finding->arena, from, to, edge));
 		finding_subject(finding, written != NULL ? written : value_get(edge, "value"));
 	}
 	for (size_t i = 0; i < count && i < FINDING_OPS; i++) {

@@ -343,6 +343,9 @@ const struct flag flags[] = {
 	.help = "show messages as they are sent"},
     {"log-net-recv", IN_RUN, GROUP_OUTPUT, ROLE_HANDLING, &flag_switch, .offset = AT(test.log_net_recv),
 	.maelstrom = MAELSTROM_HAS, .help = "show messages as they are received"},
+    {"directory", IN_CHECK, GROUP_OUTPUT, ROLE_HANDLING, &flag_text, .letter = 'd', .metavar = "DIR",
+	.offset = AT(test.check.directory), .summary = {IN_CHECK, "write a page with a picture of the failure"},
+	.help = "write report.html with a picture of an invalid history into this folder, and Elle's cycles"},
     {"junit", IN_RUN, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(junit),
 	.help = "write the outcome as JUnit's XML, for CI"},
     {"summary", IN_SIM, GROUP_OUTPUT, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(summary),
@@ -361,8 +364,6 @@ const struct flag flags[] = {
     /* elle-cli's flags for forms that eddy recognises by itself, and for plots and time-outs that it does not have. */
     {"format", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 'f', .metavar = "FORMAT"},
     {"verbose", IN_CHECK, GROUP_HIDDEN, ROLE_COMMAND, &flag_answer, .letter = 'v'},
-    {"directory", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_text, .letter = 'd', .metavar = "DIR",
-	.offset = AT(test.check.directory)},
     {"max-transfer", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .metavar = "INT"},
     {"cycle-search-timeout", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 's', .metavar = "MILLIS"},
     {"plot-format", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 'p', .metavar = "FORMAT"},

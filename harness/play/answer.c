@@ -1,7 +1,10 @@
 /* Builds each line as a value, so that all texts are escaped. */
 #include "answer.h"
 
+#include <stdlib.h>
+
 #include "harness/explain/words.h"
+#include "harness/os/trouble.h"
 #include "harness/value/excerpt.h"
 
 void
@@ -37,6 +40,23 @@ answer_edn(struct answer_writer *a, const char *name, const struct value *value,
 
 	excerpt_edn(&text, value, max);
 	answer_text(a, name, words_take(&a->arena, &text));
+}
+
+FILE *
+answer_open_text(struct answer_writer *a)
+{
+	if ((a->text.stream = open_memstream(&a->text.bytes, &a->text.length)) == NULL)
+		trouble_err("memory");
+	return a->text.stream;
+}
+
+void
+answer_close_text(struct answer_writer *a, const char *name)
+{
+	if (fclose(a->text.stream) == EOF)
+		trouble_err("memory");
+	answer_text(a, name, a->text.length > 0 ? arena_copy(&a->arena, a->text.bytes, a->text.length) : NULL);
+	free(a->text.bytes);
 }
 
 void

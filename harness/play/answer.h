@@ -12,6 +12,11 @@ struct answer_writer {
 	size_t bytes;       /* written so far */
 	struct arena arena; /* for what a line needs; answer_end() empties it */
 	struct value *line;
+	struct {
+		FILE *stream;
+		char *bytes;
+		size_t length;
+	} text; /* of answer_open_text() */
 };
 
 void answer_begin(struct answer_writer *, const char *type);
@@ -21,6 +26,9 @@ void answer_text(struct answer_writer *, const char *name, const char *text);
 void answer_number(struct answer_writer *, const char *name, int64_t);
 /* Adds a value as a string of EDN. One of more than `max` bytes loses its middle. */
 void answer_edn(struct answer_writer *, const char *name, const struct value *, size_t max);
+/* What is written to the stream between these two calls becomes a member, unless it is nothing. */
+FILE *answer_open_text(struct answer_writer *);
+void answer_close_text(struct answer_writer *, const char *name);
 /* Writes and flushes the line. */
 void answer_end(struct answer_writer *);
 

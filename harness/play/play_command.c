@@ -136,8 +136,11 @@ read_test(struct scenario *scenario, struct arguments *a, struct buffer *error)
 
 	if (first[0] == '-')
 		return read_flags(scenario, a, error);
-	if (bare_word_is_scenario(first))
+	if (bare_word_is_scenario(first)) {
+		if (exists && S_ISREG(status.st_mode))
+			play_reload_open_as_saved(first);
 		return scenario_read(scenario, first, a->words + 1, error);
+	}
 	if (exists && S_ISDIR(status.st_mode) && !names_program && (about == NULL || has_run(&a->arena, first)))
 		return read_run(scenario, a, error);
 	if (a->count == 1 && about != NULL && promise_mistake(&a->arena, about) == NULL &&
@@ -181,7 +184,9 @@ build_and_serve(struct scenario *scenario)
 	struct options *options = &scenario->options;
 	int status;
 
-	if ((status = options_build(options)) != 0)
+	if ((status = options_build(options)) == EXIT_CRASH)
+		play_reload_await_edit();
+	if (status != 0)
 		return status;
 	program_files_watch(options);
 	if (options->test.cluster.node.simulator != NULL && !run_can_simulate(&options->test.cluster.node))

@@ -21,6 +21,7 @@
 #define SITE_VARIABLE "EDDY_PLAY_SITE" /* the file's descriptor */
 
 static struct play_site *site;
+static char moment[64]; /* the line "# at SECONDS", or "" */
 
 /* ---- the site -------------------------------------------------------------- */
 
@@ -72,6 +73,18 @@ play_reload_resume(void)
 
 /* ---- a worker -------------------------------------------------------------- */
 
+void
+play_reload_open_as_saved(const char *path)
+{
+	struct buffer end = {0};
+	const char *line;
+
+	file_read_end(&end, path, sizeof(moment) - 1);
+	if ((line = strstr(buffer_string(&end), "\n# at ")) != NULL)
+		snprintf(moment, sizeof(moment), "%.*s\n", (int)strcspn(line + 1, "\r\n"), line + 1);
+	buffer_free(&end);
+}
+
 /* Returns false if the scenario does not fit. */
 static bool
 publish(const struct scenario *scenario)
@@ -86,11 +99,18 @@ publish(const struct scenario *scenario)
 		scenario_write(&whole, scenario);
 	else
 		scenario_write_run(&whole, &scenario->options);
+	buffer_append_string(&whole, moment);
 	fits = strlcpy(site->scenario, buffer_string(&whole), sizeof(site->scenario)) < sizeof(site->scenario) &&
 	       strlcpy(site->head, buffer_string(&head), sizeof(site->head)) < sizeof(site->head);
 	buffer_free(&head);
 	buffer_free(&whole);
 	return fits;
+}
+
+void
+play_reload_await_edit(void)
+{
+	site->awaits_edit = true;
 }
 
 static void
@@ -144,8 +164,10 @@ work_again(play_work_fn *work)
 /* ---- the supervisor -------------------------------------------------------- */
 
 struct worker {
-	pid_t pid;  /* 0: it has ended */
-	int status; /* its exit status, then */
+	play_work_fn *work;
+	struct scenario *scenario; /* of the command line */
+	pid_t pid;                 /* 0: it has ended */
+	int status;                /* its exit status, then */
 };
 
 /* A build outlasts SIGINT, and so can remove its temporary files. */
@@ -168,12 +190,14 @@ is_running(struct worker *worker)
 	int status;
 
 	while ((pid = waitpid(-1, &status, WNOHANG)) > 0)
-		if (pid == worker->pid)
-			*worker = (struct worker){.status = WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_CRASH};
+		if (pid == worker->pid) {
+			worker->pid = 0;
+			worker->status = WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_CRASH;
+		}
 	return worker->pid != 0;
 }
 
-/* The output of the build goes to the terminal, and if the build fails, to the page. */
+/* The output of the build goes to the page if the build fails, and after an edit to the terminal. */
 static void
 tell_output(FILE *output)
 {
@@ -181,7 +205,8 @@ tell_output(FILE *output)
 
 	rewind(output);
 	file_read_stream(&text, output, FILE_READ_ALL);
-	fputs(buffer_string(&text), stderr);
+	if (site->edited[0] != '\0')
+		fputs(buffer_string(&text), stderr);
 	strlcpy(site->problem, buffer_string(&text), sizeof(site->problem));
 	site->is_broken = site->ready == 0;
 	buffer_free(&text);
@@ -204,14 +229,14 @@ begin_version(const char *edited)
 }
 
 static void
-rebuild(struct worker *worker, play_work_fn *work, const char *edited)
+rebuild(struct worker *worker, const char *edited)
 {
 	FILE *output = trouble_tmpfile();
 
 	begin_version(edited);
 	if ((worker->pid = fork_worker()) == 0) {
 		dup2(fileno(output), STDERR_FILENO);
-		in_child_exit(work_again(work));
+		in_child_exit(is_published() ? work_again(worker->work) : worker->work(worker->scenario));
 	}
 	while (is_running(worker) && site->ready == 0)
 		play_serve_next(site, 0);
@@ -220,7 +245,7 @@ rebuild(struct worker *worker, play_work_fn *work, const char *edited)
 }
 
 static int
-supervise(struct worker *worker, play_work_fn *work)
+supervise(struct worker *worker)
 {
 	bool has_warned = false;
 
@@ -232,7 +257,7 @@ supervise(struct worker *worker, play_work_fn *work)
 			has_warned = true;
 		}
 		if (edited != NULL)
-			rebuild(worker, work, edited);
+			rebuild(worker, edited);
 		else if (site->is_broken)
 			play_serve_next(site, 0);
 		else
@@ -244,7 +269,7 @@ supervise(struct worker *worker, play_work_fn *work)
 int
 play_reload_run(play_work_fn *work, struct scenario *scenario, int port)
 {
-	struct worker worker = {0};
+	struct worker worker = {.work = work, .scenario = scenario};
 
 	if (site != NULL)
 		return is_published() ? work_again(work) : work(scenario);
@@ -259,5 +284,11 @@ play_reload_run(play_work_fn *work, struct scenario *scenario, int port)
 	if ((worker.pid = fork_worker()) == 0)
 		in_child_exit(work(scenario));
 	status_mute();
-	return supervise(&worker, work);
+	if (supervise(&worker) == 0 || is_published() || !site->awaits_edit)
+		return worker.status;
+	/* The first build has written to the terminal. The page needs that output, too. */
+	rebuild(&worker, "");
+	if (site->is_broken)
+		print_address(&scenario->options.test);
+	return supervise(&worker);
 }

@@ -26,6 +26,11 @@ int play_reload_run(play_work_fn *, struct scenario *, int port);
  */
 bool play_reload_resume(void);
 
+/* The page opens at the moment that this file of a scenario names in a comment, as the page saves it. */
+void play_reload_open_as_saved(const char *path);
+/* Call it in a worker whose program does not compile. Then the page says so, even for the first version. */
+void play_reload_await_edit(void);
+
 /*
  * Serves a scenario whose program is ready to run, until that is edited. One that has only options stands for the run
  * from their seed. Returns an exit status.

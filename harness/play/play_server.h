@@ -35,6 +35,7 @@ struct play_site {
 	_Atomic int64_t ready; /* the version that a worker serves; 0: none */
 	char edited[PATH_MAX]; /* the file whose change has made the newest version; "": it is the first */
 	atomic_bool is_broken; /* the newest version does not build */
+	bool awaits_edit;      /* the first version has failed for a reason that an edit can end */
 	char problem[PLAY_PROBLEM_MAX];
 	int files; /* the descriptor of watched_open() */
 };

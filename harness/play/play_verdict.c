@@ -1,9 +1,9 @@
 /* The commands that run a scenario to its end, and call the checkers. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "harness/cluster/checked_node.h"
 #include "harness/os/trouble.h"
+#include "harness/report/record.h"
 #include "harness/report/report.h"
 #include "harness/run/judge/failure.h"
 #include "play_internal.h"
@@ -30,6 +30,14 @@ answer_of(const struct play_request *r, const struct op *op)
 	return map;
 }
 
+/* Returns whether each answer could be right, but not all of them. */
+static bool
+is_joint(const struct finding *finding)
+{
+	return finding->wrong == NULL && finding->followed.read == NULL && finding->op_count > 1 &&
+	       finding->alike_count == 0;
+}
+
 static void
 add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *log)
 {
@@ -38,6 +46,7 @@ add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *
 	struct value *answers = value_collection(arena, VALUE_VECTOR);
 
 	(void)log;
+	answer_value(r->answer, "isJoint", value_bool(is_joint(&e->finding)));
 	for (size_t i = 0; i < e->finding.op_count; i++)
 		if (finding_objects_to(&e->finding, e->finding.ops[i]))
 			value_push(arena, answers, answer_of(r, e->finding.ops[i]));
@@ -66,12 +75,12 @@ static void
 add_doubts(struct answer_writer *a, const struct run *run)
 {
 	const struct value *stats = value_get(run->results, "stats");
-	const char *in_c = checked_warnings_end(&a->arena, "", run->verdict == VERDICT_INVALID);
+	const char *in_c = checked_warnings_end(&a->arena, "Warning: ", run->verdict == VERDICT_INVALID);
 	const bool gave_up = run->cut != CUT_NONE || value_get(value_get(run->results, "workload"), "error") != NULL;
 
 	if (run->verdict == VERDICT_UNKNOWN)
 		answer_text(a, gave_up ? "obstacle" : "doubt", results_unknown_reason(run->results));
-	answer_text(a, "warning", *in_c != '\0' ? in_c : results_warning(run->results));
+	answer_text(a, "warning", *in_c != '\0' ? in_c : record_warnings_of(&a->arena, run->results));
 	answer_value(a, "lacksSuccess",
 	    value_bool(stats != NULL && verdict_of(stats) == VERDICT_INVALID && !report_is_too_short(run)));
 }
@@ -127,22 +136,18 @@ play_report(struct play_request *r)
 {
 	struct queued_lines queued = {0};
 	struct run run;
-	char *page;
-	size_t length;
-	FILE *out = open_memstream(&page, &length);
 
-	if (out == NULL || (r->test->messages = tmpfile()) == NULL)
+	if ((r->test->messages = tmpfile()) == NULL)
 		trouble_err("a temporary file");
 	r->test->keeps_remarks = true;
 	r->test->onlooker = queued_onlooker(&queued);
 	run_test(&run, r->test);
 	r->test->transcript = !has_violation(&run);
+	answer_begin(r->answer, "report");
 	report_page(&run, r->test, &(struct report_context){.source = queued_source(&queued, run.remarks.origin)},
-	    has_violation(&run) ? NULL : "No violation so far.", out);
-	if (fclose(out) == EOF)
-		trouble_err("the report");
-	answer_say(r->answer, "report", page);
-	free(page);
+	    has_violation(&run) ? NULL : "No violation so far.", answer_open_text(r->answer));
+	answer_close_text(r->answer, "text");
+	answer_end(r->answer);
 	queued_free(&queued);
 	fclose(r->test->messages);
 	run_free(&run);

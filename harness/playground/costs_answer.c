@@ -1,28 +1,11 @@
 /* One run yields the verdict, the messages and the lines that have sent them. */
 #include "costs_answer.h"
 
-#include <stdlib.h>
-
 #include "harness/os/trouble.h"
 #include "harness/report/waterfall.h"
 #include "harness/run/workload/workload.h"
 #include "harness/screen/screen.h"
 #include "script.h"
-
-static void
-add_waterfall(struct answer_writer *a, const struct costs *costs)
-{
-	char *svg = NULL;
-	size_t length = 0;
-	FILE *stream = open_memstream(&svg, &length);
-
-	if (stream == NULL)
-		trouble_err("memory");
-	waterfall_write(costs, stream);
-	fclose(stream);
-	answer_text(a, "waterfall", arena_copy(&a->arena, svg, length));
-	free(svg);
-}
 
 static void
 add_costs(struct answer_writer *a, const struct run *run, const struct workload *workload, const struct trace *trace)
@@ -41,8 +24,10 @@ add_costs(struct answer_writer *a, const struct run *run, const struct workload 
 	screen_add_costs(&screen, costs, COSTS_MESSAGES_FIRST);
 	screen_write(&text, &screen);
 	answer_text(a, "costs", words_take(&a->arena, &text));
-	if (waterfall_has_paths(costs))
-		add_waterfall(a, costs);
+	if (waterfall_has_paths(costs)) {
+		waterfall_write(costs, answer_open_text(a));
+		answer_close_text(a, "waterfall");
+	}
 	screen_free(&screen);
 	arena_free(&arena);
 }

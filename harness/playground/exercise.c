@@ -17,7 +17,8 @@
 #define SHORT_INDEX (TESTS_MAX - 1)
 #define MINIMISE_S  8 /* see struct shrink_limits */
 
-#define MARK_FLAGS  "--as-maelstrom --seed 1"
+#define OWN_FLAGS   "--seed 1"
+#define MARK_FLAGS  "--as-maelstrom " OWN_FLAGS
 #define SHORT_FLAGS "--time-limit 2 --rate 20"
 #define SLOW_FLAGS  "--seed 1 --rate 2 --latency 100" /* for a run that the eye can follow */
 
@@ -181,23 +182,48 @@ add_result(struct answer_writer *a, const char *result, const char *words)
 	answer_text(a, "words", words);
 }
 
-/* It has too few operations for the bounds, and perhaps for a verdict. So it only looks for a violation. */
+/* Returns whether the run has a violation. It need not have enough operations for the bounds, or for a verdict. */
+static bool
+add_violation(struct answer_writer *a, const struct run *run, const struct options *options, const char *words)
+{
+	char failure[FAILURE_MAX];
+
+	failure_of_run(failure, run);
+	if (failure[0] == '\0' || (!run->crashed && run->verdict != VERDICT_INVALID) || report_is_too_short(run))
+		return false;
+	add_result(a, "failed", words);
+	answer_value(a, "isOverlooked", value_bool(!options->test.as_maelstrom));
+	add_failure(a, run, options);
+	return true;
+}
+
+/* What is only a warning in Maelstrom's way may be a violation in eddy's, which has rows and lines of code. */
+static bool
+add_overlooked(struct answer_writer *a, const struct run *passed, const struct test_case *test, bool is_short)
+{
+	struct options *options = options_of(&a->arena, test, is_short ? OWN_FLAGS " " SHORT_FLAGS : OWN_FLAGS);
+	struct run run;
+	bool fails;
+
+	if (passed->verdict == VERDICT_VALID && record_warnings_of(&a->arena, passed->results) == NULL)
+		return false;
+	options->test.is_short = is_short;
+	run_test(&run, &options->test);
+	fails = add_violation(a, &run, options, is_short ? "it fails" : "it is valid for Maelstrom, but not for eddy");
+	run_free(&run);
+	return fails;
+}
+
 static void
 try_short_run(struct answer_writer *a, const struct test_case *test)
 {
 	struct options *options = options_of(&a->arena, test, MARK_FLAGS " " SHORT_FLAGS);
-	char failure[FAILURE_MAX];
 	struct run run;
 
 	options->test.is_short = true;
 	run_test(&run, &options->test);
-	failure_of_run(failure, &run);
-	if (failure[0] != '\0' && (run.crashed || run.verdict == VERDICT_INVALID) && !report_is_too_short(&run)) {
-		add_result(a, "failed", "it fails");
-		add_failure(a, &run, options);
-	} else {
+	if (!add_violation(a, &run, options, "it fails") && !add_overlooked(a, &run, test, true))
 		add_result(a, "passed", "nothing found");
-	}
 	run_free(&run);
 }
 
@@ -242,12 +268,14 @@ mark(struct answer_writer *a, const struct test_case *test, bool shows_costs)
 	record_of_run(&record, &run, &options->test);
 	if (glomers_lacks_verdict(test, &record)) /* the page has no flag that raises the limit */
 		add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
+	else if (run.mishap.ending.kind == ENDING_NO_ANSWER)
+		add_result(a, "failed", report_title(&a->arena, &run, &options->test));
 	else if (record.status != 0)
 		add_result(
 		    a, "failed", arena_printf(&a->arena, "it %s", glomers_verdict_words(&a->arena, test, &record)));
 	else if (!glomers_passes(test, &record))
 		add_result(a, "failed", "it is valid, but misses a bound");
-	else
+	else if (!add_overlooked(a, &run, test, false))
 		add_result(a, "passed", valid_words(&a->arena, run.results));
 	if (record.status != 0) {
 		add_failure(a, &run, options);

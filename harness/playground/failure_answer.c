@@ -1,6 +1,7 @@
 /* Words a failure for the editor. report_explain() repeats the run, which yields the lines of code and the log. */
 #include "failure_answer.h"
 
+#include "harness/report/cycle_figure.h"
 #include "script.h"
 
 #define LOG_LINES 500
@@ -45,6 +46,9 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 		put_text(arena, map, "role", "witness");
 	put_line(arena, map, "line", m);
 	put_line(arena, map, "replyLine", m != NULL ? transcript_entry(&e->transcript, m)->reply : NULL);
+	if (m != NULL && m->copies > 0 && trace_is_client(e->transcript.trace, m->src) &&
+	    value_get(map, "replyLine") == NULL && script_handler(m->type) > 0)
+		value_put_int(arena, map, "handlerLine", script_handler(m->type));
 	return map;
 }
 
@@ -85,6 +89,8 @@ add_rows_and_log(void *arg, const struct explanation *e, const struct remarks *l
 	for (size_t i = 0; i < e->row_count; i++)
 		value_push(&a->arena, rows, row_value(&a->arena, e, &e->rows[i]));
 	answer_value(a, "rows", rows);
+	cycle_figure_write(e, answer_open_text(a));
+	answer_close_text(a, "cycle");
 	if (e->transcript.trace->message_count > 0)
 		add_log(a, log, finding_end(&e->finding));
 }
@@ -107,6 +113,7 @@ failure_answer(
 	struct screen screen = {0};
 
 	logged.keeps_remarks = true;
+	logged.transcript = run->mishap.ending.kind == ENDING_NO_ANSWER; /* only so does the set-up get its rows */
 	context.explained = add_rows_and_log;
 	context.arg = a;
 	script_note_senders(true);

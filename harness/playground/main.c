@@ -2,7 +2,7 @@
  * eddy in WebAssembly. worker.js starts a new instance for each request, with files that exist only in its memory:
  *
  *	play HEAD REQUEST ANSWER	reads two files, and writes the third (harness/play/play.h)
- *	check FLAG... HISTORY		prints what `eddy check` says on a terminal
+ *	check ANSWER FLAG... HISTORY	prints what `eddy check` says on a terminal, and writes a line for page/files.js
  *	exercise ANSWER [TEST]		lists the challenges, or runs one of their tests (exercise.h)
  */
 #include <signal.h>
@@ -13,6 +13,8 @@
 #include "absent.h"
 #include "exercise.h"
 #include "harness/cli/check_command.h"
+#include "harness/cli/check_isolation.h"
+#include "harness/cli/check_screen.h"
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
@@ -92,9 +94,32 @@ exercise(const char *answer_path, const char *test)
 	return 0;
 }
 
-static int
-check(int count, char *words[])
+static void
+tell_history(void *arg, const char *path, const struct judgement *judgement, const struct check_run *run)
 {
+	struct answer_writer *a = arg;
+	const struct isolation models = check_isolation(&a->arena, judgement, &run->options);
+	struct value *usual = value_collection(&a->arena, VALUE_MAP);
+
+	answer_begin(a, "history");
+	for (size_t i = 0; models.judged != NULL && i < ISOLATION_MODELS; i++)
+		value_put_string(&a->arena, usual, models.usual[i].name,
+		    value_string(&a->arena, verdict_name(models.usual[i].verdict)));
+	answer_text(a, "verdict", verdict_name(verdict_of(judgement->results)));
+	answer_text(a, "model", models.judged);
+	answer_text(a, "words", models.words);
+	answer_value(a, "usual", usual);
+	if (verdict_of(judgement->results) == VERDICT_INVALID) {
+		check_page(path, judgement, run, NULL, answer_open_text(a));
+		answer_close_text(a, "page");
+	}
+	answer_end(a);
+}
+
+static int
+check(const char *answer_path, int count, char *words[])
+{
+	struct answer_writer answer = open_answer(answer_path);
 	struct options options;
 	struct buffer text = {0};
 
@@ -110,7 +135,7 @@ check(int count, char *words[])
 	}
 	if (options.answer == ANSWER_USUAL)
 		options.answer = ANSWER_WORDS;
-	return check_file(&options, options.histories[0]);
+	return check_file(&options, options.histories[0], tell_history, &answer);
 }
 
 /* The handler of trouble_open() asks who has raised the signal, which emscripten does not tell. */
@@ -134,7 +159,7 @@ main(int argc, char *argv[])
 		return play(argv[2], argv[3], argv[4]);
 	if (argc > 2 && strcmp(argv[1], "exercise") == 0)
 		return exercise(argv[2], argv[3]);
-	if (argc > 1 && strcmp(argv[1], "check") == 0)
-		return check(argc - 2, argv + 2);
+	if (argc > 2 && strcmp(argv[1], "check") == 0)
+		return check(argv[2], argc - 3, argv + 3);
 	return EXIT_ARGUMENTS;
 }

@@ -92,7 +92,7 @@ $(wasm)/same-hash: harness/playground/same_hash.sh $(wasm)/worker.js $(BUILD)/bi
 
 playground: $(BUILD)/playground/index.html
 $(BUILD)/playground/index.html: $(play_page) $(wasm)/payload.html $(wasm)/texts.html $(editor_page) \
-	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js texts.js listing.js \
-	    handler.js lesson.js puzzle.js path.js files.js markdown.js tutorial.css tutorial.js menu.js)
+	$(addprefix harness/playground/page/,playground.html playground.css engine.js link.js storage.js texts.js \
+	    listing.js handler.js lesson.js puzzle.js path.js files.js markdown.js tutorial.css tutorial.js menu.js)
 	$(mkdir)
 	$(call say,PAGE,$@)$^ >$@

@@ -10,8 +10,9 @@
 #include "harness/vtime/vtime.h"
 #include "memory.h"
 
-#define THROWN_STATUS (1 << 8) /* as of waitpid(2): Node.js exits with 1 after an exception */
-#define SENDER_WORD   "line "  /* with a number, before each message, while senders are noted */
+#define THROWN_STATUS (1 << 8)   /* as of waitpid(2): Node.js exits with 1 after an exception */
+#define SENDER_WORD   "line "    /* with a number, before each message, while senders are noted */
+#define HANDLER_WORD  "handler " /* with a number and a type, likewise, for each request of a client */
 
 enum stream { STREAM_OUT, STREAM_ERR };
 
@@ -33,6 +34,8 @@ static struct {
 	bool are_noted;
 	int *lines; /* by the ids of messages */
 	size_t length;
+	struct arena arena;
+	struct value *handlers; /* their lines, by the types of requests; NULL: there are none */
 } senders;
 
 void
@@ -47,6 +50,28 @@ int
 script_sender(int64_t id)
 {
 	return id >= 0 && (uint64_t)id < senders.length ? senders.lines[id] : 0;
+}
+
+int
+script_handler(const char *type)
+{
+	const struct value *line = value_get(senders.handlers, type);
+
+	return line != NULL ? (int)line->integer : 0;
+}
+
+static void
+note_handler(const char *text, size_t length)
+{
+	char copy[80], *type;
+	long line;
+
+	snprintf(copy, sizeof(copy), "%.*s", (int)length, text);
+	line = strtol(copy, &type, 10);
+	if (senders.handlers == NULL)
+		senders.handlers = value_collection(&senders.arena, VALUE_MAP);
+	if (*type++ == ' ' && script_handler(type) == 0)
+		value_put_int(&senders.arena, senders.handlers, arena_printf(&senders.arena, "%s", type), line);
 }
 
 /* The network numbers the messages that it accepts. It may refuse this one. */
@@ -71,6 +96,8 @@ intercept(struct guest *guest, const char *line, size_t length)
 		return turn_protocol_intercept(guest, line, length);
 	if (length > strlen(SENDER_WORD) && memcmp(line, SENDER_WORD, strlen(SENDER_WORD)) == 0) {
 		script->sender = (int)strtol(line + strlen(SENDER_WORD), NULL, 10);
+	} else if (length > strlen(HANDLER_WORD) && memcmp(line, HANDLER_WORD, strlen(HANDLER_WORD)) == 0) {
+		note_handler(line + strlen(HANDLER_WORD), length - strlen(HANDLER_WORD));
 	} else if (!turn_protocol_intercept(guest, line, length)) {
 		guest->has_sent = true;
 		send_and_note(guest, line, length, script->sender);

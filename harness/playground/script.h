@@ -16,6 +16,8 @@
 void script_note_senders(bool on);
 /* Returns the line of the code that has sent the message with this id in that run, or 0. */
 int script_sender(int64_t id);
+/* Returns the line at which the handler for a client's request of this type begins, or 0. Such a run notes it, too. */
+int script_handler(const char *type);
 /* Gives the page a line of JSON while the job goes on. script_imports.js defines it. */
 void script_preview(const char *line, size_t length);
 

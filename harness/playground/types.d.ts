@@ -3,8 +3,8 @@ type PlayJob = { head: string; request: string };
 type CheckJob = { bytes: Uint8Array; name: string; flags: string[] };
 type ExerciseJob = { track: string; test?: number };
 type Job = PlayJob | CheckJob | ExerciseJob;
-type JobResult = { status: number; text: string };
-type JobReply = JobResult | { error: string; isOfCode?: boolean };
+type JobResult = { status: number; text: string; answer?: string };
+type JobReply = JobResult | { error: string; isOfCode?: boolean; log?: string };
 
 // What sandbox.js adds to a job: quickjs.wasm, and the scripts for it by the names of their files.
 type ScriptProgram = { module: WebAssembly.Module; sources: Record<string, string> };

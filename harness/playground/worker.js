@@ -86,8 +86,9 @@ function check(eddy, job, printed) {
   const name = job.name.replace(/[/\0]|^-|^\.*$/g, "_"); // it must not be taken for a folder or a flag
   eddy.FS.chdir("/tmp");
   eddy.FS.writeFile(name, job.bytes);
-  const status = runMain(eddy, ["check", ...job.flags, name], printed);
-  return { status, text: printed.map((line) => `${line}\n`).join("") };
+  const status = runMain(eddy, ["check", "/answer", ...job.flags, name], printed);
+  const answer = new TextDecoder().decode(eddy.FS.readFile("/answer"));
+  return { status, text: printed.map((line) => `${line}\n`).join(""), answer };
 }
 
 /**
@@ -129,7 +130,8 @@ async function runJob(module, job, program) {
     if ("bytes" in job) return check(eddy, job, printed);
     return play(eddy, job, printed);
   } catch (error) {
-    return { error: error instanceof Error ? error.message : String(error), isOfCode: error instanceof CodeStopped };
+    if (error instanceof CodeStopped) return { error: error.message, isOfCode: true, log: error.log };
+    return { error: error instanceof Error ? error.message : String(error) };
   }
 }
 

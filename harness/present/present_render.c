@@ -183,6 +183,7 @@ present_render_shrunk(struct shown_run *shown, struct report_context context)
 	if (given->store != NULL)
 		test->store = arena_printf(&shown->arena, "%s/" STORED_TEST_SHRUNK, given->store);
 	context.scenario = scenario_text(&shown->arena, &shown->shrunk.scenario);
+	context.original_seed = &given->seed;
 	screen_free(&shown->screen);
 	if (context.cause->hash == 0) /* the experiments have not seen the run come to its end */
 		rendered = render_end(shown, &context);

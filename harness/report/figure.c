@@ -272,12 +272,7 @@ shows_row(const struct figure *f, const struct point *p, const struct transcript
 
 	if (p->kind == POINT_SEND)
 		return m != NULL && p->message >= m && p->message < m + row->message_count;
-	if (p->kind == POINT_HEALED && row->kind == TRANSCRIPT_RESTART)
-		return p->spell->kind == FAULT_KILL && p->time_ns == row->time_ns &&
-		       strcmp(p->spell->node, trace_name(f->trace, m->dest)) == 0;
-	if (p->kind == POINT_HEALED)
-		return row->kind == TRANSCRIPT_HEALING && row->op == p->spell->stop;
-	return p->kind == POINT_FAULT && row->op == p->spell->start;
+	return p->spell != NULL && spell_has_row(p->spell, p->kind == POINT_HEALED, &f->explanation->transcript, row);
 }
 
 static bool
@@ -287,16 +282,6 @@ has_row(const struct figure *f, const struct transcript_row *row)
 		if (shows_row(f, p, row))
 			return true;
 	return false;
-}
-
-/* A row comes after the message of an earlier one, even if it has the same place. */
-static size_t
-place_of_row(const struct transcript *t, const struct transcript_row *row)
-{
-	for (const struct transcript_row *before = row - 1; before > t->rows && before->place == row->place; before--)
-		if (before->message != NULL)
-			return row->place + 1;
-	return row->place;
 }
 
 /*
@@ -316,8 +301,8 @@ add_other_faults(struct figure *f)
 		if (number == 0 || row->kind == TRANSCRIPT_MESSAGE || row->kind == TRANSCRIPT_OPERATION ||
 		    row->place > last || has_row(f, row) || ++count > ROWS_TOLD)
 			continue;
-		add_point(f, (struct point){POINT_ROW, place_of_row(&e->transcript, row), row->time_ns, .row = number,
-				 .label = label_make(&f->arena, "fault", e->rows[i].what)});
+		add_point(f, (struct point){POINT_ROW, spell_place_of_row(&e->transcript, row), row->time_ns,
+				 .row = number, .label = label_make(&f->arena, "fault", e->rows[i].what)});
 	}
 	return count > ROWS_TOLD ? count - ROWS_TOLD : 0;
 }

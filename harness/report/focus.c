@@ -51,13 +51,31 @@ add_message(struct focus *focus, const struct trace_message *m)
 		reach(focus, (m->ended != TRACE_NEVER ? m->ended : m->sent) + 1, m->ended_ns);
 }
 
-static void
-add_row(struct focus *focus, const struct transcript *t, size_t number)
+const struct trace_message *
+focus_of_row(const struct explanation *e, size_t number)
 {
-	const struct trace_message *m = t->rows[number].message;
+	const struct transcript_row *row = &e->transcript.rows[number];
+	const struct op *read =
+	    e->trail.has_value != NULL && e->trail.has_value[number] ? e->finding.followed.read : NULL;
+	const struct trace_message *best = row->message;
+
+	for (size_t i = 0; i < row->message_count; i++) {
+		if (&row->message[i] == e->trail.message)
+			return e->trail.message;
+		if (read != NULL &&
+		    strcmp(trace_name(e->transcript.trace, row->message[i].dest), evidence_node(read)) == 0)
+			best = &row->message[i];
+	}
+	return best;
+}
+
+static void
+add_row(struct focus *focus, const struct explanation *e, size_t number)
+{
+	const struct trace_message *m = focus_of_row(e, number);
 
 	add_message(focus, m);
-	add_message(focus, m != NULL ? transcript_entry(t, m)->reply : NULL);
+	add_message(focus, m != NULL ? transcript_entry(&e->transcript, m)->reply : NULL);
 }
 
 static void
@@ -67,7 +85,7 @@ add_op(struct focus *focus, const struct explanation *e, const struct op *op)
 	const size_t row = finding_row(&e->finding, t, op);
 
 	focus->ops[focus->op_count++] = op;
-	add_row(focus, t, row);
+	add_row(focus, e, row);
 	if (t->rows[row].message == NULL || transcript_entry(t, t->rows[row].message)->reply == NULL)
 		reach(focus, focus_place_at(t->trace, op->time + 1), op->time);
 }
@@ -115,6 +133,13 @@ find_decisive(const struct focus *focus, const struct trace *trace)
 	return best;
 }
 
+/* Returns the lost message that the trail of a value ends with, or NULL. */
+static const struct trace_message *
+last_attempt(const struct explanation *e)
+{
+	return e->trail.end == TRAIL_ATTEMPTED && e->trail.message->dropped != NULL ? e->trail.message : NULL;
+}
+
 /*
  * Adds the row at which a passing run parts, the nearest one with a lost message, and the nearest write that has
  * replaced another node's, with that one.
@@ -135,13 +160,16 @@ add_turning_points(struct focus *focus, const struct explanation *e)
 		if (transcript_entry(t, m)->replaced != NULL && (write == NULL || s->distance < write->distance))
 			write = s;
 	}
-	add_row(focus, t, lost != NULL ? lost->number : 0);
-	add_row(focus, t, e->cause != NULL ? e->cause->parting.row : 0);
+	if (last_attempt(e) != NULL)
+		add_message(focus, last_attempt(e));
+	else
+		add_row(focus, e, lost != NULL ? lost->number : 0);
+	add_row(focus, e, e->cause != NULL ? e->cause->parting.row : 0);
 	if (write != NULL) {
 		const struct trace_message *replaced = transcript_entry(t, t->rows[write->number].message)->replaced;
 
-		add_row(focus, t, transcript_entry(t, replaced)->row);
-		add_row(focus, t, write->number);
+		add_row(focus, e, transcript_entry(t, replaced)->row);
+		add_row(focus, e, write->number);
 	}
 }
 
@@ -181,7 +209,9 @@ focus_find(const struct recording *r)
 		focus.found = false;
 		reach(&focus, focus_place_at(r->trace, focus.from_ns), focus.from_ns);
 	} else if (r->claims->broken == NULL) {
-		focus.decisive = find_decisive(&focus, r->trace);
+		focus.decisive = last_attempt(r->explanation);
+		if (focus.decisive == NULL || !focus_has(&focus, focus.decisive))
+			focus.decisive = find_decisive(&focus, r->trace);
 	}
 	return focus;
 }

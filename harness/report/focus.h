@@ -27,6 +27,8 @@ struct focus {
 struct focus focus_find(const struct recording *);
 /* Adds the messages of the operations that the failure needs. The explanation must have a cause. */
 void focus_add_needed(struct focus *, const struct explanation *);
+/* Returns the message of a row, or NULL. Of one to several nodes it is the one that the explanation is about. */
+const struct trace_message *focus_of_row(const struct explanation *, size_t row);
 /* Returns whether the message is one of `messages`. */
 bool focus_has(const struct focus *, const struct trace_message *);
 /* Returns the place of the first event that is not earlier than that time. */

@@ -10,6 +10,7 @@
 #include "page.h"
 #include "report.h"
 #include "scene.h"
+#include "summary.h"
 
 /* ---- crashes ----------------------------------------------------------------------------- */
 
@@ -292,6 +293,8 @@ void
 maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 {
 	const struct remarks untimed = {0}; /* the nodes' lines have no place in the diagram */
+	const struct summary summary =
+	    summary_of_history(&m->run.history, m->run.results, m->run.workload, &m->options.test.check);
 	const struct screen none = {0};
 	struct trace trace = {0};
 	struct screen screen = {0};
@@ -315,7 +318,8 @@ maelstrom_report_page(struct maelstrom_run *m, FILE *out)
 	    .results = m->run.results,
 	    .trace = &trace,
 	    .sent = m->run.net.all.sent,
-	    .lacks_files = true,
+	    .figures = has_failed ? NULL : summary_figures(&e.arena, &summary),
+	    .folder = m->folder,
 	    .remarks = &untimed,
 	    .claims = &m->run.claims,
 	    .explanation = has_failed ? &e : NULL,

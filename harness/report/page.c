@@ -3,15 +3,20 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "charts.h"
+#include "cycle_figure.h"
 #include "harness/network/loop.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/variables.h"
+#include "history_figure.h"
 #include "markup.h"
 #include "page_data.h"
 #include "picture_draw.h"
+#include "record.h"
 #include "report.h"
+#include "summary.h"
 #include "waterfall.h"
 
 #define PICTURES_OPEN 3 /* further ones are folded */
@@ -23,12 +28,11 @@ static const char *const files[] = {"history.edn", "results.edn", "results.json"
 /* The files in page/, which harness/make/embed.sh turns into C. */
 extern const char page_css[], page_js[], page_html[];
 
-/* Writes the screen's lines of one kind between two tags, unless there are none. */
+/* Writes lines between two tags, unless they are NULL. */
 static void
-write_lines(FILE *out, const struct screen *screen, enum screen_kind kind, const char *open, const char *close)
+write_text(FILE *out, const char *text, const char *open, const char *close)
 {
 	struct arena arena = {0};
-	const char *text = screen_text(&arena, screen, kind);
 
 	if (text != NULL) {
 		fputs(open, out);
@@ -38,19 +42,48 @@ write_lines(FILE *out, const struct screen *screen, enum screen_kind kind, const
 	arena_free(&arena);
 }
 
+/* The same for the screen's lines of one kind. */
 static void
-write_explanation(const struct screen *screen, FILE *out)
+write_lines(FILE *out, const struct screen *screen, enum screen_kind kind, const char *open, const char *close)
+{
+	struct arena arena = {0};
+
+	write_text(out, screen_text(&arena, screen, kind), open, close);
+	arena_free(&arena);
+}
+
+/* The row of a request leads to the step in which its node has got it, and so to the lines that ran. */
+static void
+write_handler(const struct explanation *e, FILE *out)
+{
+	const struct trace_message *request = e->finding.unanswered.request;
+	const char *name = evidence_text(e->source, "handler");
+
+	if (request == NULL || request->copies == 0 || transcript_entry(&e->transcript, request)->row == 0)
+		return;
+	fprintf(out, "<dt>Handler</dt><dd><a id=\"handler\" href=\"#row=%zu\">",
+	    transcript_entry(&e->transcript, request)->row);
+	write_text(out, *name != '\0' ? name : NULL, "", ": ");
+	write_text(out, trace_name(e->transcript.trace, request->dest), "what ", " did with the request</a></dd>\n");
+}
+
+static void
+write_explanation(const struct recording *r, FILE *out)
 {
 	fputs("<div class=\"explanation\">", out);
-	write_lines(out, screen, SCREEN_CAVEAT, "<p>", "</p>\n");
-	write_lines(out, screen, SCREEN_TITLE, "<h2>", "</h2>\n");
+	write_lines(out, r->screen, SCREEN_CAVEAT, "<p>", "</p>\n");
+	write_lines(out, r->screen, SCREEN_TITLE, "<h2>", "</h2>\n");
 	fputs("<dl>\n", out);
-	write_lines(out, screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
-	write_lines(out, screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
-	write_lines(out, screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
-	write_lines(out, screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
-	write_lines(out, screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
+	write_handler(r->explanation, out);
 	fputs("</dl></div>\n", out);
+	cycle_figure_write(r->explanation, out);
+	if (r->trace->message_count == 0)
+		history_figure_write(r->explanation, out);
 }
 
 /* A tab separates a row's text from its place in the source. */
@@ -69,15 +102,16 @@ write_row(struct arena *arena, const char *text, FILE *out)
 	fputs("</span>", out);
 }
 
-/* A click on a row goes to its time in the diagram. */
+/* The buttons are in the order of the rows in the page's data. */
 static void
-write_transcript(const struct screen *screen, FILE *out)
+write_transcript(const struct recording *r, FILE *out)
 {
+	const struct explanation *e = recording_rows(r);
 	struct arena arena = {0};
-	size_t count;
-	const struct screen_line *lines = screen_lines(&arena, screen, &count);
+	size_t count, index = 0;
+	const struct screen_line *lines = screen_lines(&arena, r->screen, &count);
 
-	write_lines(out, screen, SCREEN_EXTENT, "<p>", "</p>\n");
+	write_lines(out, r->screen, SCREEN_EXTENT, "<p>", "</p>\n");
 	fputs("<div id=\"transcript\" class=\"code\">\n", out);
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
 		if (!screen_is_row(line->kind))
@@ -88,8 +122,12 @@ write_transcript(const struct screen *screen, FILE *out)
 			fputs("</div>\n", out);
 			continue;
 		}
-		fprintf(out, "<button data-time=\"%" PRId64 "\"%s>", line->time / 1000,
-		    line->kind == SCREEN_WITNESS ? " class=\"witness\"" : "");
+		fputs(line->kind == SCREEN_WITNESS ? "<button class=\"witness\"" : "<button", out);
+		if (index < e->row_count && e->rows[index].shown != NULL &&
+		    cycle_figure_number(e, e->rows[index].shown->number) > 0)
+			fprintf(out, " data-name=\"T%zu\"", cycle_figure_number(e, e->rows[index].shown->number));
+		putc('>', out);
+		index++;
 		write_row(&arena, line->text, out);
 		fputs("</button>\n", out);
 	}
@@ -100,6 +138,9 @@ write_transcript(const struct screen *screen, FILE *out)
 static void
 write_figures(const struct recording *r, FILE *out)
 {
+	const struct summary summary = {.workload = r->workload, .results = r->results};
+	struct arena arena = {0};
+
 	fputs("<section><h2>Results of the checkers</h2>\n<table>\n", out);
 	for (size_t i = 0; r->results != NULL && i + 1 < r->results->count; i += 2) {
 		const char *name = r->results->items[i]->text;
@@ -112,10 +153,29 @@ write_figures(const struct recording *r, FILE *out)
 		    verdict_name(verdict_of(r->results->items[i + 1])),
 		    verdict_name(verdict_of(r->results->items[i + 1])));
 		markup_text(out, buffer_string(&text));
+		if (strcmp(name, "workload") == 0 && verdict_of(r->results->items[i + 1]) == VERDICT_VALID)
+			write_text(out, summary_measures(&arena, &summary), "", "");
 		fputs("</td></tr>\n", out);
 		buffer_free(&text);
 	}
 	fputs("</table></section>\n", out);
+	arena_free(&arena);
+}
+
+static bool
+has_file(const struct recording *r, const char *name)
+{
+	struct arena arena = {0};
+	const bool has = r->folder != NULL && access(arena_printf(&arena, "%s/%s", r->folder, name), F_OK) == 0;
+
+	arena_free(&arena);
+	return has;
+}
+
+static const char *
+subject_of(const struct recording *r)
+{
+	return r->workload != NULL ? r->workload->name : r->model;
 }
 
 static void
@@ -124,7 +184,7 @@ write_extent(const struct recording *r, const struct page_extent *extent, FILE *
 	if (extent->messages < r->sent)
 		fprintf(out, "<p>This page shows %zu of %" PRIu64 " messages, from %.3f s to %.3f s. %s</p>\n",
 		    extent->messages, r->sent, (double)extent->from_ns / S_NS, (double)extent->to_ns / S_NS,
-		    r->lacks_files ? "" : "messages.jsonl has all of them.");
+		    has_file(r, "messages.jsonl") ? "messages.jsonl has all of them." : "");
 	if (extent->lacks_lines)
 		fputs(
 		    "<p>The nodes printed more than this page can hold. Some lines are missing, and states may be out "
@@ -139,15 +199,17 @@ write_head(const struct recording *r, FILE *out)
 	      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<link rel=\"icon\" "
 	      "href=\"data:,\"><title>",
 	    out);
-	markup_text(out, r->workload->name);
+	markup_text(out, subject_of(r));
 	fprintf(out, ": %s</title>\n<style>\n%s</style></head>\n", verdict_name(recording_verdict(r)), page_css);
 }
 
 static void
 write_first_screen(const struct recording *r, const struct page_extent *extent, FILE *out)
 {
-	fputs("<main><div class=\"summary\"><header><h1>", out);
-	markup_text(out, r->workload->name);
+	struct arena arena = {0};
+
+	fprintf(out, "<main%s><div class=\"summary\"><header><h1>", r->explanation != NULL ? " class=\"failed\"" : "");
+	markup_text(out, subject_of(r));
 	if (r->program != NULL) {
 		fputs(": ", out);
 		markup_text(out, r->program);
@@ -155,16 +217,22 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 	fprintf(out, "</h1>\n<p class=\"verdict %s\">", verdict_name(recording_verdict(r)));
 	markup_text(out, r->verdict);
 	fputs("</p></header>\n", out);
+	if (recording_verdict(r) == VERDICT_VALID)
+		write_text(out, record_warnings_of(&arena, r->results), "<div id=\"warnings\">", "</div>\n");
+	write_text(out, r->figures, "<div id=\"figures\">", "</div>\n");
+	if (r->explanation != NULL)
+		write_explanation(r, out);
+	if (recording_rows(r) != NULL)
+		write_transcript(r, out);
+	write_text(out, r->command != NULL ? r->command : screen_text(&arena, r->screen, SCREEN_REPLAY),
+	    "<p id=\"repeat\">Repeat this run: <code>", "</code></p>\n");
 	if (r->explanation != NULL) {
-		write_explanation(r->screen, out);
-		write_transcript(r->screen, out);
 		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
 		write_lines(out, r->screen, SCREEN_DEBUG, "<p id=\"debug\">Debug: <code>", "</code></p>\n");
-	} else if (r->lacks_files) {
-		write_transcript(r->screen, out);
 	}
 	write_extent(r, extent, out);
 	fprintf(out, "</div>\n%s</main>\n", page_html);
+	arena_free(&arena);
 }
 
 static void
@@ -204,12 +272,45 @@ write_costs(const struct costs *costs, FILE *out)
 }
 
 static void
-write_files(FILE *out)
+write_link(const struct recording *r, const char *name, FILE *out)
 {
-	fputs("<section><h2>Files</h2>\n<p>", out);
+	if (has_file(r, name)) {
+		write_text(out, name, "<a href=\"", "\">");
+		write_text(out, name, "", "</a>\n");
+	}
+}
+
+/* Elle's folder has each kind of cycle as a text, and as a picture where Graphviz is installed. */
+static void
+write_files(const struct recording *r, FILE *out)
+{
+	const struct value *anomalies = evidence_field(value_get(r->results, "workload"), "anomalies");
+	struct arena arena = {0};
+
+	if (anomalies->type != VALUE_MAP && !has_file(r, files[0]))
+		return;
+	fputs("<section id=\"files\"><h2>Files</h2>\n<p>", out);
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
-		fprintf(out, "<a href=\"%s\">%s</a>\n", files[i], files[i]);
+		write_link(r, files[i], out);
+	for (size_t i = 0; anomalies->type == VALUE_MAP && i < anomalies->count; i += 2) {
+		write_link(r, arena_printf(&arena, "elle/%s.svg", evidence_name(anomalies->items[i])), out);
+		write_link(r, arena_printf(&arena, "elle/%s.txt", evidence_name(anomalies->items[i])), out);
+	}
 	fputs("</p></section>\n", out);
+	arena_free(&arena);
+}
+
+static void
+write_charts(const struct history *history, FILE *out)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].time < 0)
+			return;
+	fputs("<section id=\"charts\"><h2>Latency and throughput</h2>\n", out);
+	chart_latencies(history, PICTURE_SVG, out);
+	chart_quantiles(history, PICTURE_SVG, out);
+	chart_rate(history, PICTURE_SVG, out);
+	fputs("</section>\n", out);
 }
 
 void
@@ -217,30 +318,19 @@ page_write(const struct scene *scene, FILE *out)
 {
 	const struct recording *r = scene->recording;
 	struct buffer json = {0};
-	struct arena arena = {0};
 	const struct page_extent extent = page_data_write(&json, scene);
 
 	write_head(r, out);
 	fputs("<body>\n", out);
 	write_first_screen(r, &extent, out);
-	if (r->command != NULL) {
-		fputs("<section><h2>Repeat this run</h2>\n<p><code>", out);
-		markup_text(out, variables_hide(&arena, r->command));
-		fputs("</code></p></section>\n", out);
-	}
 	write_figures(r, out);
 	write_costs(r->costs, out);
 	write_pictures(scene, out);
-	fputs("<section id=\"charts\"><h2>Latency and throughput</h2>\n", out);
-	chart_latencies(r->history, PICTURE_SVG, out);
-	chart_quantiles(r->history, PICTURE_SVG, out);
-	chart_rate(r->history, PICTURE_SVG, out);
-	fputs("</section>\n", out);
-	if (!r->lacks_files)
-		write_files(out);
+	write_charts(r->history, out);
+	if (r->folder != NULL)
+		write_files(r, out);
 	fputs("<script type=\"application/json\" id=\"run\">", out);
 	markup_json(out, &json);
 	fprintf(out, "</script>\n<script>\n%s</script>\n</body></html>\n", page_js);
 	buffer_free(&json);
-	arena_free(&arena);
 }

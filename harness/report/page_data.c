@@ -7,6 +7,7 @@
 
 #include "bands.h"
 #include "caption.h"
+#include "cycle_figure.h"
 #include "encode.h"
 #include "harness/run/store/remarks.h"
 #include "harness/value/excerpt.h"
@@ -22,6 +23,7 @@
 struct writer {
 	const struct scene *scene;
 	const struct recording *recording;
+	const struct explanation *listed; /* has the rows; NULL: there are none */
 	struct buffer *json, text;
 	size_t *numbers; /* of each message of the trace on the page, or LEFT_OUT */
 	struct page_extent extent;
@@ -83,6 +85,15 @@ add_text(struct writer *w)
 
 /* ---- messages ------------------------------------------------------------ */
 
+/* Returns the message that a click on a row leads to, or NULL. */
+static const struct trace_message *
+message_of(const struct writer *w, const struct explanation_row *row)
+{
+	return row->shown != NULL && w->recording->trace->message_count > 0
+		   ? focus_of_row(w->listed, row->shown->number)
+		   : NULL;
+}
+
 static void
 number_messages(struct writer *w)
 {
@@ -93,6 +104,9 @@ number_messages(struct writer *w)
 		w->numbers[i] = focus_has(&w->scene->focus, &trace->messages[i]) ? 0 : LEFT_OUT;
 	for (size_t place = w->scene->first; place < w->scene->end; place++)
 		w->numbers[trace->events[place].message] = 0;
+	for (size_t i = 0; w->listed != NULL && !w->listed->is_whole && i < w->listed->row_count; i++)
+		if (message_of(w, &w->listed->rows[i]) != NULL)
+			w->numbers[message_of(w, &w->listed->rows[i]) - trace->messages] = 0;
 	for (size_t i = 0; i < trace->message_count; i++)
 		if (w->numbers[i] != LEFT_OUT)
 			w->numbers[i] = w->extent.messages++;
@@ -155,6 +169,7 @@ add_messages(struct writer *w)
 
 	for (size_t i = 0; i < trace->message_count; i++) {
 		const struct trace_message *m = &trace->messages[i];
+		const size_t row = w->listed != NULL ? transcript_entry(&w->listed->transcript, m)->row : 0;
 		bool told = focus_has(&w->scene->focus, m);
 
 		if (w->numbers[i] == LEFT_OUT)
@@ -164,6 +179,8 @@ add_messages(struct writer *w)
 		add_number(w, m->dest);
 		excerpt_text(&w->text, m->type, strlen(m->type), BODY_MIN);
 		add_text(w);
+		if (told && cycle_figure_number(w->listed, row) > 0)
+			buffer_printf(&w->text, "T%zu, ", cycle_figure_number(w->listed, row));
 		caption_write(&w->text, trace, m, CAPTION_BYTES);
 		add_text(w);
 		write_body(&w->text, m, told ? BODY_MAX : limit);
@@ -172,6 +189,7 @@ add_messages(struct writer *w)
 		add_number(w, told);
 		add_number(w, w->scene->flow.repeats[i]);
 		add_number(w, m->untrue);
+		add_number(w, (int64_t)row);
 		end_row(w);
 	}
 }
@@ -260,25 +278,62 @@ is_on_page(const struct scene *scene, const struct spell *spell)
 	return spell->to >= scene->first && spell->from <= scene->end;
 }
 
+/* Returns the row of the transcript that the screen has at this index, if that is about a fault, or else NULL. */
+static const struct transcript_row *
+fault_row(const struct writer *w, size_t index)
+{
+	const struct slice_row *shown = w->listed->rows[index].shown;
+	const struct transcript_row *row = shown != NULL ? &w->listed->transcript.rows[shown->number] : NULL;
+
+	return row != NULL && row->kind != TRANSCRIPT_MESSAGE && row->kind != TRANSCRIPT_OPERATION ? row : NULL;
+}
+
+static void
+add_spell(struct writer *w, const char *kind, const struct spell *spell, const size_t rows[2])
+{
+	begin_row(w);
+	add_string(w, kind);
+	add_string(w, spell->node);
+	add_string(w, spell->begins);
+	add_string(w, spell->ends);
+	add_number(w, (int64_t)spell->from);
+	add_number(w, spell->to != TRACE_NEVER ? (int64_t)spell->to : -1);
+	add_number(w, spell->from_ns);
+	add_number(w, spell->to_ns);
+	add_number(w, (int64_t)rows[0]);
+	add_number(w, (int64_t)rows[1]);
+	end_row(w);
+}
+
+/* A fault on the screen that has no spell, such as the drop of one message, gets one without a length. */
 static void
 add_spells(struct writer *w)
 {
-	for (size_t i = 0; i < w->scene->spell_count; i++) {
-		const struct spell *spell = &w->scene->spells[i];
+	const struct transcript *t = w->listed != NULL ? &w->listed->transcript : NULL;
+	size_t(*rows)[2] = memory_zero((w->scene->spell_count + 1) * sizeof(*rows));
 
-		if (!is_on_page(w->scene, spell))
-			continue;
-		begin_row(w);
-		add_string(w, faults[spell->kind].name);
-		add_string(w, spell->node);
-		add_string(w, spell->begins);
-		add_string(w, spell->ends);
-		add_number(w, (int64_t)spell->from);
-		add_number(w, spell->to != TRACE_NEVER ? (int64_t)spell->to : -1);
-		add_number(w, spell->from_ns);
-		add_number(w, spell->to_ns);
-		end_row(w);
+	for (size_t i = 0; t != NULL && i < w->listed->row_count; i++) {
+		const struct transcript_row *row = fault_row(w, i);
+		bool has_spell = false;
+
+		for (size_t k = 0; row != NULL && k < 2 * w->scene->spell_count; k++)
+			if (spell_has_row(&w->scene->spells[k / 2], k % 2 == 1, t, row)) {
+				rows[k / 2][k % 2] = (size_t)(row - t->rows);
+				has_spell = true;
+			}
+		if (row != NULL && !has_spell && row->message == NULL)
+			add_spell(w, "",
+			    &(struct spell){.begins = w->listed->rows[i].what,
+				.from = spell_place_of_row(t, row),
+				.to = spell_place_of_row(t, row),
+				.from_ns = row->time_ns,
+				.to_ns = row->time_ns},
+			    (size_t[]){(size_t)(row - t->rows), 0});
 	}
+	for (size_t i = 0; i < w->scene->spell_count; i++)
+		if (is_on_page(w->scene, &w->scene->spells[i]) || rows[i][0] + rows[i][1] > 0)
+			add_spell(w, faults[w->scene->spells[i].kind].name, &w->scene->spells[i], rows[i]);
+	free(rows);
 }
 
 static void
@@ -300,7 +355,6 @@ add_operation(struct writer *w, const struct op *op, bool told)
 	add_time(w, op->time);
 	add_number(w, told);
 	add_number(w, told && op->timed_out ? (int64_t)focus_place_at(w->recording->trace, op->time) : -1);
-	add_number(w, told ? (int64_t)focus_place_at(w->recording->trace, op->time + 1) : -1);
 	end_row(w);
 }
 
@@ -323,6 +377,26 @@ add_operations(struct writer *w)
 			add_operation(w, op, told);
 			count++;
 		}
+	}
+}
+
+/* They are in the order of those on the screen. */
+static void
+add_rows(struct writer *w)
+{
+	for (size_t i = 0; w->listed != NULL && i < w->listed->row_count; i++) {
+		const struct explanation_row *row = &w->listed->rows[i];
+		const struct trace_message *m = message_of(w, row);
+
+		begin_row(w);
+		add_number(w, row->shown != NULL ? (int64_t)row->shown->number : 0);
+		add_time(w, row->time_ns);
+		add_number(w, m != NULL ? (int64_t)w->numbers[m - w->recording->trace->messages] : -1);
+		if (explanation_is_witness(row))
+			buffer_printf(&w->text, "%s%s%s%s%s", row->who, *row->who != '\0' ? ": " : "", row->what,
+			    *row->outcome != '\0' ? " → " : "", row->outcome);
+		add_text(w);
+		end_row(w);
 	}
 }
 
@@ -350,9 +424,10 @@ page_data_write(struct buffer *json, const struct scene *scene)
 		const char *name;
 		void (*add)(struct writer *);
 	} tables[] = {{"endpoints", add_endpoints}, {"messages", add_messages}, {"events", add_events},
-	    {"remarks", add_remarks}, {"spells", add_spells}, {"operations", add_operations}};
+	    {"remarks", add_remarks}, {"spells", add_spells}, {"operations", add_operations}, {"rows", add_rows}};
 	const struct focus *focus = &scene->focus;
-	struct writer w = {.scene = scene, .recording = scene->recording, .json = json};
+	struct writer w = {
+	    .scene = scene, .recording = scene->recording, .listed = recording_rows(scene->recording), .json = json};
 
 	find_extent(&w);
 	number_messages(&w);

@@ -16,7 +16,7 @@ struct copier {
 	const struct trace *trace;
 	const size_t *numbers;
 	const struct value *source;
-	struct buffer files, texts, turns, senders, changes, rows; /* each item follows a comma */
+	struct buffer files, texts, turns, senders, changes; /* each item follows a comma */
 	struct number_map known_files, known_texts, known_turns;
 };
 
@@ -183,17 +183,6 @@ copy_changes(struct copier *c, const struct value *step)
 	buffer_append_char(&c->changes, ']');
 }
 
-static void
-copy_rows(struct copier *c, const struct explanation *e)
-{
-	for (size_t i = 0; e != NULL && i < e->row_count; i++) {
-		const struct trace_message *m =
-		    e->rows[i].shown != NULL ? e->transcript.rows[e->rows[i].shown->number].message : NULL;
-
-		buffer_printf(&c->rows, ",%ld", number_on_page(c, m));
-	}
-}
-
 /* Frees the items. */
 static void
 put_table(struct buffer *json, const char *name, struct buffer *items)
@@ -214,14 +203,12 @@ page_source_write(struct buffer *json, const struct scene *scene, const size_t *
 	for (size_t i = 0; i < evidence_length(value_get(c.source, "changes")) && !is_full(&c); i++)
 		copy_changes(&c, evidence_item(value_get(c.source, "changes"), i));
 	copy_part(&c, false);
-	copy_rows(&c, r->explanation);
 	buffer_printf(json, ",\n\"source\":{\"context\":%d", CONTEXT);
 	put_table(json, "files", &c.files);
 	put_table(json, "texts", &c.texts);
 	put_table(json, "turns", &c.turns);
 	put_table(json, "senders", &c.senders);
 	put_table(json, "changes", &c.changes);
-	put_table(json, "rows", &c.rows);
 	buffer_append_char(json, '}');
 	number_map_free(&c.known_files);
 	number_map_free(&c.known_texts);

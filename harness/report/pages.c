@@ -30,11 +30,8 @@ static const struct {
 	const char *name;
 	void (*write)(const struct scene *, FILE *);
 } files[] = {
-    {"report.html", page_write},
-    {"messages.svg", figure_write},
-    {"links.svg", links_figure_write},
-    {"timeline.html", write_timeline},
-    {"test.json", write_entry},
+    {"messages.svg", figure_write}, {"links.svg", links_figure_write}, {"timeline.html", write_timeline},
+    {"test.json", write_entry}, {"report.html", page_write}, /* it links to those that are there */
 };
 
 static const struct {

@@ -161,3 +161,12 @@ record_warnings(struct arena *arena, const struct ranked_list *list)
 			lines = words_join(arena, lines, "\n", arena_printf(arena, "Warning: %s.", finding->title));
 	return lines;
 }
+
+const char *
+record_warnings_of(struct arena *arena, const struct value *results)
+{
+	struct record record = {.results = results};
+
+	take_findings(&record, arena);
+	return record_warnings(arena, &record.findings);
+}

@@ -64,5 +64,7 @@ void record_free(struct record *);
 bool record_warns_of(const struct ranked *);
 /* Returns a line for each such finding, or NULL. */
 const char *record_warnings(struct arena *, const struct ranked_list *);
+/* The same for the record that a valid run with these results has. They may be NULL, or from a file. */
+const char *record_warnings_of(struct arena *, const struct value *results);
 
 #endif

@@ -7,11 +7,12 @@
 
 /* What an explanation needs beside the run itself. Each member may be zero. */
 struct report_context {
-	const struct cause *cause;   /* what experiments have shown (harness/shrink/cause/experiment.h) */
-	const struct screen *footer; /* further lines for the screen, such as commands */
-	const char *scenario;        /* the text of the scenario that was run */
-	bool shows_source;           /* the run is replayed for its source lines (harness/source/source.h) */
-	const struct value *source;  /* or the caller knows this much of them, for source_attach() */
+	const struct cause *cause;     /* what experiments have shown (harness/shrink/cause/experiment.h) */
+	const struct screen *footer;   /* further lines for the screen, such as commands */
+	const char *scenario;          /* the text of the scenario that was run */
+	bool shows_source;             /* the run is replayed for its source lines (harness/source/source.h) */
+	const struct value *source;    /* or the caller knows this much of them, for source_attach() */
+	const uint64_t *original_seed; /* of the run that this one was shrunk from */
 	/* report_explain() lends it the finished explanation, with what the nodes have printed. */
 	void (*explained)(void *arg, const struct explanation *, const struct remarks *);
 	void *arg;
@@ -45,7 +46,6 @@ void report_figures(struct buffer *, const char *checker, const struct value *re
  * them. Returns whether it has stored the pages of a failure.
  */
 bool report_explain(const struct run *, const struct test_options *, const struct report_context *, struct screen *);
-const char *report_title(struct arena *, const struct run *, const struct test_options *);
 /* The same for a run that fails for a reason that its checkers do not know. The finding points into the trace. */
 void report_own_verdict(const struct run *, const struct test_options *, const struct report_context *,
     const struct trace *, const struct finding *, struct screen *);

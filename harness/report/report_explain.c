@@ -25,6 +25,7 @@
 #include "scene.h"
 #include "store_index.h"
 #include "stored_run.h"
+#include "summary.h"
 
 /* After Ctrl-C the user waits, so eddy looks only at the beginning of a long run. */
 #define INTERRUPTED_MESSAGES 100000
@@ -365,7 +366,7 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	    .trace = trace,
 	    .sent = run->net.all.sent,
 	    .simulated = server_is_simulated(&options->cluster.node),
-	    .lacks_files = run->store_path.length == 0,
+	    .seed = &options->seed,
 	    .remarks = &run->remarks,
 	    .claims = &run->claims,
 	};
@@ -383,7 +384,7 @@ write_pages(
 	if (run->store_path.length == 0)
 		return false;
 	buffer_append(&path, run->store_path.bytes, run->store_path.length);
-	directory = buffer_string(&path);
+	recording->folder = directory = buffer_string(&path);
 	if (test_repeat(options, REPEAT_STORED, &command))
 		recording->command = buffer_string(&command);
 	written = pages_write(recording, directory, &error) &&
@@ -562,6 +563,12 @@ report_explain(const struct run *run, const struct test_options *options, const 
 	recording = recording_of(run, options, &trace, report_verdict(&e.arena, run));
 	recording.explanation = failed ? &e : NULL;
 	recording.source = e.source;
+	recording.original_seed = context->original_seed;
+	if (stored && !failed) {
+		const struct summary summary = summary_of_run(run, options);
+
+		recording.figures = summary_figures(&e.arena, &summary);
+	}
 	recording.costs = stored && !failed ? read_costs(&e.arena, &costed, run, options) : NULL;
 	recording.screen = &lines;
 	has_pages = write_pages(run, options, context->scenario, &recording);
@@ -595,6 +602,7 @@ report_page(const struct run *run, const struct test_options *options, const str
 	fill_screen(&lines, &e, run, options, context, failed);
 	recording = recording_of(run, options, &trace, failed ? report_verdict(&e.arena, run) : verdict);
 	recording.explanation = failed ? &e : NULL;
+	recording.listing = &e;
 	recording.screen = &lines;
 	scene_make(&scene, &recording);
 	page_write(&scene, out);

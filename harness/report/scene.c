@@ -72,7 +72,7 @@ scene_make(struct scene *s, const struct recording *r)
 	find_flow(s);
 	s->spells = spells_find(r, &s->arena, &s->spell_count);
 	s->gallery = (struct gallery){.arena = &s->arena, .end_ns = history_end(r->history)};
-	if (r->workload->checker.explain.pictures != NULL)
+	if (r->workload != NULL && r->workload->checker.explain.pictures != NULL)
 		r->workload->checker.explain.pictures(
 		    &s->gallery, &(struct evidence){.history = r->history, .results = r->results});
 }

@@ -370,3 +370,26 @@ spells_find(const struct recording *r, struct arena *arena, size_t *count)
 	*count = f.count;
 	return f.spells;
 }
+
+/* ---- rows ---------------------------------------------------------------- */
+
+bool
+spell_has_row(const struct spell *spell, bool is_end, const struct transcript *t, const struct transcript_row *row)
+{
+	if (!is_end)
+		return row->op == spell->start;
+	if (row->kind == TRANSCRIPT_RESTART)
+		return spell->kind == FAULT_KILL && spell->to_ns == row->time_ns &&
+		       strcmp(spell->node, trace_name(t->trace, row->message->dest)) == 0;
+	return row->kind == TRANSCRIPT_HEALING && row->op == spell->stop;
+}
+
+/* A row comes after the message of an earlier one, even if it has the same place. */
+size_t
+spell_place_of_row(const struct transcript *t, const struct transcript_row *row)
+{
+	for (const struct transcript_row *before = row - 1; before > t->rows && before->place == row->place; before--)
+		if (before->message != NULL)
+			return row->place + 1;
+	return row->place;
+}

@@ -20,5 +20,9 @@ struct spell {
 
 /* Returns the spells by ascending beginning, and sets their count. Texts are in the arena; free(3) the array. */
 struct spell *spells_find(const struct recording *, struct arena *, size_t *count);
+/* Returns whether a row of the transcript is the beginning of a spell, or else its end. */
+bool spell_has_row(const struct spell *, bool is_end, const struct transcript *, const struct transcript_row *);
+/* Returns the place at which a picture shows a row without a message. */
+size_t spell_place_of_row(const struct transcript *, const struct transcript_row *);
 
 #endif

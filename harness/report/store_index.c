@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <glob.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,13 +11,16 @@
 #include "harness/check/check.h"
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
+#include "harness/run/store/store.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/variables.h"
 #include "harness/value/value_file.h"
 #include "markup.h"
+#include "record.h"
 
-#define LOG_HEAD   16384 /* bytes at the beginning of a jepsen.log, which have its command line */
-#define ENDING_MAX 24    /* bytes at the end of a results.edn, which have only one verdict */
+#define LOG_HEAD    16384 /* bytes at the beginning of a jepsen.log, which have its command line */
+#define RESULTS_MAX 65536 /* bytes of a results.edn that is read for its warnings */
+#define ENDING_MAX  24    /* bytes at the end of a results.edn, which have only one verdict */
 
 #define RUNS "/*/[0-9]*T*[0-9Z]" /* the zone is Z, or like +0100 */
 
@@ -24,7 +28,9 @@ static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
     "content=\"width=device-width, initial-scale=1\"><link rel=\"icon\" href=\"data:,\"><title>eddy: "
     "runs</title>\n<style>:root{color-scheme:light dark}"
-    "body{font:16px/1.5 system-ui,sans-serif;max-width:70rem;margin:0 auto;padding:0 1rem}td,th{text-align:left;"
+    "body{font:16px/1.5 system-ui,sans-serif;max-width:70rem;margin:0 auto;padding:0 "
+    "1rem}div{overflow-x:auto}td:first-child{white-space:nowrap}"
+    ".shrunk td:first-child{padding-left:1.5rem}td,th{text-align:left;"
     "padding:.15rem .8rem .15rem 0;vertical-align:top}.valid{color:#2878b8}.invalid{color:#d04050}.unknown{color:"
     "#c08000}</style></head>\n<body><h1>Runs</h1>\n";
 
@@ -54,6 +60,12 @@ index_entry_write(const struct recording *r, FILE *out)
 		put_text(&arena, map, "signature", r->explanation->failure);
 	if (results_overlooked(&arena, r->results) != NULL)
 		put_text(&arena, map, "overlooked", results_overlooked(&arena, r->results));
+	if (r->seed != NULL)
+		put_text(&arena, map, "seed", arena_printf(&arena, "%" PRIu64, *r->seed));
+	if (r->original_seed != NULL)
+		put_text(&arena, map, "original-seed", arena_printf(&arena, "%" PRIu64, *r->original_seed));
+	if (recording_verdict(r) == VERDICT_VALID)
+		put_text(&arena, map, "warnings", record_warnings_of(&arena, r->results));
 	json_write(&json, map);
 	fprintf(out, "%s\n", buffer_string(&json));
 	buffer_free(&json);
@@ -97,32 +109,46 @@ verdict_in_results(struct arena *arena, const char *run)
 	return name;
 }
 
-/* The log begins with the command line. NULL: it names no program. */
 static const char *
-program_in_log(struct arena *arena, const char *run)
+warnings_in_results(struct arena *arena, const char *run)
 {
-	static const char flag[] = " --bin ";
 	struct buffer text = {0};
-	const char *path;
+	const char *at, *error, *warnings = NULL;
 
-	file_read(&text, arena_printf(arena, "%s/jepsen.log", run), LOG_HEAD);
-	if ((path = strstr(buffer_string(&text), flag)) != NULL)
-		path = arena_copy(arena, path + strlen(flag), strcspn(path + strlen(flag), " \r\n"));
+	if (file_read(&text, arena_printf(arena, "%s/results.edn", run), RESULTS_MAX) && text.length < RESULTS_MAX) {
+		at = buffer_string(&text);
+		warnings = record_warnings_of(arena, edn_read(arena, &at, at + text.length, &error));
+	}
 	buffer_free(&text);
-	return path != NULL && strchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+	return warnings;
 }
 
-/* Returns the run's test.json, or what its other files have of that. */
-static const struct value *
-find_entry(struct arena *arena, const char *run)
+/* Returns the word behind a flag in the command line with which a log begins, or NULL. */
+static const char *
+flag_in_log(struct arena *arena, const char *log, const char *flag)
 {
-	const struct value *entry = index_entry_read(arena, run);
-	struct value *map = value_collection(arena, VALUE_MAP);
+	const char *at = strstr(log, arena_printf(arena, " %s ", flag));
 
-	if (entry != NULL)
-		return entry;
-	put_text(arena, map, "node", program_in_log(arena, run));
-	put_text(arena, map, "verdict", verdict_in_results(arena, run));
+	return at != NULL ? arena_copy(arena, at + strlen(flag) + 2, strcspn(at + strlen(flag) + 2, " \r\n")) : NULL;
+}
+
+/* Returns what the other files of a run have of its test.json. */
+static struct value *
+guess_entry(struct arena *arena, const char *run)
+{
+	struct value *map = value_collection(arena, VALUE_MAP);
+	const char *verdict = verdict_in_results(arena, run), *program;
+	struct buffer log = {0};
+
+	file_read(&log, arena_printf(arena, "%s/jepsen.log", run), LOG_HEAD);
+	if ((program = flag_in_log(arena, buffer_string(&log), "--node")) == NULL || maelstrom_run_is_in(run))
+		program = flag_in_log(arena, buffer_string(&log), "--bin");
+	put_text(arena, map, "node", program);
+	put_text(arena, map, "seed", flag_in_log(arena, buffer_string(&log), "--seed"));
+	put_text(arena, map, "verdict", verdict);
+	if (verdict != NULL && strcmp(verdict, verdict_name(VERDICT_VALID)) == 0)
+		put_text(arena, map, "warnings", warnings_in_results(arena, run));
+	buffer_free(&log);
 	return map;
 }
 
@@ -165,64 +191,109 @@ index_find_runs(const char *store, glob_t *runs)
 	find_runs(store, false, runs);
 }
 
-static void
-write_cell(FILE *out, const struct value *entry, const char *key)
-{
-	const struct value *value = value_get(entry, key);
+/* A run of the list. All texts may be empty. */
+struct listed {
+	const char *path; /* relative to the store: <workload>/<time>, after INDEX_SHRUNK for a shrunk one */
+	const char *workload, *node, *seed, *original_seed, *verdict, *outcome, *findings;
+	bool is_shrunk, has_page;
+	const struct listed *original;
+};
 
-	fputs("<td>", out);
-	if (value != NULL && value->type == VALUE_STRING)
-		markup_text(out, value->text);
-	fputs("</td>", out);
+static struct listed
+read_run(struct arena *arena, const char *directory, const char *path, bool is_served)
+{
+	struct arena scratch = {0};
+	const struct value *entry = index_entry_read(&scratch, directory);
+	struct listed run = {.path = path, .is_shrunk = strchr(path, '/') != strrchr(path, '/')};
+	const char *workload = run.is_shrunk ? strchr(path, '/') + 1 : path, *warnings, *seed;
+
+	if (entry == NULL)
+		entry = guess_entry(&scratch, directory);
+	seed = value_get(entry, "seed") != NULL ? evidence_text(entry, "seed")
+						: flag_in_log(&scratch, evidence_text(entry, "command"), "--seed");
+	warnings = evidence_text(entry, value_get(entry, "overlooked") != NULL ? "overlooked" : "warnings");
+	run.workload = arena_copy(arena, workload, strcspn(workload, "/"));
+	run.node = arena_printf(arena, "%s", evidence_text(entry, "node"));
+	if (strchr(run.node, '/') != NULL)
+		run.node = strrchr(run.node, '/') + 1;
+	run.seed = arena_printf(arena, "%s", seed != NULL ? seed : "");
+	run.original_seed = arena_printf(arena, "%s", evidence_text(entry, "original-seed"));
+	run.outcome = run.verdict = arena_printf(arena, "%s", evidence_text(entry, "verdict"));
+	run.findings = arena_printf(arena, "%s", *warnings != '\0' ? warnings : evidence_text(entry, "failure"));
+	if (access(arena_printf(&scratch, "%s/" STORE_CRASH, directory), F_OK) == 0)
+		run.outcome = "crashed";
+	else if (*run.verdict == '\0') /* a linked node may take eddy's process with it */
+		run.outcome = "crashed, or not finished";
+	else if (*warnings != '\0' && strcmp(run.verdict, verdict_name(VERDICT_VALID)) == 0)
+		run.outcome = "valid, with warnings";
+	run.has_page = access(arena_printf(&scratch, "%s/report.html", directory), R_OK) == 0 ||
+		       (is_served && maelstrom_run_is_in(directory));
+	arena_free(&scratch);
+	return run;
 }
 
-/* `run` is relative to the store: <workload>/<time>, after INDEX_SHRUNK for a shrunk one. */
-static void
-write_run(FILE *out, const char *directory, const char *run, bool is_served)
+/* Returns the last run before a shrunk one that has the seed of its original, or NULL. */
+static const struct listed *
+find_original(const struct listed *shrunk, const struct listed *end)
 {
+	for (const struct listed *run = shrunk + 1; run < end && shrunk->is_shrunk; run++)
+		if (!run->is_shrunk && strcmp(run->workload, shrunk->workload) == 0 &&
+		    strcmp(run->outcome, verdict_name(VERDICT_VALID)) != 0 &&
+		    (*shrunk->original_seed == '\0' || strcmp(run->seed, shrunk->original_seed) == 0))
+			return run;
+	return NULL;
+}
+
+/* Writes the text between two pieces of HTML. */
+static void
+write_between(FILE *out, const char *before, const char *text, const char *after)
+{
+	fputs(before, out);
+	markup_lines(out, text);
+	fputs(after, out);
+}
+
+static void
+write_run(FILE *out, const struct listed *run)
+{
+	write_between(out, run->original != NULL ? "<tr class=\"shrunk\"><td><a href=\"" : "<tr><td><a href=\"",
+	    run->path, run->has_page ? "/report.html\">" : "/\">");
+	write_between(out, "", strrchr(run->path, '/') + 1, run->is_shrunk ? " (shrunk)</a></td>" : "</a></td>");
+	write_between(out, "<td>", run->workload, "</td>");
+	write_between(out, "<td>", run->seed, "</td>");
+	write_between(out, "<td>", run->node, "</td>");
+	write_between(out, "<td class=\"", run->verdict, "\">");
+	write_between(out, "", run->outcome, "</td>");
+	write_between(out, "<td>", run->findings, "</td>");
+	write_between(out, "<td><a href=\"", run->path, "/\">files</a></td></tr>\n");
+}
+
+static void
+write_runs(FILE *out, const char *store, const glob_t *found, bool is_served)
+{
+	const size_t count = found->gl_pathc < INDEX_RUNS ? found->gl_pathc : INDEX_RUNS;
 	struct arena arena = {0};
-	const struct value *entry = find_entry(&arena, directory);
-	const struct value *verdict = value_get(entry, "verdict");
-	const char *name = verdict != NULL && verdict->type == VALUE_STRING ? verdict->text : "";
-	const bool is_shrunk = strchr(run, '/') != strrchr(run, '/');
-	const char *workload = is_shrunk ? strchr(run, '/') + 1 : run;
-	bool has_page = access(arena_printf(&arena, "%s/report.html", directory), R_OK) == 0;
+	struct listed *runs = arena_zero(&arena, (count + 1) * sizeof(*runs)), *end = runs + count;
 
-	has_page |= is_served && maelstrom_run_is_in(directory);
-	fputs("<tr><td><a href=\"", out);
-	markup_text(out, run);
-	fprintf(out, "/%s\">", has_page ? "report.html" : "");
-	markup_text(out, strrchr(run, '/') + 1);
-	fprintf(out, "%s</a></td><td>", is_shrunk ? " (shrunk)" : "");
-	markup_text(out, arena_copy(&arena, workload, strcspn(workload, "/")));
-	fputs("</td>", out);
-	write_cell(out, entry, "node");
-	fputs("<td class=\"", out);
-	markup_text(out, name);
-	fputs("\">", out);
-	markup_text(out, name);
-	fputs("</td>", out);
-	write_cell(out, entry, value_get(entry, "overlooked") != NULL ? "overlooked" : "failure");
-	fputs("<td><a href=\"", out);
-	markup_text(out, run);
-	fputs("/\">files</a></td></tr>\n", out);
-	arena_free(&arena);
-}
-
-static void
-write_runs(FILE *out, const char *store, const glob_t *runs, bool is_served)
-{
-	size_t skip = strlen(store) + 1;
-
+	for (size_t i = 0; i < count; i++)
+		runs[i] = read_run(&arena, found->gl_pathv[i], found->gl_pathv[i] + strlen(store) + 1, is_served);
+	for (struct listed *run = runs; run < end; run++)
+		run->original = find_original(run, end);
 	fputs(head, out);
-	if (runs->gl_pathc > INDEX_RUNS)
-		fprintf(out, "<p>The newest %d of %zu.</p>\n", INDEX_RUNS, (size_t)runs->gl_pathc);
-	fputs("<table><tr><th>Time</th><th>Workload</th><th>Node</th><th>Verdict</th><th>Failure</th><th>Folder</th>"
-	      "</tr>\n",
+	if (found->gl_pathc > INDEX_RUNS)
+		fprintf(out, "<p>The newest %d of %zu.</p>\n", INDEX_RUNS, (size_t)found->gl_pathc);
+	fputs("<div><table><tr><th>Time</th><th>Workload</th><th>Seed</th><th>Node</th><th>Verdict</th>"
+	      "<th>Failure or warnings</th><th>Folder</th></tr>\n",
 	    out);
-	for (size_t i = 0; i < runs->gl_pathc && i < INDEX_RUNS; i++)
-		write_run(out, runs->gl_pathv[i], runs->gl_pathv[i] + skip, is_served);
-	fputs("</table></body></html>\n", out);
+	for (const struct listed *run = runs; run < end; run++) {
+		if (run->original == NULL)
+			write_run(out, run);
+		for (const struct listed *shrunk = runs; shrunk < run; shrunk++)
+			if (shrunk->original == run)
+				write_run(out, shrunk);
+	}
+	fputs("</table></div></body></html>\n", out);
+	arena_free(&arena);
 }
 
 void

@@ -16,9 +16,9 @@ const struct value *index_entry_read(struct arena *, const char *run);
 /* Returns the verdict that the test.json in a run's folder names, or NULL. */
 const char *index_verdict(struct arena *, const char *run);
 /*
- * Lists the runs and the shrunk runs in <store>/index.html, the newest first. Returns false, with one line in `error`,
- * if the file could not be written. A run without test.json is listed with the verdict of its results.edn, as are
- * Maelstrom's.
+ * Lists the runs and the shrunk runs in <store>/index.html, the newest first, but a shrunk run below its original.
+ * Returns false, with one line in `error`, if the file could not be written. A run without test.json is listed by its
+ * results.edn and its log, as are Maelstrom's.
  */
 bool index_write(const char *store, struct buffer *error);
 /* Writes that list for `eddy serve`, which also has a page for each of Maelstrom's runs. */

@@ -151,37 +151,39 @@ crash_words(struct arena *arena, const struct history *history)
 	return count > 0 ? arena_printf(arena, " (%zu only crashed a client)", count) : "";
 }
 
-static void
-print_operations(struct arena *arena, const struct summary *s)
+static const char *
+operation_words(struct arena *arena, const struct summary *s)
 {
 	const char *messages =
 	    number_words(arena, value_get(value_get(value_get(s->results, "net"), "servers"), "msgs-per-op"));
 
-	say(SCREEN_SEEN, "%" PRIu64 " of %s succeeded%s%s.", s->tried.successes,
+	return arena_printf(arena, "%" PRIu64 " of %s succeeded%s%s.", s->tried.successes,
 	    words_count(arena, s->tried.operations, "operation"), crash_words(arena, s->history),
 	    messages != NULL ? arena_printf(arena, ", with %s messages between servers per operation", messages) : "");
 }
 
 /* A workload without words for its figures gets the numbers of its result, by their names. */
-static void
-print_measures(struct arena *arena, const struct summary *s)
+const char *
+summary_measures(struct arena *arena, const struct summary *s)
 {
 	const struct value *result = value_get(s->results, "workload");
 	const char *text = NULL;
 
-	if (s->workload != NULL && s->workload->checker.explain.measures != NULL) {
-		if ((text = s->workload->checker.explain.measures(arena, result)) != NULL)
-			say(SCREEN_SEEN, "%s", text);
-		return;
-	}
+	if (s->workload != NULL && s->workload->checker.explain.measures != NULL)
+		return s->workload->checker.explain.measures(arena, result);
 	for (size_t i = 0; result != NULL && i < result->count; i += 2) {
 		const char *name = evidence_name(result->items[i]), *number = number_words(arena, result->items[i + 1]);
 
 		if (number != NULL && strchr(name, '/') == NULL)
 			text = words_join(arena, text, ", ", words_join(arena, name, " ", number));
 	}
-	if (text != NULL)
-		say(SCREEN_SEEN, "The checker's figures: %s.", text);
+	return text != NULL ? arena_printf(arena, "The checker's figures: %s.", text) : NULL;
+}
+
+const char *
+summary_figures(struct arena *arena, const struct summary *s)
+{
+	return words_join(arena, operation_words(arena, s), "\n", summary_measures(arena, s));
 }
 
 /* ---- what was tried ------------------------------------------------------------------------------ */
@@ -314,8 +316,7 @@ summary_print(const struct summary *s)
 	print_all_warnings(s);
 	if (s->explain != NULL)
 		say(SCREEN_HINT, "%s", s->explain);
-	print_operations(&arena, s);
-	print_measures(&arena, s);
+	say(SCREEN_SEEN, "%s", summary_figures(&arena, s));
 	print_hardship(&arena, s);
 	if (s->run != NULL)
 		print_origin(s->run, s->test);

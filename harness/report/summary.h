@@ -39,6 +39,10 @@ struct summary summary_of_run(const struct run *, const struct test_options *);
 /* Returns the subject for a test. */
 const char *summary_subject(struct arena *, const struct test_options *);
 
+/* Return its sentences in the arena: those with all figures, and only that on what the workload measures, or NULL. */
+const char *summary_figures(struct arena *, const struct summary *);
+const char *summary_measures(struct arena *, const struct summary *);
+
 /* Prints it on stdout. */
 void summary_print(const struct summary *);
 

@@ -109,14 +109,25 @@ draw_axis(struct canvas *canvas, struct arena *arena, const struct cost_path *pa
 	}
 }
 
+/* The results count how long a value was missing, which is less than it needs to get everywhere. */
+static const char *
+heading_of(struct arena *arena, const struct cost_path *path)
+{
+	const char *whole = words_duration(arena, path->whole_ns);
+
+	if (!path->is_of_value)
+		return arena_printf(arena, "%s: %s", path->name, whole);
+	return arena_printf(
+	    arena, "%s: stable after %lld ms. Its whole way took %s", path->name, (long long)path->lacked_ms, whole);
+}
+
 /* Returns the baseline of its axis. */
 static int
 draw_path(struct canvas *canvas, struct arena *arena, const struct costs *costs, const struct cost_path *path, int y)
 {
 	const int bottom = y + (int)path->row_count * LINE + 4;
 
-	canvas_text(canvas, MARGIN, y, ANCHOR_START,
-	    arena_printf(arena, "%s: %s", path->name, words_duration(arena, path->whole_ns)));
+	canvas_text(canvas, MARGIN, y, ANCHOR_START, heading_of(arena, path));
 	draw_axis(canvas, arena, path, y + 5, bottom);
 	for (size_t i = 0; i < path->row_count; i++) {
 		const struct cost_row *row = &path->rows[i];

@@ -208,6 +208,10 @@ add_messages(struct layout *l)
 	if (2 * costs->unknown > costs->all.messages)
 		screen_add(l->screen, SCREEN_COST,
 		    "eddy knows causes only in a simulation, and not with --races or for sockets.");
+	else if (costs->unknown > 0)
+		screen_add(l->screen, SCREEN_COST,
+		    "A cause is unknown if a node has sent the message after several things woke it at once, such as a "
+		    "timer and another message.");
 }
 
 /* ---- time -------------------------------------------------------------------------------- */

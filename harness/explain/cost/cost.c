@@ -53,6 +53,7 @@ add_value(struct arena *arena, struct costs *costs, const char *rank, const stru
 	costs->path_count++;
 	cost_fold(arena, path, t);
 	path->is_of_value = true;
+	path->lacked_ms = value->lacked_ms;
 	path->name = arena_printf(arena, "The %s value, %s", rank, words_value(arena, value->value));
 	if (value->lacked_ms > 0)
 		buffer_printf(&text, "%s, was last seen missing after %" PRId64 " ms.", path->name, value->lacked_ms);

@@ -84,6 +84,7 @@ struct cost_path {
 	const char *name;  /* "The slowest value, 455" */
 	const char *words; /* sentences that begin with the name, and sum it up */
 	bool is_of_value;
+	int64_t lacked_ms; /* of a value: its stable latency, as in the results */
 	int64_t whole_ns;
 	struct cost_hop *hops;
 	size_t hop_count;

@@ -39,16 +39,53 @@ class Actions {
     this.offers = [];
     /** @type {Scenario | undefined} The one for which the offers were asked. */
     this.offeredFor = undefined;
+    /** @type {Scenario | undefined} The one for which the panel was drawn. */
+    this.drawnFor = undefined;
+    /** @type {Map<string, string>} What the user has typed and not yet sent, by the labels of the fields. */
+    this.typed = new Map();
     this.isAsking = false;
     this.hasRefused = false;
   }
 
-  /**
-   * The panel is out of date while the simulator works, so a click does nothing then.
-   * @param {string[]} words of the scenario's line
-   */
+  /** The panel is out of date while the simulator works, and until the next frame. Then no fault can be added. */
+  get isCurrent() {
+    return this.player.pending === 0 && this.drawnFor === this.player.scenario;
+  }
+
+  /** @param {string[]} words of the scenario's line */
   async addFault(words) {
-    if (this.player.pending === 0) await this.player.add("fault", words.map(quoted).join(" "));
+    if (this.isCurrent) await this.player.addFault(words.map(quoted).join(" "));
+  }
+
+  /**
+   * Returns the scenario with a request that the workload has offered. An earlier click may have used up its value.
+   * @param {string} node
+   * @param {Offer} offer
+   */
+  async withOffer(node, offer) {
+    const { simulator, scenario } = this.player;
+    const isFresh = this.offeredFor === scenario && !this.isAsking && this.offers.includes(offer);
+    const fresh = isFresh ? undefined : (await simulator.offers(scenario)).find(({ f }) => f === offer.f);
+    const { f, value = "nil", extra = "" } = fresh ?? offer;
+    return this.player.extended("op", `${this.workerAt(node)} ${f} ${value} ${extra}`.trim());
+  }
+
+  /**
+   * The same with a typed value. It throws if the checker could not judge that.
+   * @param {string} node
+   * @param {Offer} offer
+   * @param {string} typed
+   */
+  async withTyped(node, { f, value = "nil", extra = "" }, typed) {
+    const { simulator, scenario, cluster } = this.player;
+    checkWords(typed, value);
+    if (cluster.unique.some(({ pattern }) => pattern[0] === "$") && /^-?\d/.test(value) && !/^\s*-?\d/.test(typed))
+      throw new Error("the other values are numbers, and the checker compares only values of one kind");
+    const extended = this.player.extended("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim());
+    const { obstacle } = await simulator.judge(extended);
+    if (obstacle && !(await simulator.judge(scenario)).obstacle)
+      throw new Error(`there would be no verdict: ${obstacle}`);
+    return extended;
   }
 
   /**
@@ -56,12 +93,15 @@ class Actions {
    * @param {Offer} offer
    * @param {RequestForm} form
    */
-  async addRequest(node, { f, value = "nil", extra = "" }, { read, advice = "" }) {
-    if (this.player.pending > 0 || this.isAsking) return;
+  async addRequest(node, offer, { read, advice = "" }) {
     try {
       const typed = read();
-      if (typed !== value) checkWords(typed, value);
-      await this.player.add("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim(), typed !== value);
+      await this.player.edit(async () => {
+        const isTyped = typed !== (offer.value ?? "nil");
+        const extended = await (isTyped ? this.withTyped(node, offer, typed) : this.withOffer(node, offer));
+        for (const label of this.typed.keys()) if (label.endsWith(` of ${offer.f}`)) this.typed.delete(label);
+        return [extended, this.player.clickTime];
+      });
       if (this.hasRefused) say("");
       this.hasRefused = false;
     } catch (error) {
@@ -77,9 +117,9 @@ class Actions {
    * @param {number[]} parameters
    */
   async addLies(node, parameters) {
-    const { pending, film } = this.player;
-    if (pending > 0) return;
-    await this.player.add("fault", `start lie - {${JSON.stringify(node)} [${parameters.join(" ")}]}`);
+    const { film } = this.player;
+    if (!this.isCurrent) return;
+    await this.player.addFault(`start lie - {${JSON.stringify(node)} [${parameters.join(" ")}]}`);
     if (!film.liars.has(node))
       say(`${node} lies from now on. Clients avoid a liar in the whole run, so earlier requests have moved, too.`);
   }
@@ -142,7 +182,9 @@ class Actions {
     if (this.player.film.liars.has(node)) return ["Clients do not ask a node that lies in this run."];
     if (this.workerAt(node) === undefined) return ["This node has no client: raise --concurrency."];
     const { phrasebook } = this.player;
-    return this.offers.map((offer) => drawRequest(phrasebook, offer, (form) => this.addRequest(node, offer, form)));
+    return this.offers.map((offer) =>
+      drawRequest(phrasebook, offer, this.typed, (form) => this.addRequest(node, offer, form)),
+    );
   }
 
   /** @param {string} node */
@@ -233,6 +275,7 @@ class Actions {
     const names = [...spared, flight].map((one) => one && [this.nameOf(one), heldSince(one, now)]);
     const facts = [scenario, selected, takesClicks, JSON.stringify([outage, this.offers, names])];
     refill(byId("actions"), facts, () => [...this.content(flight), this.forSpared(spared)]);
+    this.drawnFor = scenario;
     if (this.offeredFor === scenario || this.isAsking) return;
     this.offeredFor = scenario;
     this.isAsking = true;

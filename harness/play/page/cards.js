@@ -2,7 +2,6 @@
 
 /** The states of the nodes and of the services that they write to, one card for each. */
 
-const OMITTED = "_omitted"; // behind a name: how many items that member leaves out
 const MEMBERS_MAX = 32; // a state with more is drawn as one value
 const TEXT_SCALES = [1.3, 1.2, 1.1, 1, 0.93, 0.86, 0.8];
 const ALIGNED_ENTRIES = 3; // a log keeps at least so many when it is lined up with others
@@ -55,7 +54,7 @@ class Card {
    * @param {Map<string, unknown>} members
    */
   drawMember(name, members) {
-    if (name.endsWith(OMITTED) && members.has(name.slice(0, -OMITTED.length))) return "";
+    if ([...members.keys()].some((other) => omittedOf(other) === name)) return "";
     const value = members.get(name);
     if (edgesIn(name, value, this.player.cluster.nodes)) return ""; // the picture has them
     const hasChanged = this.shown.size > 0 && JSON.stringify(this.shown.get(name)) !== JSON.stringify(value);
@@ -64,7 +63,7 @@ class Card {
       `member${isLog(value) ? " wide" : ""}`,
       html("span", `label${hasChanged ? " changed" : ""}`, shorten(name, 40)),
       drawShape(value, this.node, this.player.cluster.nodes.includes(this.node) ? SHOWN.depth : 1),
-      drawOmitted(Number(members.get(name + OMITTED))),
+      drawOmitted(Number(members.get(omittedOf(name)))),
     );
   }
 

@@ -9,15 +9,15 @@ const ANSWER_SHOWN = 2 * SECOND;
 const PERSON = "M0 -7.5a3.5 3.5 0 1 0 .01 0zM-6 7a6 6.5 0 0 1 12 0z";
 
 /**
- * Returns the words for an operation, and its class: "wrong" if the verdict says so, and otherwise its outcome.
+ * Returns the words for an operation, and its class: "wrong" or "joint" if the verdict says so, or else its outcome.
  * @param {Player} player
  * @param {Operation} op
  */
 function describeOperation({ phrasebook, wrong }, { time, worker, outcome, f, value }) {
-  const isWrong = outcome === "ok" && wrong.some((one) => one.time === time && one.worker === worker);
-  const sign = isWrong ? "✗" : { invoke: "…", ok: "✓", fail: "✗", info: "?" }[outcome];
+  const named = outcome === "ok" ? wrong.find((one) => one.time === time && one.worker === worker) : undefined;
+  const sign = named && !named.isJoint ? "✗" : { invoke: "…", ok: "✓", fail: "✗", info: "?" }[outcome];
   const words = `${sign} ${phrasebook.operation(f, value, outcome === "ok" ? "answered" : "asked")}`;
-  return { words, mood: isWrong ? "wrong" : outcome };
+  return { words, mood: named ? (named.isJoint ? "joint" : "wrong") : outcome };
 }
 
 /**

@@ -34,9 +34,6 @@ const nextFrame = () => new Promise((resolve) => requestAnimationFrame(() => set
 /** @param {unknown} error */
 const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
-/** @param {string} id */
-const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
-
 /**
  * @param {unknown[]} facts
  * @param {unknown[] | undefined} old
@@ -74,12 +71,22 @@ function refill(element, facts, makeContent) {
 }
 
 /**
- * @param {string} text
- * @param {() => unknown} act
+ * Returns a frame with a report.html, which reaches nothing of this page.
+ * @param {string} title
+ * @param {string} report
  */
-function button(text, act, title = "") {
-  const made = html("button", "", text);
-  made.title = title;
-  made.addEventListener("click", act);
-  return made;
+function reportFrame(title, report) {
+  const frame = Object.assign(document.createElement("iframe"), { title });
+  frame.sandbox.add("allow-scripts");
+  frame.srcdoc = report;
+  return frame;
+}
+
+/**
+ * @param {string} name
+ * @param {string} text
+ */
+function downloadFile(name, text) {
+  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
 }

@@ -13,7 +13,7 @@ function drawHistoryLine(player, line) {
   const time = html("time", "", timeInWords(line.time));
   if (line.type === "fault") return html("li", "fault", time, drawWords(line.text));
   const { words, mood } = describeOperation(player, line);
-  const remark = mood === "wrong" ? "(see the verdict)" : (line.error ?? "");
+  const remark = mood === "wrong" || mood === "joint" ? "(see the verdict)" : (line.error ?? "");
   return html("li", `op ${mood}`, time, drawWords(`${line.node} ${words} ${remark}`));
 }
 

@@ -50,6 +50,19 @@ function keepShortcutsFree() {
   document.addEventListener("change", release("select, #time"));
 }
 
+/** The first click of a double click may bring another button under the pointer. Nobody has meant to press that one. */
+function guardDoubleClicks() {
+  /** @type {string | null | undefined} */
+  let first;
+  const guard = (/** @type {MouseEvent} */ event) => {
+    const target = event.target instanceof Element ? event.target : undefined;
+    const pressed = target?.closest("button")?.textContent;
+    if (event.detail <= 1) first = pressed;
+    else if (pressed && pressed !== first && target?.closest("main")) event.stopPropagation();
+  };
+  document.addEventListener("click", guard, true);
+}
+
 class Page {
   constructor() {
     this.foreground = new Simulator();
@@ -70,6 +83,8 @@ class Page {
     window.addEventListener("resize", () => this.session?.cards.fit(0));
     document.addEventListener("keydown", takeShortcut);
     keepShortcutsFree();
+    guardDoubleClicks();
+    followRows(byId("verdict"), (row) => this.session?.showDiagram(row));
     window.addEventListener("unhandledrejection", (event) => {
       event.preventDefault();
       if (this.session) this.session.player.isPlaying = false;

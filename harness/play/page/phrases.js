@@ -9,6 +9,7 @@
  */
 
 const EDN_TOKEN = /"(?:[^"\\]|\\.)*"?|#?[[{(]|[\]})]|[^\s,"[\]{}()]+/g;
+const OPERATION_LINE = /^(op|final)\s+\S+\s+(\d+)\s+(\S+)(.*)/;
 const BLANK = /(\$[a-z]+)/g;
 
 /**
@@ -60,9 +61,10 @@ function plainWords(value) {
 }
 
 class Phrasebook {
-  /** @param {Phrase[]} phrases */
-  constructor(phrases) {
+  /** @param {Cluster} cluster */
+  constructor({ phrases, unique }) {
     this.phrases = phrases;
+    this.unique = unique;
   }
 
   /**
@@ -111,11 +113,37 @@ class Phrasebook {
   }
 
   /**
+   * Returns the parts of a scenario's line that no other line may have, each in one spelling.
+   * @param {string} line
+   */
+  uniqueParts(line) {
+    const [, , , f, rest = ""] = OPERATION_LINE.exec(line) ?? [];
+    return this.unique.flatMap(({ name, pattern }) => {
+      const [value] = name === f ? valuesIn(rest) : [];
+      if (value === undefined) return [];
+      return (fitsPattern(value, pattern, new Map()) ? [value] : (itemsIn(value) ?? [])).flatMap((part) => {
+        const blanks = new Map();
+        if (!fitsPattern(part, pattern, blanks)) return [];
+        return pattern.replace(BLANK, (blank) => blanks.get(blank).match(EDN_TOKEN).join(" ")).replace("$_", "…");
+      });
+    });
+  }
+
+  /**
+   * Returns the first such part that these events have twice.
+   * @param {ScenarioEvent[]} events
+   */
+  repeatedIn(events) {
+    const seen = new Set();
+    return events.flatMap(({ line }) => this.uniqueParts(line)).find((part) => seen.has(part) || !seen.add(part));
+  }
+
+  /**
    * Words a scenario's line, without its time.
    * @param {string} line
    */
   event(line) {
-    const [, kind, worker, f, rest = ""] = /^(op|final)\s+\S+\s+(\d+)\s+(\S+)(.*)/.exec(line) ?? [];
+    const [, kind, worker, f, rest = ""] = OPERATION_LINE.exec(line) ?? [];
     const [value, ...extra] = valuesIn(rest);
     if (value === undefined) return line.replace(/\s+\S+/, "");
     return [kind, worker, this.operation(f, value, "asked"), ...extra.map((map) => `(${plainWords(map)})`)].join(" ");

@@ -20,11 +20,13 @@ class Player {
   constructor(simulator, cluster, scenario) {
     this.simulator = simulator;
     this.cluster = cluster;
-    this.phrasebook = new Phrasebook(cluster.phrases);
+    this.phrasebook = new Phrasebook(cluster);
     /** @type {WrongAnswer[]} Those of the last verdict. */
     this.wrong = [];
     this.scenario = scenario;
     this.film = new Film([], 0);
+    /** @type {Film | undefined} One that covers the time 0. */
+    this.opening = undefined;
     this.now = 0;
     /** When playing gets here, the next film is fetched. */
     this.refillAt = Infinity;
@@ -130,6 +132,7 @@ class Player {
   async begin(time) {
     this.now = time;
     this.insert(await this.filmAround(this.scenario, time));
+    this.opening ??= this.film.from <= 0 ? this.film : await this.simulator.view(this.scenario, 0, 0);
   }
 
   /**
@@ -160,31 +163,35 @@ class Player {
 
   /**
    * Replaces the scenario, so that undo() brings it back.
-   * @param {() => [Scenario, number]} change returns the new scenario, and the time at which to show it
+   * @param {() => [Scenario, number] | Promise<[Scenario, number]>} change returns the new one, and the time to show
    */
   edit(change) {
     return this.inTurn(async () => {
       const before = { scenario: this.scenario, now: this.now };
-      await this.show(...change());
+      await this.show(...(await change()));
       this.earlier.push(before);
     });
   }
 
   /**
-   * Adds a line to the scenario for the present moment. A request with a typed value replaces later ones that are the
-   * same: the user has not seen them, and a checker may rely on no value being written twice.
+   * Returns the scenario with a line for the present moment. A checker may rely on no value being sent twice. So it
+   * throws if the past has such a value of the line, and it drops the later requests that have one.
    * @param {"op" | "fault"} word
    * @param {string} rest what follows the time
    */
-  add(word, rest, isTyped = false) {
-    const requestOf = (/** @type {ScenarioEvent} */ { line }) => line.split(/\s+/).slice(3).join(" ");
-    return this.edit(() => {
-      const time = this.clickTime;
-      const event = { time, line: `${word} ${timeInFile(time)} ${rest}`, isTyped };
-      const isReplaced = (/** @type {ScenarioEvent} */ one) =>
-        isTyped && one.time > time && requestOf(one) === requestOf(event);
-      return [this.scenario.with([...this.scenario.events.filter((one) => !isReplaced(one)), event]), time];
-    });
+  extended(word, rest) {
+    const { scenario, phrasebook, clickTime: time } = this;
+    const event = { time, line: `${word} ${timeInFile(time)} ${rest}` };
+    const own = phrasebook.uniqueParts(event.line);
+    const alike = scenario.events.filter(({ line }) => phrasebook.uniqueParts(line).some((part) => own.includes(part)));
+    const repeated = phrasebook.repeatedIn([event, ...alike.filter((one) => one.time <= time)]);
+    if (repeated) throw new Error(`this run has ${repeated} already, and the checker relies on each value being new`);
+    return scenario.with([...scenario.events.filter((one) => !alike.includes(one)), event]);
+  }
+
+  /** @param {string} rest of the line */
+  addFault(rest) {
+    return this.edit(() => [this.extended("fault", rest), this.clickTime]);
   }
 
   removeLaterEvents() {

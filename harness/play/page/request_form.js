@@ -18,7 +18,6 @@ function requestField(label, value) {
   const fit = () => (input.style.width = `${Math.min(input.value.length + 2.5, FIELD_MAX)}ch`);
   input.setAttribute("aria-label", label);
   input.addEventListener("input", fit);
-  fit();
   return input;
 }
 
@@ -32,7 +31,6 @@ function wholeValueForm(phrasebook, { f, value }) {
   const [input, meaning] = [requestField(`value of ${f}`, value), html("span", "dim")];
   const explain = () => setText(meaning, phrasebook.fill(f, input.value.trim(), "asked") ?? "");
   input.addEventListener("input", explain);
-  explain();
   return { parts: [input, meaning], read: () => input.value, advice: `A value looks like this: ${value}` };
 }
 
@@ -60,13 +58,18 @@ function phraseForm(phrasebook, { f, value = "nil" }) {
 /**
  * @param {Phrasebook} phrasebook
  * @param {Offer} offer
+ * @param {Map<string, string>} typed has and gets what the user has put into the fields, by their labels
  * @param {(form: RequestForm) => unknown} send
  */
-function drawRequest(phrasebook, offer, send) {
+function drawRequest(phrasebook, offer, typed, send) {
   const form = phraseForm(phrasebook, offer) ?? wholeValueForm(phrasebook, offer);
   const submit = () => send(form);
   const element = html("span", "request", button(offer.f, submit), ...form.parts);
   for (const input of element.querySelectorAll("input")) {
+    const label = input.getAttribute("aria-label") ?? "";
+    input.value = typed.get(label) ?? input.value;
+    input.dispatchEvent(new Event("input"));
+    input.addEventListener("input", () => typed.set(label, input.value));
     input.addEventListener("keydown", ({ key }) => key === "Enter" && submit());
   }
   return element;

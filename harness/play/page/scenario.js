@@ -4,7 +4,7 @@
  * A scenario as the page edits it (harness/scenario/scenario.h). The page knows only the first word and the time of
  * each line. Times are nanoseconds.
  *
- * @typedef {{ time: number, line: string, isTyped?: boolean }} ScenarioEvent
+ * @typedef {{ time: number, line: string }} ScenarioEvent
  */
 
 const SECOND = 1e9;
@@ -17,6 +17,17 @@ const timeInWords = (time) => seconds(time / 1000);
 
 /** @param {string} word */
 const quoted = (word) => (/^[\w.-]+$/.test(word) ? word : `'${word.replace(/'/g, "'\\''")}'`);
+
+/**
+ * Returns the moment at which a file was saved, or undefined. Earlier releases noted only a hash, and their runs
+ * end at that moment.
+ * @param {string} text
+ */
+function savedMoment(text) {
+  const noted = /^# at (\d+\.\d+)$/m.exec(text)?.[1];
+  if (noted !== undefined) return Math.round(Number(noted) * SECOND);
+  return /^(# .*\n)?# hash \w+\n/.test(text) ? Math.max(Scenario.parse(text).end - 1, 0) : undefined;
+}
 
 /** It never changes: each edit returns a new one. */
 class Scenario {

@@ -53,6 +53,7 @@ async function* programStates() {
 /** @param {Program} program */
 function showBuild({ problem, edited }) {
   if (problem === undefined) showVerdict("unknown", `${edited ? `${edited} has changed. ` : ""}Starting…`, []);
+  else if (!edited) showVerdict("invalid", "✗ The program cannot start", ["Edit it, and this page will follow."]);
   else showVerdict("invalid", `✗ ${edited} has changed, and the program cannot start`, ["Your clicks are kept."]);
   setText(problemBox, problem ?? "");
 }

@@ -94,8 +94,7 @@ class Session {
     const rest = isPart ? "Later events are left out: go to the end to save them, too. " : "";
     const name = `${this.player.cluster.program.replace(/[^\w.-]/g, "-")}.scenario`;
     const comments = hash ? `${failure && `# ${failure}\n`}# hash ${hash}\n` : "";
-    const href = URL.createObjectURL(new Blob([comments, file], { type: "application/octet-stream" }));
-    Object.assign(document.createElement("a"), { href, download: name }).click();
+    downloadFile(name, `${comments}${file}# at ${timeInFile(Math.max(this.player.now, 0))}\n`);
     this.saved = this.player.scenario;
     say(`${rest}To repeat the run up to here${hash ? `, with the hash ${hash}` : ""}: eddy sim ${name}`);
   }
@@ -125,15 +124,19 @@ class Session {
     setText(byId("switch"), shown ? "Diagram" : "Cluster");
   }
 
-  /** The other view is the run's report.html. It opens at its failure, or else at the present moment. */
-  async switchView() {
-    if (byId("cluster").hidden) return this.showCluster();
+  /**
+   * The other view is the run's report.html. It opens at this row, or at its failure, or else at the present moment.
+   * @param {number} [row]
+   */
+  async showDiagram(row) {
     const report = await this.background.report(await this.played());
-    const frame = Object.assign(document.createElement("iframe"), { title: "The diagram and the transcript" });
-    frame.sandbox.add("allow-scripts");
-    frame.srcdoc = report.replace("<body>", `<body data-time="${Math.floor(this.player.now / 1000)}">`);
+    const body = `<body data-time="${Math.floor(this.player.now / 1000)}" data-row="${row ?? ""}">`;
     if (this.isClosed) return;
     this.showCluster(false);
-    byId("report").append(frame);
+    byId("report").append(reportFrame("The diagram and the transcript", report.replace("<body>", body)));
+  }
+
+  switchView() {
+    return byId("cluster").hidden ? this.showCluster() : this.showDiagram();
   }
 }

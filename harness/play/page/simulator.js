@@ -6,7 +6,7 @@
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
  *   mayLie: boolean, lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
- *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[],
+ *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[], unique: Phrase[],
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
@@ -15,8 +15,11 @@
  * @typedef {{
  *   failure: string, hash?: string, doubt?: string, obstacle?: string, warning?: string, lacksSuccess?: boolean,
  *   title?: string, seen?: string, printed?: string, caveat?: string, wrong?: WrongAnswer[], duration?: number,
+ *   isJoint?: boolean,
  * }} Verdict
- * @typedef {{ time: number, worker: number }} WrongAnswer
+ *
+ * If a failure `isJoint`, its answers are only wrong together.
+ * @typedef {{ time: number, worker: number, isJoint?: boolean }} WrongAnswer
  *
  * A turn names its message by the id, or has -1. It numbers functions from 1, in the order of their lines (handlers.c).
  * @typedef {{ at: number, node: string, message: number, functions: number[] }} RecordedTurn

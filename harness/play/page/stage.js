@@ -19,14 +19,18 @@ class Stage {
    */
   constructor(player) {
     const { nodes } = player.cluster;
+    const first = new Graph(
+      nodes,
+      nodes.map((node) => player.opening?.remarkAt("state", node, 0)),
+    );
     this.player = player;
     this.legend = new Legend();
     this.graph = new Graph(nodes, this.statesAt(player.film.to));
     this.places = new Places(this.graph);
     /** @type {Map<string, Element>} */
     this.flights = new Map();
-    /** @type {Map<string, string>} The usual role gets the plainest colour. */
-    this.roles = new Map([[this.graph.usualRole, "tint0"]]);
+    /** @type {Map<string, string>} The role in which most nodes begin gets the plainest colour. */
+    this.roles = new Map([[first.usualRole || this.graph.usualRole, "tint0"]]);
     this.serviceCount = 0;
     /** @type {Film | undefined} The last one whose services are drawn. */
     this.film = undefined;

@@ -3,9 +3,9 @@
 /**
  * Keeps what the user has done in the storage of the browser's tab, so that the page of `eddy play` survives a reload.
  *
- * `typed` has the lines with values of the user's own. A moment without `body` is of the scenario that the server gives.
- * If that has only flags, each version of the program gets its own run from their seed.
- * @typedef {{ body?: string, typed: string[], now: number }} KeptMoment
+ * A moment without `body` is of the scenario that the server gives. If that has only flags, each version of the program
+ * gets its own run from their seed.
+ * @typedef {{ body?: string, now: number }} KeptMoment
  * @typedef {{
  *   subject: string, version: number, present: KeptMoment, earlier: KeptMoment[], showsDiagram: boolean,
  *   controls: Pick<Player, "speed" | "selected" | "isPlaying">,
@@ -65,26 +65,20 @@ class TabState {
   }
 
   /**
-   * @param {Scenario} scenario
-   * @param {KeptMoment} moment
-   */
-  static revive(scenario, { typed, now }) {
-    for (const event of scenario.events) event.isTyped = typed.includes(event.line);
-    return { scenario, now };
-  }
-
-  /**
    * @param {{ scenario: Scenario, now: number }} moment
    * @returns {KeptMoment}
    */
   static pack({ scenario, now }) {
-    return { body: scenario.body, typed: scenario.events.filter((one) => one.isTyped).map((one) => one.line), now };
+    return { body: scenario.body, now };
   }
 
   /** Opens the scenario as it was left, and keeps it when the page goes. */
   async restore() {
     const { kept, page } = this;
-    const player = await page.open(kept ? this.textOf(kept.present) : this.text, kept?.present.now);
+    const player = await page.open(
+      kept ? this.textOf(kept.present) : this.text,
+      kept?.present.now ?? savedMoment(this.text),
+    );
     if (!player) return;
     if (kept?.present.body === undefined) this.untouched = player.scenario;
     window.addEventListener("beforeunload", (event) => {
@@ -93,8 +87,7 @@ class TabState {
     document.addEventListener("visibilitychange", () => this.keep(player)); // a browser may discard a hidden tab
     if (!kept) return;
     this.openedAt = player.now;
-    TabState.revive(player.scenario, kept.present);
-    player.earlier = kept.earlier.map((moment) => TabState.revive(Scenario.parse(this.textOf(moment)), moment));
+    player.earlier = kept.earlier.map((moment) => ({ scenario: Scenario.parse(this.textOf(moment)), now: moment.now }));
     Object.assign(player, kept.controls);
     inputById("speed").value = String(player.speed);
     if (kept.showsDiagram) await page.session?.switchView();

@@ -34,12 +34,12 @@ class Referee {
    */
   showFailure({ title, seen, printed, caveat }, run, isWhole) {
     const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
-    const hasOwnValues = run.events.some(({ isTyped }) => isTyped) && !this.player.allowed;
+    const repeated = this.player.phrasebook.repeatedIn(run.events);
     const sentences = [
       seen?.replace(/\(row (\d+)\)/, "(row $1 of the diagram)"),
       caveat,
       kills && this.player.cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.",
-      hasOwnValues && "You have typed values: the checker may rely on their form, and on none being written twice.",
+      repeated && `The scenario has ${repeated} twice, but the checker relies on each value being new.`,
     ];
     const fails = isWhole ? "The run fails" : "If the run ends here, it fails";
     showVerdict("invalid", `✗ ${fails}: ${title}`, sentences, printed);
@@ -52,10 +52,11 @@ class Referee {
   showSuccess({ doubt, obstacle, warning, lacksSuccess }, isWhole) {
     const useless = isWhole && lacksSuccess && "Some kind of request never succeeded, which a test calls invalid.";
     const warns = warning || useless;
+    const waits = isWhole ? `The checker has no verdict yet: ${doubt}.` : "The clients have asked too little so far.";
     if (obstacle) return showVerdict("unknown", "? No verdict", [obstacle]);
     showVerdict(warns ? "unknown" : "valid", `${warns ? "⚠" : "✓"} No violation${isWhole && !doubt ? "" : " so far"}`, [
       useless,
-      warning ? `Warning: ${warning}` : doubt && `The checker has no verdict yet: ${doubt}.`,
+      warning || (doubt && waits),
     ]);
   }
 
@@ -72,7 +73,8 @@ class Referee {
       const verdict = await this.simulator.judge(run, "explain");
       if (!isWanted()) return;
       if (isWhole && verdict.duration) this.player.endings.set(run, verdict.duration + this.player.film.beginning);
-      if (verdict.wrong || this.player.wrong.length > 0) this.player.wrong = verdict.wrong ?? [];
+      const wrong = verdict.wrong?.map((one) => ({ ...one, isJoint: verdict.isJoint }));
+      if (wrong || this.player.wrong.length > 0) this.player.wrong = wrong ?? [];
       if (verdict.failure) this.showFailure(verdict, run, isWhole);
       else this.showSuccess(verdict, isWhole);
       document.dispatchEvent(new CustomEvent("verdict", { detail: verdict }));
@@ -95,5 +97,6 @@ function showVerdict(mood, headline, sentences, printed = "") {
   for (const one of ["valid", "invalid", "unknown"]) byId("verdict").classList.toggle(one, one === mood);
   setText(byId("headline"), headline);
   setText(byId("finding"), sentences.filter(Boolean).join(" "));
+  if (mood === "invalid") linkRows(byId("finding"));
   setText(byId("printed"), printed);
 }

@@ -6,6 +6,7 @@ const STEPS_MAX = 20_000_000; // jumps and calls in one turn
 const STEPS_GRACE = 100 * STEPS_PER_POLL; // to meet a line of the user, which a loop of promises leaves all the time
 const MEMORY_MAX = 256 << 20; // bytes of one node
 const FRAMES_MAX = 4; // in the report of a limit
+const STOPPED_LOG_MAX = 20_000; // characters
 const WASI_ENOSYS = 52;
 
 const TOO_MANY_STEPS =
@@ -14,7 +15,10 @@ const TOO_MANY_STEPS =
 const TOO_MUCH_MEMORY = `Your code was stopped, since one node needs more than ${MEMORY_MAX >> 20} MiB of memory.`;
 
 /** A mistake of the code that ends the whole job. */
-class CodeStopped extends Error {}
+class CodeStopped extends Error {
+  /** The beginning of what the node has logged in its last turn. */
+  log = "";
+}
 
 /** One instance of quickjs.wasm. After an exception it is useless. */
 class Interpreter {
@@ -71,7 +75,8 @@ class Interpreter {
     } catch (error) {
       // The browser's own stack may end before that of QuickJS.
       const what = error instanceof CodeStopped ? error.message : String(error);
-      throw new CodeStopped([what, ...this.#places()].join("\n    at "));
+      const stopped = new CodeStopped([what, ...this.#places()].join("\n    at "));
+      throw Object.assign(stopped, { log: this.printed[1].slice(0, STOPPED_LOG_MAX) });
     }
   }
 

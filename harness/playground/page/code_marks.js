@@ -64,10 +64,10 @@ class CodeMarks {
    * Returns a button that shows the line which has sent a message.
    * @param {number} number
    */
-  linkTo(number) {
+  linkTo(number, title = "Show the line that has sent this message") {
     const line = this.#lines[number - 1];
     if (!line) return "";
-    const link = button("", () => this.#follow(link), "Show the line that has sent this message");
+    const link = button("", () => this.#follow(link), title);
     this.#links.set(link, line);
     this.#label(link, line);
     return link;

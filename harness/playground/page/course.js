@@ -22,8 +22,6 @@ const solutionOf = ({ name }) =>
   [...textsMatching(/\/solutions\/(.*)\.js$/)].find(([names]) => names.split("-").includes(name))?.[1] ?? "";
 
 class Course {
-  /** @type {Map<string, string>} By the names of challenges. */
-  #marks = new Map();
   /** @type {Challenge[]} */
   #all = [];
   /** @type {Challenge | undefined} */
@@ -42,11 +40,7 @@ class Course {
    * @param {Challenge} challenge
    */
   markOf({ name }) {
-    try {
-      return localStorage.getItem(PASSED_KEY + name) ?? this.#marks.get(name) ?? "";
-    } catch {
-      return this.#marks.get(name) ?? "";
-    }
+    return stored(PASSED_KEY + name) ?? "";
   }
 
   /** @param {Challenge} challenge */
@@ -60,12 +54,7 @@ class Course {
    */
   award(challenge, mark) {
     if ([mark, MARKS.all].includes(this.markOf(challenge))) return;
-    this.#marks.set(challenge.name, mark);
-    try {
-      localStorage.setItem(PASSED_KEY + challenge.name, mark);
-    } catch {
-      // A browser may refuse to store anything. The progress then lasts as long as the page.
-    }
+    store(PASSED_KEY + challenge.name, mark);
     this.#showProgress();
     byId("assignment").scrollIntoView({ block: "nearest" });
   }

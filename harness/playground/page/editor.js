@@ -81,11 +81,17 @@ class Editor {
       "play-code": ({ scenario }) => this.watch({ text: scenario }),
       "watch-run": () => this.#offered && this.watch(this.#offered),
       "next-hint": (challenge) => this.course.nextHint(challenge),
-      "show-solution": (challenge) => this.course.toggleSolution(challenge),
+      "show-solution": (challenge) => {
+        this.drafts.borrow(challenge.workload, solutionOf(challenge));
+        this.course.toggleSolution(challenge);
+      },
       "take-solution": (challenge) => this.replaceDraft(challenge, solutionOf(challenge)),
       "undo-code": () => this.view.undo(),
       "reset-code": (challenge) => this.replaceDraft(challenge, choiceNamed(this.drafts.skeletons, challenge.workload)),
-      "keep-code": (challenge) => this.replaceDraft(challenge, this.view.getValue()),
+      "keep-code": (challenge) => {
+        this.drafts.borrow(challenge.workload, this.view.getValue());
+        return this.replaceDraft(challenge, this.view.getValue());
+      },
       "own-code": (challenge) => this.go(challenge),
       "back-to-code": (challenge) => this.go(challenge, this.view.getValue()),
       "download-code": (challenge) => this.download(challenge),
@@ -94,6 +100,7 @@ class Editor {
     for (const [id, act] of Object.entries(controls)) {
       byId(id).addEventListener("click", () => this.#exam && act(this.#exam.challenge));
     }
+    followRows(byId("exam-finding"), showFailureRow);
   }
 
   get challenges() {
@@ -145,6 +152,18 @@ class Editor {
     this.view.refresh();
     byId("foreign").hidden = shown === draft;
     inputById("undo-code").disabled = inputById("reset-code").disabled = shown !== draft;
+    this.offerEarlier(challenge);
+  }
+
+  /** @param {Challenge} challenge */
+  offerEarlier(challenge) {
+    const earlier = this.drafts.earlier(challenge.workload);
+    const menu = inputById("earlier-code");
+    const words = (/** @type {KeptCode} */ { code, date }) =>
+      `${code.trimEnd().split("\n").length} lines, replaced on ${new Date(date).toLocaleString()}`;
+    menu.replaceChildren(new Option("Earlier…", ""), ...earlier.map((one, i) => new Option(words(one), String(i))));
+    menu.hidden = earlier.length === 0;
+    menu.onchange = () => this.replaceDraft(challenge, earlier[Number(menu.value)].code);
   }
 
   /**
@@ -209,7 +228,11 @@ class Editor {
     choiceNamed(this.drafts.skeletons, exercise);
     const all = (await this.challenges).filter(({ workload }) => workload === exercise);
     const challenge = name === undefined ? all[0] : choiceNamed(new Map(all.map((one) => [one.name, one])), name);
-    const [source, text] = await Promise.all([code, scenario].map((packed) => packed && unpackScenario(packed)));
+    const unpacking = Promise.all([code, scenario].map((packed) => packed && unpackScenario(packed)));
+    const [source, text] = await unpacking.catch(async (error) => {
+      if (!this.playground.page.session) await this.show(challenge);
+      throw error;
+    });
     if (location.hash.slice(1) !== fragment) return;
     await this.show(challenge, source);
     if (text) this.offer({ text, time: Math.round(Number(at) * SECOND) || 0 }, "Watch the run of the link");
@@ -229,7 +252,7 @@ class Editor {
     const challenge = [this.#exam?.challenge, ...(await this.challenges)].find((one) => one?.workload === workload);
     if (!challenge) throw new Error(`The playground has no exercise for ${workload}. Use eddy play.`);
     await this.go(challenge, challenge === this.#exam?.challenge ? this.view.getValue() : undefined);
-    this.offer({ text, time: 0 }, "Watch the run of the file");
+    this.offer({ text, time: savedMoment(text) ?? 0 }, "Watch the run of the file");
   }
 
   /**
@@ -247,6 +270,7 @@ class Editor {
   clearResults(challenge) {
     this.#exam?.stop();
     this.#tested = undefined;
+    byId("exam-borrowed").hidden = true;
     this.offer(undefined, "");
     this.noteChange();
     this.marks.reset();
@@ -280,14 +304,14 @@ class Editor {
   async test(challenge) {
     const exam = this.clearResults(challenge);
     const code = (this.#tested = this.view.getValue());
-    const isOwn = byId("foreign").hidden;
+    const isOwn = byId("foreign").hidden && !this.drafts.isBorrowed(challenge.workload, code);
     say("");
     this.course.hideSolution();
     byId("editor-panes").scrollIntoView({ block: "start" });
     byId("exam-head").scrollIntoView({ block: "nearest" });
     await exam.run(
       code,
-      (mark) => isOwn && this.course.award(challenge, mark),
+      (mark) => (isOwn ? this.course.award(challenge, mark) : (byId("exam-borrowed").hidden = false)),
       (failed) => this.offerFailure(failed, exam.headline),
     );
   }
@@ -333,17 +357,19 @@ class Editor {
    * @param {string} code
    */
   async replaceDraft(challenge, code) {
-    this.drafts.of(challenge.workload).setValue(code);
+    const isKept = this.drafts.replace(challenge.workload, code);
     this.clearResults(challenge);
     this.course.hideSolution();
     await this.go(challenge);
-    say("Your code has been replaced. Undo brings it back, until you leave the page.");
+    const back = isKept
+      ? 'Undo brings it back, and so does the menu "Earlier…"'
+      : "Undo brings it back, until you leave";
+    say(`Your code has been replaced. ${back}.`);
   }
 
   /** @param {Challenge} challenge */
   download(challenge) {
-    const file = new Blob([writeNodeFile(this.view.getValue(), challenge)], { type: "application/octet-stream" });
-    Object.assign(document.createElement("a"), { href: URL.createObjectURL(file), download: "node.js" }).click();
+    downloadFile("node.js", writeNodeFile(this.view.getValue(), challenge));
     const caution = byId("foreign").hidden ? "" : "Read it first: outside this page it has no sandbox. ";
     say(`${caution}To test the file with Node.js: chmod +x node.js && eddy glomers ${challenge.name} ./node.js`);
   }
@@ -354,10 +380,10 @@ class Editor {
    */
   async share(challenge) {
     const link = new URL(`#${await addressWithCode(challenge, this.view.getValue())}`, location.href).href;
-    say(`This link holds the code: ${link}`);
-    await navigator.clipboard?.writeText(link).then(
-      () => say(`This link holds the code, and is in your clipboard: ${link}`),
-      () => undefined,
+    await shareLink(
+      link,
+      `This link holds the code: ${link}`,
+      `This link holds the code, and is in your clipboard: ${link}`,
     );
   }
 }

@@ -50,7 +50,7 @@ class Engine {
   }
 
   /**
-   * Returns the exit status and the words of `eddy check FLAGS NAME`.
+   * Returns the exit status and the words of `eddy check FLAGS NAME`, and the line of main.c as `answer`.
    * @param {Uint8Array} bytes of the history's file
    * @param {string} name
    * @param {string[]} flags

@@ -11,14 +11,17 @@
  *   name: string, title: string, workload: string, note?: string, scenario: string, tests: ChallengeTest[],
  * }} Challenge
  *
- * `result` is "passed", "failed" or "unknown". `found` is the title of the finding before shrinking.
+ * `result` is "passed", "failed" or "unknown". `found` is the title of the finding before shrinking. A failure
+ * `isOverlooked` if only eddy's way of judging finds it.
  * @typedef {Failure & {
  *   result?: string, words?: string, bounds?: string, warnings?: string, scenario?: string, isShrunk?: boolean,
- *   costs?: string, waterfall?: string, signature?: string, found?: string,
+ *   costs?: string, waterfall?: string, signature?: string, found?: string, isOverlooked?: boolean,
  * }} Outcome
  *
  * @typedef {[mood: string, words: string]} ExamVerdict
  */
+
+const STOPPED_LINES = 100; // of the log of code that was stopped
 
 const trackText = () => textOfFile("workloads/lab-kit/glomers");
 
@@ -56,16 +59,22 @@ function showCosts({ costs, waterfall }) {
 function outcomeOfError(error) {
   const message = messageOf(error);
   if (!(error instanceof CodeError)) return { result: "unknown", words: "it has no result", seen: message };
-  return { result: "failed", words: "the code was stopped", printed: message };
+  const lines = error.log.match(/.+/g)?.slice(0, STOPPED_LINES);
+  const log = lines && {
+    log: lines.map((text) => ({ text })),
+    logExtent: "These are the first lines of its last turn.",
+  };
+  return { result: "failed", words: "the code was stopped", printed: message, ...log };
 }
 
 /**
  * Returns the verdict of the exam, if it ends with this test that was not passed.
  * @param {ChallengeTest} test
- * @param {string | undefined} result
+ * @param {Outcome} outcome
  * @returns {ExamVerdict}
  */
-function verdictOf({ decides }, result) {
+function verdictOf({ decides }, { result, isOverlooked }) {
+  if (decides && isOverlooked) return ["failed", "FAILED, although Maelstrom would let it pass"];
   if (decides) return result === "failed" ? ["failed", "FAILED"] : ["unknown", "NO VERDICT"];
   return ["unknown", `PASSED, but a further test ${result === "failed" ? "fails" : "has no result"}`];
 }
@@ -155,9 +164,9 @@ class Exam {
    * @param {TestRow} row
    * @param {Outcome} early
    */
-  #showEarly({ test }, { result, found }) {
-    this.#shown = { title: found };
-    this.#verdict = test.isShort ? undefined : verdictOf(test, result);
+  #showEarly({ test }, early) {
+    this.#shown = { title: early.found };
+    this.#verdict = test.isShort ? undefined : verdictOf(test, early);
     if (this.#verdict) this.#announce(...this.#verdict);
     this.#offer(this.#shown);
     setText(byId("exam-further"), originOf(test));
@@ -218,7 +227,7 @@ class Exam {
     for (const row of this.rows) {
       const { decides, bounds, isShort } = row.test;
       if (shortRunFails && !decides) {
-        verdict = verdictOf(row.test, "failed");
+        verdict = verdictOf(row.test, { result: "failed" });
         break;
       }
       const testing = shortRunFails ? "a short run fails. The whole test is running…" : "testing…";
@@ -236,7 +245,7 @@ class Exam {
       if (![...open].some((test) => test.decides)) earn(open.size === 0 ? MARKS.all : MARKS.deciding);
       if (result === "passed") continue;
       this.#explain(row.test, outcome);
-      verdict = verdictOf(row.test, result);
+      verdict = verdictOf(row.test, outcome);
       if (isShort) shortRunFails = result === "failed";
       else if (decides || result === "failed") break;
     }

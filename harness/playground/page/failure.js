@@ -6,11 +6,12 @@
  *
  * @typedef {{
  *   number?: number, time: string, who?: string, what?: string, outcome?: string, notes?: string,
- *   role?: "wrong" | "witness", line?: number, replyLine?: number,
+ *   role?: "wrong" | "witness", line?: number, replyLine?: number, handlerLine?: number,
  * }} FailureRow
- * @typedef {{ time: string, node: string, text?: string }} LogLine
+ * @typedef {{ time?: string, node?: string, text?: string }} LogLine
  * @typedef {Partial<Record<
- *   "caveat" | "title" | "seen" | "expected" | "extent" | "printed" | "cause" | "advice" | "logExtent", string
+ *   "caveat" | "title" | "seen" | "expected" | "extent" | "printed" | "cause" | "advice" | "logExtent" | "cycle",
+ *   string
  * >> & { rows?: FailureRow[], log?: LogLine[] }} Failure
  */
 
@@ -19,6 +20,14 @@
  * @param {string | undefined} text
  */
 const drawIfAny = (tag, text, className = "") => (text ? html(tag, className, text) : "");
+
+/** @param {number} number */
+function showFailureRow(number) {
+  for (const row of byId("exam-finding").querySelectorAll(".rows li")) {
+    if (row.classList.toggle("chosen", row.firstChild?.textContent === `${number}`))
+      row.scrollIntoView({ block: "nearest" });
+  }
+}
 
 class FailureView {
   /** @param {CodeMarks} marks */
@@ -40,7 +49,7 @@ class FailureView {
   }
 
   /** @param {FailureRow} row */
-  #drawRow({ number, time, who = "", what, outcome, notes, role, line, replyLine }) {
+  #drawRow({ number, time, who = "", what, outcome, notes, role, line, replyLine, handlerLine }) {
     const content = html(
       "span",
       "content",
@@ -48,11 +57,12 @@ class FailureView {
       this.#drawMessage(outcome, replyLine, role === "wrong"),
       drawIfAny("span", notes && `(${notes})`, "dim"),
     );
+    if (handlerLine) content.append(html("span", "handler", "handler: ", this.marks.linkTo(handlerLine, "Show it")));
     const ends = html("span", "who", who.replace("->", "→").replace(/,/g, ", "));
     const row = html("li", "", html("span", "number", `${number ?? ""}`), html("time", "dim", time), ends, content);
     setClasses(row, role && "witness", !who && "event");
     row.addEventListener("click", ({ target }) => {
-      if (!(target instanceof Element) || target.closest("button")) return;
+      if (!(target instanceof Element) || target.closest("button, a")) return;
       (target.closest(".message")?.querySelector("button") ?? row.querySelector("button"))?.click();
     });
     return row;
@@ -60,7 +70,7 @@ class FailureView {
 
   /** @param {Failure} failure */
   #showLog({ log, logExtent }) {
-    const lines = (log ?? []).map(({ time, node, text = "" }) =>
+    const lines = (log ?? []).map(({ time = "", node = "", text = "" }) =>
       html("li", "", html("time", "dim", time), html("b", "", node), html("span", "", text)),
     );
     byId("node-log").hidden = !log;
@@ -70,19 +80,21 @@ class FailureView {
 
   /** @param {Failure} failure An empty one removes the last. */
   show(failure) {
-    const { caveat, title, seen, expected, printed, cause, advice, extent, rows = [] } = failure;
+    const { caveat, title, seen, expected, printed, cause, advice, extent, cycle, rows = [] } = failure;
     this.#showLog(failure);
     byId("exam-finding").replaceChildren(
       drawIfAny("h3", title),
       drawIfAny("p", caveat),
       drawIfAny("p", seen),
       drawIfAny("p", expected && `Expected: ${expected}`),
+      cycle ? new DOMParser().parseFromString(cycle, "text/html").body.children[0] : "",
       drawIfAny("pre", printed),
       drawIfAny("p", cause, "cause"),
       drawIfAny("p", advice, "advice"),
       drawIfAny("p", extent, "dim"),
       html("ol", "rows", ...rows.map((row) => this.#drawRow(row))),
     );
+    for (const text of byId("exam-finding").querySelectorAll("p, .rows .dim")) linkRows(text);
     if (printed) this.marks.showException(printed);
   }
 }

@@ -2,6 +2,13 @@
 
 /** Takes a file that is dropped or chosen. It opens code and scenarios, and checks all else as a history. */
 
+/**
+ * What main.c tells of a history. `usual` has the verdict for each of the usual consistency models.
+ * @typedef {{
+ *   verdict?: string, model?: string, words?: string, usual?: Record<string, string>, page?: string,
+ * }} Checked
+ */
+
 const HISTORY_MAX = 200e6; // bytes
 
 /**
@@ -22,6 +29,9 @@ class FileDrop {
     this.openScenario = openScenario;
     this.engine = new Engine();
     this.history = { name: "", bytes: new Uint8Array() };
+    /** The consistency model that the user has chosen, or "". */
+    this.model = "";
+    this.checks = 0;
 
     byId("open").addEventListener("click", () => byId("file").click());
     byId("file").addEventListener("change", () => {
@@ -37,6 +47,11 @@ class FileDrop {
       event.preventDefault();
       this.check();
     });
+    byId("model-menu").addEventListener("change", () => {
+      this.model = inputById("model-menu").value;
+      inputById("flags").value = inputById("flags").value.replace(/(^|\s)(-c|--consistency-models)[ =]+\S+/g, "");
+      this.check();
+    });
   }
 
   /** @param {File | undefined} file */
@@ -48,7 +63,7 @@ class FileDrop {
     });
     const bytes = new Uint8Array(content);
     const text = decodeText(bytes.subarray(0, SCENARIO_MAX));
-    const dialog = /** @type {HTMLDialogElement} */ (byId("checker"));
+    const dialog = dialogById("checker");
     dialog.close();
     if (/\.c?js$/i.test(file.name)) {
       if (file.size > SCENARIO_MAX) throw new Error(`${file.name} has more than ${SCENARIO_MAX} bytes. Shorten it.`);
@@ -59,17 +74,39 @@ class FileDrop {
       return namesNodeFile(text) ? editor.openScenario(text) : this.openScenario(text);
     }
     this.history = { name: file.name, bytes };
-    inputById("flags").value = "";
+    inputById("flags").value = this.model = "";
+    this.show({});
     dialog.showModal();
     await this.check();
   }
 
+  /** @param {Checked} checked */
+  show({ verdict, model, words = "", usual = {}, page }) {
+    const signs = new Map([
+      ["valid", "✓"],
+      ["invalid", "✗"],
+    ]);
+    const all = Object.entries({ ...(model && { [model]: verdict }), ...usual });
+    const option = (/** @type {[string, string | undefined]} */ [name, held = ""]) =>
+      new Option(`${signs.get(held) ?? "?"} ${name}`, name, false, name === model);
+    setText(byId("checked"), `${this.history.name}${verdict ? `: ${verdict}` : ""}`);
+    setText(byId("models"), words);
+    byId("model-menu").replaceChildren(...all.map(option));
+    byId("model-menu").parentElement?.toggleAttribute("hidden", !model);
+    byId("history-page").replaceChildren(page ? reportFrame("The failure", page) : "");
+  }
+
+  /** The flags come after the model of the menu, and so override it. */
   async check() {
     const { name, bytes } = this.history;
-    const flags = inputById("flags").value.split(/\s+/).filter(Boolean);
-    setText(byId("checked"), name);
+    const flags = `${this.model && `--consistency-models ${this.model}`} ${inputById("flags").value}`;
+    const turn = ++this.checks;
     setText(byId("result"), "Checking…");
-    const result = await this.engine.check(bytes, name, flags).then(({ text }) => text, messageOf);
-    if (bytes === this.history.bytes) setText(byId("result"), result);
+    const { text, answer } = await this.engine
+      .check(bytes, name, flags.split(/\s+/).filter(Boolean))
+      .catch((error) => ({ text: messageOf(error), answer: "" }));
+    if (turn !== this.checks) return;
+    this.show(JSON.parse(answer || "{}"));
+    setText(byId("result"), text);
   }
 }

@@ -2,6 +2,8 @@
 
 /** The pane with the C source. It follows the turns of the nodes, as harness/play/handlers.c has recorded them. */
 
+const LOOK_BACK = 120 * SECOND;
+
 /**
  * Returns the turns that people can see in the picture. A timer that sends nothing and changes no state is left out.
  * @param {Film} film
@@ -62,8 +64,8 @@ class HandlerPane {
     this.player = player;
     /** @type {Film | undefined} */
     this.film = undefined;
-    /** @type {VisibleTurn[]} */
-    this.turns = [];
+    /** @type {{ film: Film, turns: VisibleTurn[] }[]} The player's film, and perhaps the one before it. */
+    this.periods = [];
     /** @type {string | undefined} Stands for the turns that are shown. They stay the same in a new film. */
     this.shown = undefined;
 
@@ -103,18 +105,41 @@ class HandlerPane {
     });
   }
 
+  /**
+   * The last turn may be older than the player's film. Until that is known, the pane stays as it is.
+   * @param {Film} film
+   */
+  async lookBack(film) {
+    const { simulator, scenario } = this.player;
+    const periods = this.periods;
+    this.periods = [];
+    const earlier = await simulator.view(scenario, film.from - LOOK_BACK, film.from).catch(() => new Film([], 0));
+    if (film !== this.film) return;
+    this.periods = [...periods, { film: earlier, turns: earlier.covers(film.from) ? visibleTurns(earlier) : [] }];
+    if (playground.pane === this) this.update();
+  }
+
   /** Shows the last moment at which code has run. Of its turns, the selected node and messages come first. */
   update() {
     const { film, now, selected } = this.player;
-    if (film !== this.film) [this.film, this.turns] = [film, visibleTurns(film)];
-    const time = lastAt(this.turns, now)?.time;
-    const turns = this.turns.filter((turn) => turn.time === time);
+    if (byId("code").hidden) return;
+    if (film !== this.film) [this.film, this.periods] = [film, [{ film, turns: visibleTurns(film) }]];
+    const period = this.periods.find(({ turns }) => lastAt(turns, now));
+    if (!period && this.periods.length === 1 && film.from > 0) this.lookBack(film);
+    if (this.periods.length === 0) return;
+    const time = period && lastAt(period.turns, now)?.time;
+    const turns = period?.turns.filter((turn) => turn.time === time) ?? [];
     const own = turns.filter(({ node }) => selected && "node" in selected && selected.node === node);
     const chosen = own.find(({ message }) => message) ?? own[0] ?? turns.find(({ message }) => message) ?? turns[0];
     const shown = JSON.stringify([time, turns.map(turnInWords), chosen?.node]);
     if (shown === this.shown) return;
     this.shown = shown;
     setText(byId("code-time"), time === undefined ? "" : `at ${timeInWords(time)}`);
-    offerChoice("turns", { items: turns, chosen, words: turnInWords, act: (turn) => this.showTurn(film, turn) });
+    offerChoice("turns", {
+      items: turns,
+      chosen,
+      words: turnInWords,
+      act: (turn) => this.showTurn(period?.film ?? film, turn),
+    });
   }
 }

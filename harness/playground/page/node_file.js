@@ -27,6 +27,15 @@ function writeNodeFile(code, { name, workload }) {
 function main(require) {
 ${code.replace(/^#!/, "//#!")}${NODE_FILE_END}
 ((sources) => {
+  // Below a package.json with "type": "module" there is no require, so this file runs itself again as a script.
+  if (typeof require !== "function") {
+    return import("module").then(({ createRequire }) => {
+      const filename = process.argv[1], main = { exports: {} };
+      const require = Object.assign(createRequire(filename), { main });
+      const text = require("fs").readFileSync(filename, "utf8").replace("#!", "//");
+      require("vm").compileFunction(text, ["require", "module", "exports"], { filename })(require, main, main.exports);
+    });
+  }
   const loaded = {};
   function load(name) {
     const file = name.replace(/(\\.js)?$/, ".js").replace(/^\\.\\/node\\.js$/, "./helper_demo.js");

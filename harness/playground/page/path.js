@@ -4,14 +4,19 @@
 
 const SOLVED_KEY = "eddy solved "; // the puzzle's name follows
 
+/** @param {Puzzle} puzzle */
+const hasStar = ({ name }) => stored(SOLVED_KEY + name) !== undefined;
+
 class PuzzlePath {
   constructor() {
     const texts = [...textsMatching(/\/puzzles\/\d+-(.*)\.scenario$/)];
     this.puzzles = texts.map(([name, text]) => new Puzzle(name, text));
     this.byName = new Map(this.puzzles.map((puzzle) => [puzzle.name, puzzle]));
     this.options = this.puzzles.map(({ name }) => new Option("", name));
-    /** @type {Set<Puzzle>} */
-    this.solved = new Set();
+    /** @type {Player | undefined} */
+    this.player = undefined;
+    /** Whether the scenario has got the given solution: by its button, or from the address. */
+    this.isRevealed = false;
     /** @type {Puzzle | undefined} The one on the page. */
     this.present = undefined;
     /** The signature of its run so far. */
@@ -20,29 +25,22 @@ class PuzzlePath {
     this.toured = 0;
 
     byId("puzzle-menu").append(...this.options);
-    this.syncProgress();
+    this.showProgress();
     document.addEventListener("click", ({ target }) => this.noteUse(target), true);
     document.addEventListener("keydown", ({ key, target }) => key === "Enter" && this.noteUse(target), true);
   }
 
-  /** Joins the progress of this page with the stored one, and shows it in the menu. */
-  syncProgress() {
-    try {
-      for (const puzzle of this.puzzles) if (localStorage.getItem(SOLVED_KEY + puzzle.name)) this.solved.add(puzzle);
-      for (const { name } of this.solved) localStorage.setItem(SOLVED_KEY + name, "yes");
-    } catch {
-      // A browser may refuse to store anything. The progress then lasts as long as the page.
-    }
+  showProgress() {
     for (const [i, puzzle] of this.puzzles.entries())
-      setText(this.options[i], `${i + 1}. ${puzzle.field("title")}${this.solved.has(puzzle) ? " ★" : ""}`);
+      setText(this.options[i], `${i + 1}. ${puzzle.field("title")}${hasStar(puzzle) ? " ★" : ""}`);
   }
 
   /** Links to the puzzle after the present one, or else to the first one that is not solved. */
   drawNext() {
     const following = this.present && this.puzzles[this.puzzles.indexOf(this.present) + 1];
-    const next = following ?? this.puzzles.find((puzzle) => !this.solved.has(puzzle));
+    const next = following ?? this.puzzles.find((puzzle) => !hasStar(puzzle));
     if (!next) return pageLink("All puzzles are solved: write a node of your own", "exercise=echo");
-    const lead = this.solved.size === 0 ? "New here? Begin with puzzle" : "Go on with puzzle";
+    const lead = !this.puzzles.some(hasStar) ? "New here? Begin with puzzle" : "Go on with puzzle";
     return pageLink(`${lead} ${this.puzzles.indexOf(next) + 1}`, `puzzle=${next.name}`);
   }
 
@@ -52,19 +50,39 @@ class PuzzlePath {
    */
   begin(player, puzzle) {
     this.present = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
+    this.player = player;
+    this.isRevealed = this.present?.answer.every((line) => this.has(line)) ?? false;
     this.toured = 0;
     player.allowed = this.present?.field("allow").split(" ");
     inputById("puzzle-menu").value = this.present?.name ?? "";
     this.takeVerdict("");
   }
 
+  /** @param {string} line */
+  has(line) {
+    return this.player?.scenario.events.some((event) => event.line === line) ?? false;
+  }
+
+  /** Whether the scenario is the player's own work. */
+  get isOwn() {
+    return (
+      Boolean(this.player?.earlier.length) && !(this.isRevealed && this.present?.answer.some((line) => this.has(line)))
+    );
+  }
+
+  async reveal() {
+    const { present, player } = this;
+    if (!present || !player) return;
+    this.isRevealed = true;
+    await player.edit(() => [present.solved, present.start]);
+    say("A solution is now in the scenario. Press Play or Step to watch it, or Undo to go back.");
+  }
+
   /** @param {string} failure */
   takeVerdict(failure) {
     this.failure = failure;
-    if (this.present?.isSolvedBy(failure)) {
-      this.solved.add(this.present);
-      this.syncProgress();
-    }
+    if (this.present?.isSolvedBy(failure) && this.isOwn) store(SOLVED_KEY + this.present.name, "yes");
+    this.showProgress();
     this.show();
   }
 
@@ -87,7 +105,8 @@ class PuzzlePath {
     const number = `Puzzle ${this.puzzles.indexOf(puzzle) + 1} of ${this.puzzles.length}`;
     const miss = failure === "" ? "" : " (The run fails, but not in this way.)";
     byId("puzzle").classList.toggle("solved", isSolved);
-    setText(byId("title"), isSolved ? "★ Solved!" : `${number}: ${puzzle.field("title")}.`);
+    const praise = hasStar(puzzle) ? "★ Solved!" : "Solved, but only your own clicks earn the star.";
+    setText(byId("title"), isSolved ? praise : `${number}: ${puzzle.field("title")}.`);
     setText(byId("task"), isSolved ? puzzle.field("lesson") : puzzle.field("task") + miss);
     setText(byId("tour"), stop ? `${this.toured + 1}/${puzzle.tour.length}. ${stop.words}` : "");
     refill(byId("next"), [puzzle, isSolved], () => (isSolved ? [this.drawNext()] : []));

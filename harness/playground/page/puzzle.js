@@ -13,6 +13,8 @@ class Puzzle {
     this.start = Math.round(Number(this.field("start")) * SECOND);
     this.unsolved = `${text.split(/^# solution/m)[0]}end ${timeInFile(this.start + MORE_TIME)}\n`;
     this.solved = Scenario.parse(text);
+    /** The lines of the scenario that only the solution has. */
+    this.answer = Scenario.parse(text.split(/^# solution/m)[1] ?? "").events.map(({ line }) => line);
     this.tour = commentsOf(text, "tour").map((line) => {
       const [control, words] = line.split(" | ");
       return { control, words };
@@ -40,11 +42,5 @@ class Puzzle {
   isSolvedBy(failure) {
     const goals = this.field("goal").split(" ");
     return failure.split(" ").some((word) => goals.some((goal) => word.startsWith(goal)));
-  }
-
-  /** @param {Player} player */
-  async reveal(player) {
-    await player.edit(() => [this.solved, this.start]);
-    say("A solution is now in the scenario. Press Play or Step to watch it, or Undo to go back.");
   }
 }

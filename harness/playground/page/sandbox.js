@@ -12,7 +12,10 @@ const ENDLESS_LOOP = `An endless loop? Your code did not return within ${TURN_LI
 /** @typedef {{ status?: (text: string) => void, preview?: (line: string) => void }} JobWatcher */
 
 /** A mistake of the code that leaves no run to show. */
-class CodeError extends Error {}
+class CodeError extends Error {
+  /** What the node has logged in its last turn. */
+  log = "";
+}
 
 class Sandbox {
   /** @type {Promise<WebAssembly.Module> | undefined} All sandboxes share it. */
@@ -105,10 +108,11 @@ class Sandbox {
     return new Promise((resolve, reject) => {
       this.#reject = reject;
       worker.onerror = () => reject(new Error("This browser cannot run eddy in a worker. Try another one."));
-      worker.onmessage = ({ data: { text, error, isOfCode, nodesRun, status, preview } }) => {
+      worker.onmessage = ({ data: { text, error, isOfCode, log, nodesRun, status, preview } }) => {
         turnLimit = nodesRun ? ticks + TURN_LIMIT_S : Infinity;
         if (typeof text === "string") resolve(text);
-        else if (typeof error === "string") reject(new (isOfCode ? CodeError : Error)(shorten(error, 1000)));
+        else if (isOfCode) reject(Object.assign(new CodeError(shorten(error, 1000)), { log }));
+        else if (typeof error === "string") reject(new Error(shorten(error, 1000)));
         else if (typeof status === "string") watcher.status?.(shorten(status, 200));
         else if (typeof preview === "string") watcher.preview?.(preview);
       };

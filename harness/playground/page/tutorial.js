@@ -9,7 +9,13 @@
 const dataAddress = (type, text) => `data:${type},${encodeURIComponent(text)}`;
 
 class Tutorial {
-  constructor() {
+  /** @param {() => unknown} willTurn is called before a link in a chapter leads to another place */
+  constructor(willTurn) {
+    this.willTurn = willTurn;
+    /** @type {string | undefined} */
+    this.run = undefined;
+    /** @type {string | undefined} Where a link has led: the name of a chapter's file, and an anchor behind a slash. */
+    this.place = undefined;
     const runs = [...textsMatching(/\/tutorial\/(.*)\.scenario$/)];
     /** The scenario of each run, by its name in links. Chapter 10 comes after chapter 9. */
     this.runs = new Map(runs.sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true })));
@@ -27,11 +33,21 @@ class Tutorial {
     return commentsOf(this.runs.get(run) ?? "", key)[0];
   }
 
-  /** @param {string} [run] without one, the pane is hidden */
-  show(run) {
+  /**
+   * @param {string} [run] without one, the pane is hidden
+   * @param {string} [place] to read in place of the run's section
+   */
+  show(run, place) {
+    const [name, anchor = ""] = place?.split("/") ?? [];
+    const chapter = `docs/tutorial/${name}.md`;
+    [this.run, this.place] = [
+      run,
+      run !== undefined && textOfFile(chapter) && /^[\w-]*$/.test(anchor) ? place : undefined,
+    ];
     inputById("tutorial-menu").value = run ?? "";
     this.pane.hidden = run === undefined;
-    if (run !== undefined) this.read(this.field(run, "chapter"), anchorOf(this.field(run, "section")));
+    if (this.place) this.read(chapter, anchor);
+    else if (run !== undefined) this.read(this.field(run, "chapter"), anchorOf(this.field(run, "section")));
   }
 
   /**
@@ -45,9 +61,11 @@ class Tutorial {
     if (!text) return Object.assign(html("span", ""), { title: `${path} in the project` });
     if (!path.endsWith(".md")) return Object.assign(html("a", ""), { href: dataAddress("text/x-c", text), download });
     const link = pageLink("", `tutorial=${this.runsOf(path)[0]}`);
-    link.addEventListener("click", (event) => {
+    link.addEventListener("click", async (event) => {
       event.preventDefault();
       this.read(path, hash.slice(1));
+      await this.willTurn();
+      this.place = `${download?.replace(/\.md$/, "")}/${hash.slice(1)}`;
     });
     return link;
   }
@@ -77,7 +95,7 @@ class Tutorial {
     });
     this.pane.replaceChildren(...blocks);
     for (const run of this.runsOf(chapter)) {
-      const isOpen = run === inputById("tutorial-menu").value;
+      const isOpen = run === this.run;
       const note = html("small", "dim", isOpen ? "this run" : pageLink("▶ open its run", `tutorial=${run}`));
       this.headingAt(anchorOf(this.field(run, "section")))?.append(" ", note);
     }

@@ -21,30 +21,13 @@ const ROLES_PER_SECOND = 2; // roles that change more often, as with each reques
  */
 const entryAt = (kind, step, text) => ({ step: step.index, time: step.time, kind, text });
 
-/** @param {Message} message */
-const bareCaption = ({ caption }) => caption.replace(/^(to )?c\d+: /, "");
-
-/** What the explanation speaks of. An operation stands for its request and its reply. */
+/** The witnesses in the words of the screen, each at its reply if it has one, and the sides of a broken claim. */
 function toldEntries() {
-  const told = messages.filter((message) => message.told);
-  const toldOperations = operations.filter((operation) => operation.told);
-  /** @type {Entry[]} */
-  const entries = toldOperations.map(({ client, start, end, nextPlace, text }) => {
-    const past = steps.filter((step) => step.place < nextPlace && step.time <= end);
-    const arrival = past.filter(({ got, time }) => got?.told && got.dest === client && time >= start).pop();
-    const timeout = steps.find((step) => step.time === end && step.timeout?.startsWith(`${client} `));
-    const reply = timeout ? undefined : arrival?.got;
-    const error = reply?.type === "error" ? ` (${bareCaption(reply)})` : "";
-    return { step: (timeout ?? arrival ?? past.pop())?.index ?? 0, time: end, kind: "told", text: text + error };
+  const entries = rows.flatMap(({ number, step, message, witnessText }) => {
+    if (number === 0 || witnessText === "" || messages.length === 0) return [];
+    const reply = messages.find(({ row, dest }) => row === number && dest === message?.src);
+    return entryAt("told", steps[reply ? stepOf(reply) : step], `row ${number}, ${witnessText}`);
   });
-  for (const message of told) {
-    const { src, dest, dropped, sent, ends } = message;
-    const { time } = steps[sent];
-    if (toldOperations.some(({ client, start, end }) => [src, dest].includes(client) && time >= start && time <= end))
-      continue;
-    const text = `${src} to ${dest}: ${bareCaption(message)}${dropped && `, lost (${dropped})`}`;
-    entries.push(entryAt("told", steps[dropped ? ends[0] : sent], text));
-  }
   for (const step of steps) {
     for (const { text, told } of step.lines)
       if (told) entries.push(entryAt("told", step, `${lanes[step.lane]}: ${shorten(text, 130)}`));
@@ -156,10 +139,12 @@ function listEntries(title, entries, around) {
   const next = countWhile(entries, ({ step }) => step <= around);
   const first = Math.max(Math.min(next - ENTRIES_MAX / 2, entries.length - ENTRIES_MAX), 0);
   const items = entries.slice(first, first + ENTRIES_MAX).map(({ step, time, kind, text }) => {
-    const button = html("button", kind, html("time", "", seconds(time)), html("span", "", text));
-    button.title = "Show this in the diagram";
-    button.addEventListener("click", () => visit(step));
-    return html("li", "", button);
+    const link = Object.assign(
+      button("", () => visit(step), "Show this in the diagram"),
+      { className: kind },
+    );
+    link.append(html("time", "", seconds(time)), html("span", "", text));
+    return html("li", "", link);
   });
   const list = byId("chronicle");
   byId("events-title").replaceChildren(...title, entries.length > ENTRIES_MAX ? ` (${ENTRIES_MAX} are listed)` : "");
@@ -170,9 +155,11 @@ function listEntries(title, entries, around) {
 
 function showChronicle(whole = false) {
   const entries = whole ? chronicle : briefEntries();
-  const toggle = html("button", "", whole ? "Show fewer" : `Show all ${chronicle.length}`);
-  toggle.addEventListener("click", () => showChronicle(!whole));
+  const toggle = button(whole ? "Show fewer" : `Show all ${chronicle.length}`, () => showChronicle(!whole));
   toggle.hidden = !whole && entries.length === chronicle.length;
   const title = interval ? "Events around the failure" : run.focus ? "Events up to the failure" : "What happened";
+  // Beside the rows, the list is worth its room only for what they lack.
+  const isIdle = !interval && entries.every(({ kind }) => kind === "told" || kind === "fault");
+  byId("events").classList.toggle("idle", isIdle);
   listEntries([chronicle.length === 0 ? "" : title, toggle], entries, whole ? homeStep : failureStep);
 }

@@ -8,6 +8,7 @@ const CROWD = 4; // if more arrows are under way on average, those fade that hav
 const PASSING_MAX = 60; // of more arrows that neither begin nor end in view, none is drawn
 const CHARACTER = 6.7; // pixels, at most
 const OUTPUT_MIN = 250; // pixels of the column of output; the inspector and a tooltip have the whole lines
+const NUMBERS = rows.length > 0 ? 36 : 0; // the width of the column with the numbers of rows
 const OUTPUT_INDENT = 32; // for the name of the node
 
 /**
@@ -53,7 +54,7 @@ class Diagram {
    * @param {number} lane
    */
   x(lane) {
-    return lane === CLIENTS ? 76 : 250 + this.gap * Math.max(lane - 1, 0);
+    return NUMBERS + (lane === CLIENTS ? 76 : 250 + this.gap * Math.max(lane - 1, 0));
   }
 
   /** Takes the size of the window, and of the layout. */
@@ -63,7 +64,7 @@ class Diagram {
     const hasOutput = this.layout.outputEnd > 0;
     byId("view").classList.toggle("with-output", hasOutput);
     const room = this.scroller.clientWidth - (hasOutput ? OUTPUT_MIN : 0);
-    this.gap = Math.min(Math.max((room - 350) / Math.max(lanes.length - 2, 1), 32), hasOutput ? 160 : 220);
+    this.gap = Math.min(Math.max((room - 350 - NUMBERS) / Math.max(lanes.length - 2, 1), 32), hasOutput ? 160 : 220);
     this.lanesEnd = Math.max(this.x(lanes.length - 1) + 99, hasOutput ? 0 : room);
     this.width = Math.max(this.lanesEnd + (hasOutput ? OUTPUT_MIN : 0), this.scroller.clientWidth);
     for (const svg of [names, diagram]) svg.setAttribute("width", String(this.width));
@@ -72,6 +73,7 @@ class Diagram {
     lanes.forEach((name, lane) =>
       draw(names, "text", { class: "name", x: this.x(lane), y: 15, "text-anchor": "middle" }, name),
     );
+    if (NUMBERS) draw(names, "text", { class: "heading", x: NUMBERS, y: 15, "text-anchor": "end" }, "row");
     if (hasOutput) draw(names, "text", { class: "heading", x: this.lanesEnd + 6, y: 15 }, "printed by the nodes");
   }
 
@@ -119,6 +121,7 @@ class Diagram {
     const x = this.x(block?.step.lane ?? CLIENTS);
     if (x < scroller.scrollLeft || x > scroller.scrollLeft + scroller.clientWidth)
       scroller.scrollLeft = x - scroller.clientWidth / 2;
+    if (block?.output.some(({ found, style }) => found || style.includes("told"))) scroller.scrollLeft = this.width;
     this.redraw();
   }
 
@@ -201,7 +204,7 @@ class Diagram {
     const fitted = side !== 0 ? text : shorten(text, Math.floor((right ? roomRight : roomLeft) / CHARACTER));
     const attributes = {
       class: `${style}${found ? " found" : ""}`,
-      x: right ? x + 8 : Math.max(x - 8, CHARACTER * fitted.length),
+      x: right ? x + 8 : Math.max(x - 8, 2 * NUMBERS + CHARACTER * fitted.length),
       y,
       "text-anchor": right ? "start" : "end",
     };
@@ -246,6 +249,15 @@ class Diagram {
       if (!step.fault && !step.timeout && !step.lost && !step.got)
         draw(this.drawing, "circle", { class: "dot", cx: this.x(step.lane), cy: start, r: 2.5 });
       for (const one of words) this.drawWords(one);
+      for (const [at, { row: number, style }] of new Map(words.map((one) => [one.y, one]))) {
+        const attributes = {
+          class: `row${style.includes("told") ? " told" : ""}`,
+          x: NUMBERS,
+          y: at,
+          "text-anchor": "end",
+        };
+        if (number > 0) draw(this.drawing, "text", attributes, String(number));
+      }
       for (const one of output) this.drawOutput(step.lane, one);
     }
   }

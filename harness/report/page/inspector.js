@@ -31,11 +31,8 @@ function headline({ lane, got, lost, fault, timeout, sent, time, index }) {
  * @param {string} text
  * @param {number | undefined} index
  */
-function linkTo(text, index) {
-  const link = index === undefined ? html("span", "dim", `${text} `) : html("button", "", text);
-  if (index !== undefined) link.addEventListener("click", () => visit(index));
-  return link;
-}
+const linkTo = (text, index) =>
+  index === undefined ? html("span", "dim", `${text} `) : button(text, () => visit(index));
 
 /**
  * @param {Step} step
@@ -43,8 +40,9 @@ function linkTo(text, index) {
  */
 function showDetails(step, filter) {
   const incoming = step.got ?? step.lost;
+  const row = rowOf(step) > 0 ? html("span", "dim row", ` (row ${rowOf(step)})`) : "";
   byId("details").replaceChildren(
-    html("div", "", html("b", "", `${(step.time / 1e6).toFixed(6)} s: ${headline(step)}`)),
+    html("div", "", html("b", "", `${(step.time / 1e6).toFixed(6)} s: ${headline(step)}`), row),
     incoming ? html("div", "code", linkTo(`from ${incoming.src}`, incoming.sent), incoming.body) : "",
     ...linesOf(filter, step).map(({ text }) => html("div", "code", linkTo("prints", undefined), text)),
     ...step.sent.map(({ dest, body, ends }) => html("div", "code", linkTo(`to ${dest}`, ends[0]), body)),
@@ -185,5 +183,7 @@ function inspect(step, filter, followsSource) {
   const [panel, card] = [byId("inspector"), document.querySelector(".node.acts")];
   if (!(card instanceof HTMLElement)) return;
   const hidden = card.offsetTop + card.offsetHeight - panel.clientHeight;
-  panel.scrollTop = Math.min(hidden, card.offsetTop - byId("details").offsetHeight - 4);
+  const news = [...card.querySelectorAll("mark")].pop() ?? card.querySelector("h3") ?? card;
+  const top = Math.min(hidden, card.offsetTop - byId("details").offsetHeight - 4);
+  panel.scrollTop = Math.max(top, news.offsetTop + news.offsetHeight - panel.clientHeight + 2);
 }

@@ -9,7 +9,7 @@
  * only when they come into view. A block has the rows of one step, which begins at `y`. A fold is what is left out
  * between two steps.
  *
- * @typedef {{ y: number, lane: number, side: number, style: string, text: string, found: boolean }} Words
+ * @typedef {{ y: number, lane: number, side: number, style: string, text: string, found: boolean, row: number }} Words
  * @typedef {{ y: number, style: string, text: string, found: boolean, changes?: Change[] }} Output
  * @typedef {{ step: Step, top: number, bottom: number, y: number, words: Words[], output: Output[] }} Block
  * @typedef {{ y: number, text: string, from: number, to: number }} Fold
@@ -83,7 +83,7 @@ class Layout {
     const words = [];
     const say = (/** @type {string} */ style, /** @type {string} */ text, side = 0) => {
       this.height += TEXT_ROW;
-      words.push({ y: this.height - 4, lane, side, style, text, found: matches(this.filter, text) });
+      words.push({ y: this.height - 4, lane, side, style, text, found: matches(this.filter, text), row: rowOf(step) });
     };
 
     if (fault) say("fault", fault.text);
@@ -125,7 +125,7 @@ class Layout {
   }
 
   /**
-   * Messages with the same caption fan out from one row.
+   * Messages with the same caption and the same number fan out from one row.
    * @param {Step} step
    * @param {Words[]} words
    */
@@ -134,15 +134,17 @@ class Layout {
     const fans = new Map();
     for (const message of sent) {
       if (this.shown.messages.has(message))
-        entry(fans, `${message.caption}${message.untrue ? " (forged)" : ""}`, []).push(message);
+        entry(fans, `${message.row} ${message.untrue} ${message.caption}`, []).push(message);
     }
-    for (const [text, fan] of fans) {
+    for (const fan of fans.values()) {
+      const [{ caption, untrue, row }] = fan;
+      const text = `${caption}${untrue ? " (forged)" : ""}`;
       this.height += TEXT_ROW;
       const style = `caption${fan.some(({ told }) => told) ? " told" : ""}`;
       const found = fan.some(({ body }) => matches(this.filter, body));
       for (const message of fan) this.departures.set(message, this.height);
       for (const side of new Set(fan.map(({ from, to }) => (to >= from ? 1 : -1)))) {
-        words.push({ y: this.height - 4, lane, side, style, text, found });
+        words.push({ y: this.height - 4, lane, side, style, text, found, row });
       }
       if (fan.some((message) => message === decisive && message.dropped)) this.height += TEXT_ROW; // see drawArrow()
     }

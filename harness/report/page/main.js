@@ -2,19 +2,43 @@
 
 /**
  * Connects the parts to each other, and to the keys and controls. The address names the chosen step: #step=17. A link
- * from elsewhere may instead name a node, a time and a place: #at=n1,2505000,88. `eddy play` names a time in the
- * body's attribute data-time.
+ * may instead name a row, #row=5, or a node, a time and a place: #at=n1,2505000,88. `eddy play` names a time or a row
+ * in the body's attributes data-time and data-row.
  */
+
+/**
+ * Marks a row of the screen, or none.
+ * @param {{ element: Element } | undefined} row
+ */
+function markRow(row) {
+  for (const old of document.querySelectorAll("#transcript .chosen")) old.classList.remove("chosen");
+  row?.element.classList.add("chosen");
+}
+
+/** @param {number} number */
+function showRow(number) {
+  const row = rows.find((one) => one.number === number);
+  markRow(row);
+  row?.element.scrollIntoView({ block: "nearest" });
+  return row;
+}
+
+/** @param {Element} tracks the picture of a history */
+function showLastWitness(tracks) {
+  const ends = [...tracks.querySelectorAll(".told")].map((bar) => bar.getBoundingClientRect().right);
+  tracks.scrollLeft += Math.max(...ends, 0) + 30 - tracks.getBoundingClientRect().right;
+}
+
+for (const part of document.querySelectorAll(".explanation, #transcript")) linkRows(part);
 (() => {
-  if (steps.length === 0) return;
+  if (messages.length === 0) {
+    const tracks = document.querySelector(".tracks");
+    if (tracks) new ResizeObserver(() => showLastWitness(tracks)).observe(tracks);
+    return followRows(document.body, showRow);
+  }
   byId("view").hidden = byId("events").hidden = false;
 
-  const type = /** @type {HTMLSelectElement} */ (byId("type"));
-  const node = /** @type {HTMLSelectElement} */ (byId("node"));
-  const text = /** @type {HTMLInputElement} */ (byId("text"));
-  const fold = /** @type {HTMLInputElement} */ (byId("fold"));
-  const echoes = /** @type {HTMLInputElement} */ (byId("echoes"));
-  const follow = /** @type {HTMLInputElement} */ (byId("follow"));
+  const [type, node, text, fold, echoes, follow] = ["type", "node", "text", "fold", "echoes", "follow"].map(inputById);
   /** @type {Set<number>} */
   const opened = new Set();
   /** @returns {Filter} */
@@ -55,6 +79,7 @@
     diagram.choose(index, share, anew);
     overview.pointAt(steps[index].time);
     inspect(steps[index], diagram.layout.filter, follow.checked);
+    markRow(rows.find(({ number }) => number > 0 && number === rowOf(steps[index])));
   }
 
   /** @param {1 | -1} direction */
@@ -93,10 +118,31 @@
 
   /** @param {number} time */
   function goToTime(time) {
-    const rows = [...document.querySelectorAll("#transcript button")];
-    const count = countWhile(rows, (row) => Number(row.getAttribute("data-time")) <= time);
-    rows[count - 1]?.scrollIntoView({ block: "nearest" });
+    rows[countWhile(rows, (row) => row.time <= time) - 1]?.element.scrollIntoView({ block: "nearest" });
     goAndUnfold(stepAt(time));
+  }
+
+  /** @param {Pick<(typeof rows)[number], "step" | "message">} row */
+  function goToRow({ step, message }) {
+    visit(step);
+    if (message) diagram.showAlso([message.sent]);
+    byId("details").scrollIntoView({ block: "nearest" }); // on a phone it is far below
+  }
+
+  /**
+   * A text may name a row that the screen has folded into another one.
+   * @param {number} number
+   */
+  function goToNumber(number) {
+    const message = messages.find(({ row }) => row === number);
+    const row = showRow(number) ?? (message && { step: stepOf(message), message });
+    if (row) goToRow(row);
+    else byId("note").textContent = `Row ${number} is not on this page.`;
+  }
+
+  /** A page in a frame has no address of its own. */
+  function remember() {
+    if (location.protocol !== "about:") history.replaceState(null, "", `${location.href.split("#")[0]}#step=${chosen}`);
   }
 
   /** If not all of their rows fit, the last ones stay in view. */
@@ -107,6 +153,12 @@
   function followLink() {
     const numbered = Number(/^#step=(\d+)$/.exec(location.hash)?.[1]);
     if (numbered < steps.length) goAndUnfold(numbered);
+    if (numbered >= steps.length) {
+      byId("note").textContent = `There is no step ${numbered}: the last one is ${steps.length - 1}.`;
+      remember();
+    }
+    const row = /^#row=(\d+)$/.exec(location.hash)?.[1];
+    if (row) goToNumber(Number(row));
     const [, name, time, place] = /^#at=([^,]+),(-?\d+),(\d+)$/.exec(location.hash) ?? [];
     if (name === undefined) return;
     const step = steps
@@ -122,6 +174,7 @@
     goHome();
     if (!run.focus && document.body.dataset.time) goToTime(Number(document.body.dataset.time));
     if (run.focus && document.body.dataset.time) showWitnesses();
+    if (document.body.dataset.row) goToNumber(Number(document.body.dataset.row));
     followLink();
     hasStarted = diagram.scroller.clientHeight > 0;
   }
@@ -130,6 +183,7 @@
     found = search(filter());
     if (text.value === "") showChronicle();
     else listEntries([`${found.length} found`], found, chosen);
+    if (text.value !== "") byId("events").classList.remove("idle");
     arrange();
     go(chosen, 0.6, true);
   }
@@ -146,7 +200,6 @@
     f: goToFailure,
     End: () => goAndUnfold(steps.length - 1),
   };
-  const remember = () => history.replaceState(null, "", `${location.href.split("#")[0]}#step=${chosen}`);
 
   diagram.scroller.addEventListener("keydown", (event) => {
     const action = actions[event.key];
@@ -166,14 +219,22 @@
     diagram.scroller.focus({ preventScroll: true });
     remember();
   });
-  for (const [i, row] of document.querySelectorAll("#transcript button").entries()) {
-    const index = messages[source.rows[i]]?.sent ?? stepAt(Number(row.getAttribute("data-time")));
-    row.addEventListener("click", () => visit(index));
+  for (const row of rows) {
+    row.element.addEventListener("click", ({ target }) => {
+      if (target instanceof HTMLAnchorElement) return;
+      goToRow(row);
+      markRow(row);
+    });
   }
+  followRows(document.body, goToNumber);
+  document.getElementById("handler")?.addEventListener("click", () => (follow.checked = run.source !== undefined));
+  byId("wide").addEventListener("input", () => document.querySelector("main")?.classList.toggle("wide"));
   follow.addEventListener("input", () => visit(chosen));
   diagram.scroller.addEventListener("keyup", remember);
   text.addEventListener("keydown", ({ key }) => {
-    if (key === "Enter" && found.length > 0) goAndUnfold((found.find(({ step }) => step > chosen) ?? found[0]).step);
+    if (key !== "Enter" || found.length === 0) return;
+    goAndUnfold((found.find(({ step }) => step > chosen) ?? found[0]).step);
+    remember();
   });
   for (const control of [type, node, text, fold, echoes]) control.addEventListener("input", refilter);
   window.addEventListener("hashchange", followLink);
@@ -186,8 +247,8 @@
   }).observe(diagram.scroller, { box: "border-box" });
 
   for (const choice of [...new Set(messages.map((message) => message.type))].sort())
-    type.add(new Option(choice, choice));
-  for (const name of lanes.slice(1)) node.add(new Option(name, name));
+    type.append(new Option(choice, choice));
+  for (const name of lanes.slice(1)) node.append(new Option(name, name));
   byId("home").textContent = !run.focus ? "Beginning" : decisive?.dropped ? "Lost message" : "Start of explanation";
   byId("home").hidden = run.focus !== undefined && homeStep === failureStep;
   byId("failure").hidden = !run.focus;

@@ -50,7 +50,7 @@ const entriesOf = ({ entries, first }) => entries.map((item, i) => [i + (typeof 
  * @param {unknown} value
  */
 function drawWords(value, className = "words") {
-  const text = value === null ? "–" : plain(value);
+  const text = value === null ? "–" : plain(value, true);
   const words = html("span", className, shorten(text, SHOWN.characters));
   words.title = text;
   return words;
@@ -81,7 +81,7 @@ function drawEntry(index, item, isOpen) {
     "span",
     `box ${isObject(item) ? tintOf(large) : ""}`,
     html("b", "", item === null ? "–" : plain(large ?? "")),
-    html("small", "", small.map(plain).join(" ")),
+    html("small", "", small.map((one) => plain(one)).join(" ")),
   );
   const whole = html("span", `entry${isOpen ? " open" : ""}`, html("small", "index", String(index)), box);
   whole.title = `${index}: ${plain(item)}${isOpen ? " (not committed)" : ""}`;

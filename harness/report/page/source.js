@@ -4,13 +4,13 @@
  * Lists the source lines that a step ran, from the data of page_source.c.
  *
  * A turn is what one thread ran without a break, so a step may have several. Its `after` is the message that had just
- * arrived, or -1. A sender with `before` is only the last line of the program before a library sent the message. `rows`
- * has the message of each row of the transcript, or -1. `changes` has what steps have changed in the variables of their
- * nodes: a text and a place for each, and how many `more` there are. The `quiet` words say that there are none.
+ * arrived, or -1. A sender with `before` is only the last line of the program before a library sent the message.
+ * `changes` has what steps have changed in the variables of their nodes: a text and a place for each, and how many
+ * `more` there are. The `quiet` words say that there are none.
  *
  * @typedef {[file: number, number: number, inFunction: string, values?: string]} CodeLine
  * @typedef {{
- *   context: number, rows: number[],
+ *   context: number,
  *   files: [file: number, name: string][],
  *   texts: [file: number, number: number, text: string, codeless?: number][],
  *   turns: [id: number, node: string, time: number, after: number, ...lines: CodeLine[]][],
@@ -20,7 +20,7 @@
  * @typedef {{ ran: boolean, values: string, sends: string[] }} LineNote
  */
 
-const source = run.source ?? { context: 0, rows: [], files: [], texts: [], turns: [], senders: [], changes: [] };
+const source = run.source ?? { context: 0, files: [], texts: [], turns: [], senders: [], changes: [] };
 
 /** @param {[file: number, number: number, ...rest: unknown[]]} line */
 const lineKey = ([file, number]) => `${file}:${number}`;

@@ -43,13 +43,7 @@ for (const { lane, index, changes } of steps) {
   for (const { member, json } of changes) biographies[lane].add(member, index, json);
 }
 
-/**
- * The name of the member that says how many items another one leaves out.
- * @param {string} member
- */
-const omittedOf = (member) => `${member}_omitted`;
-
-/** The names of all such members that the states can have. */
+/** The names of all members that can say how many items another one leaves out. */
 const omissions = new Set(biographies.flatMap(({ members }) => [...members.keys()].map(omittedOf)));
 
 /**

@@ -10,7 +10,7 @@
  * @typedef {{
  *   index: number, lane: number, time: number, place: number,
  *   got?: Message, lost?: Message, sent: Message[], lines: Line[], changes: Change[],
- *   fault?: { spell: Spell, text: string }, timeout?: string,
+ *   fault?: { spell: Spell, text: string, row: number }, timeout?: string,
  * }} Step
  */
 
@@ -119,7 +119,7 @@ const visit = (index) => document.dispatchEvent(new CustomEvent("visit", { detai
       return;
     }
     const step = begins ? begin(spell.lane, spell.fromPlace, spell.from) : begin(spell.lane, spell.toPlace, spell.to);
-    step.fault = { spell, text: begins ? spell.begins : spell.ends };
+    step.fault = { spell, text: begins ? spell.begins : spell.ends, row: begins ? spell.fromRow : spell.toRow };
     spell[begins ? "firstStep" : "lastStep"] = step.index;
   }
 
@@ -156,5 +156,31 @@ const failureStep = (() => {
   return Math.max(countWhile(steps, (step) => step.place < focus.place && step.time <= focus.time) - 1, 0);
 })();
 
-/** The index of the step at which the page opens: the decisive message arrives, or is lost. */
-const homeStep = decisive ? (decisive.ends[0] ?? decisive.sent) : failureStep;
+/**
+ * Returns the index of the step at which a message arrives, or is lost.
+ * @param {Message} message
+ */
+const stepOf = ({ ends, sent }) => ends[0] ?? sent;
+
+/** The index of the step at which the page opens. */
+const homeStep = decisive ? stepOf(decisive) : failureStep;
+
+/** The rows of the screen, each with its button and the index of its step. */
+const rows = (() => {
+  const buttons = document.querySelectorAll("#transcript button");
+  /** @type {Map<number, number>} */
+  const faultSteps = new Map();
+  for (const { fault, index } of steps) if (fault?.row) entry(faultSteps, fault.row, index);
+  return run.rows.map(([number, time, index, witnessText], i) => {
+    /** @type {Message | undefined} */
+    const message = messages[index];
+    const step = faultSteps.get(number) ?? (message ? stepOf(message) : stepAt(time));
+    return { number, time, message, witnessText, step, element: buttons[i] };
+  });
+})();
+
+/**
+ * Returns the number of the row that a step shows, or 0.
+ * @param {Step} step
+ */
+const rowOf = ({ fault, got, lost }) => (fault ?? got ?? lost)?.row ?? 0;

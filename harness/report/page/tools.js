@@ -38,18 +38,27 @@ function parse(text) {
 const isCollection = (value) => typeof value === "object" && value !== null;
 
 /**
- * A value without JSON's quotes, and with nested objects flattened: "term 2, type write, value 3".
+ * A value without JSON's quotes: "term 2, type write, value 3". Nested objects are flattened, unless it `keepsNames`.
  * @param {unknown} value
  * @returns {string}
  */
-function plain(value) {
-  if (Array.isArray(value)) return `[${value.map(plain).join(", ")}]`;
+function plain(value, keepsNames = false) {
+  if (Array.isArray(value)) return `[${value.map((item) => plain(item, keepsNames)).join(", ")}]`;
   if (!isCollection(value)) return value === "" ? '""' : String(value);
   const nested = (/** @type {unknown} */ item) =>
     isCollection(item) && !Array.isArray(item) && Object.keys(item).length > 0;
-  const members = Object.entries(value).map(([key, item]) => (nested(item) ? plain(item) : `${key} ${plain(item)}`));
+  const members = Object.entries(value).map(([key, item]) => {
+    const words = plain(item, keepsNames);
+    return !nested(item) ? `${key} ${words}` : keepsNames ? `${key} {${words}}` : words;
+  });
   return members.join(", ") || "{}";
 }
+
+/**
+ * The name of the member of a state that says how many items another one leaves out.
+ * @param {string} member
+ */
+const omittedOf = (member) => `${member}_omitted`;
 
 // ---- collections
 
@@ -104,6 +113,9 @@ function byId(id) {
   return found;
 }
 
+/** @param {string} id */
+const inputById = (id) => /** @type {HTMLInputElement} */ (byId(id));
+
 /**
  * Makes an element. Strings in it stay text.
  * @param {string} tag
@@ -115,6 +127,48 @@ function html(tag, className, ...content) {
   made.className = className;
   made.append(...content);
   return made;
+}
+
+/**
+ * @param {string} text
+ * @param {() => unknown} act
+ */
+function button(text, act, title = "") {
+  const made = html("button", "", text);
+  made.title = title;
+  made.addEventListener("click", act);
+  return made;
+}
+
+/**
+ * Makes a link of each number in "row 5" or "rows 5, 7 and 9", in the texts of an element.
+ * @param {Element} element
+ */
+function linkRows(element) {
+  for (const child of [...element.childNodes]) {
+    if (child instanceof Element && !child.matches("a, svg, pre, .printed")) linkRows(child);
+    if (!(child instanceof Text)) continue;
+    const parts = child.data.split(/(\b[Rr]ow \d+\b|\b[Rr]ows \d+(?:(?:, | and | to )\d+\b(?![.:]\d))*)/);
+    const link = (/** @type {string} */ text) =>
+      Object.assign(html("a", "", text), { href: `#row=${text.replace(/\D/g, "")}` });
+    const links = (/** @type {string} */ list) =>
+      list.split(/(, | and | to )/).map((one, i) => (i % 2 ? one : link(one)));
+    if (parts.length > 1) child.replaceWith(...parts.flatMap((part, i) => (i % 2 ? links(part) : part)));
+  }
+}
+
+/**
+ * Takes the clicks on such links, and on those in the pictures of the page, in an element.
+ * @param {Element} element
+ * @param {(row: number) => unknown} show
+ */
+function followRows(element, show) {
+  element.addEventListener("click", (event) => {
+    const link = event.target instanceof Element && event.target.closest('a[href^="#row="]');
+    if (!link) return;
+    event.preventDefault();
+    show(Number(link.getAttribute("href")?.slice("#row=".length)));
+  });
 }
 
 /**

@@ -246,6 +246,8 @@ say_beginning(struct jepsen_log *log)
 	if (test_repeat(o, REPEAT_STORED, &command))
 		say(log, "INFO", RUNNER, "jepsen.core", "Command line:\n%s",
 		    variables_hide(&arena, buffer_string(&command)));
+	if (log->file != NULL)
+		fflush(log->file); /* a linked node may end the process, and the list of runs needs the command */
 	say_of_nodes(log, "Setting up");
 	buffer_append_string(&program, o->cluster.node.bin != NULL ? o->cluster.node.bin : o->program_name);
 	shell_words_quote_all(&program, (const char *const *)o->cluster.node.args);

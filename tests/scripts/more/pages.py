@@ -241,13 +241,13 @@ class Tests:
             "sim", "-w", "broadcast", "--node", "broken:broadcast-once", "--node-count", "25", "--rate", "100",
             "--time-limit", "20", "--latency", "100", "--nemesis", "partition",
         ))  # fmt: skip
-        lost = self.step()
+        lost, (row,) = self.step(), self.texts("#transcript .chosen")
         assert re.match(r"0\.\d+ s: pass from n\d+ to n\d+ is lost", lost), lost
         assert self.browser.sees(".node.acts"), "the states at that time are missing"
         self.browser.click("Failure")
         assert re.match(r"30\.\d+ s: c\d+ gets read_ok", self.step()), self.step()
         assert "the states are not shown" in self.browser.sees("#states")[0]
-        self.browser.click(", lost (partition)")
+        self.browser.click(row[:20])
         assert self.step() == lost
 
     def step(self) -> str:
@@ -272,13 +272,13 @@ class Tests:
         assert "\n".join(events) in (ROOT / "docs/reference/play.md").read_text(), f"the manual lacks {events}"
         assert events == [
             "0.389 s n2 is leader, term 1",
-            "0.729 s c6 (process 2) at n2: write [0,1] → ok",
+            "0.729 s row 6, c6 -> n2: write {key: 0, value: 1} → write_ok",
             "1.363 s n1 is leader, term 2",
             "1.827 s n2 is leader, term 4",
-            "1.867 s c6 (process 2) at n2: write [0,2] → ok",
+            "1.867 s row 12, c6 -> n2: write {key: 0, value: 2} → write_ok",
             "2.505 s n1 is leader, term 6",
             "2.535 s n0 replaces log[2] was: term 1: c6 write 0 2 now: term 2: c7 write 1 7",
-            "3.220 s c8 (process 4) at n1: read [0,1] → ok",
+            "3.220 s row 75, c8 -> n1: read {key: 0} → read_ok {value: 1}",
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
         assert "Cause" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
@@ -296,7 +296,7 @@ class Tests:
         assert browser.sees(".node mark") == ["term 2: c7 write 1 7"]
 
         # The mistake itself: one step before the client's answer, the leader of term 4 commits an entry of term 1.
-        browser.click("write [0,2] → ok")
+        browser.click("value: 2} → write_ok")
         browser.press("#scroller", ARROW_LEFT)
         assert self.step().startswith("1.86") and "n2 gets append_reply from n0" in self.step(), self.step()
         state = browser.sees(".node.acts .member")
@@ -314,7 +314,7 @@ class Tests:
         # An earlier attempt of n1, which n0 refuses for its old term, must not count.
         replaced = r"2.535 s n0 gets a different entries.* was: .*c6.*value 2.* now: .*c7.*value 7"
         assert re.match(replaced, events[-2]), events
-        assert events[-1] == "3.220 s c8 (process 4) at n1: read [0,1] → ok"
+        assert events[-1] == "3.220 s row 75, c8 -> n1: read {key: 0} → read_ok {value: 1}"
         self.browser.press("#scroller", "f")
         assert any(re.match(r"append_reply term: 6", member) for member in self.browser.sees(".node .member"))
 
@@ -480,7 +480,7 @@ class Tests:
         node.chmod(0o755)
         run = self.store_run("sim", "-w", "echo", "--bin", node, "--node-count", "1", "--time-limit", "1")
         self.open_report(run)
-        self.browser.click("→ outcome unknown")
+        self.browser.run("visit(steps.findIndex((step) => step.timeout))")
         assert re.fullmatch(r"5\.0+ s: c\d+ gives up", self.step()), self.step()
         assert "gives up</text>" in (run / "messages.svg").read_text()
 
@@ -548,15 +548,16 @@ class Tests:
         assert re.search(r"^ +\d+ \* \| ", self.texts("#deciding")[0], re.M), self.texts("#deciding")
         assert "eddy debug " in self.texts("#debug code")[0]
         browser.click(":16")
-        assert self.texts("#source h3") == ["The receiver n0 ran the lines with * after read arrived"]
+        assert self.texts("#source h3") == ["n0 ran the lines with * after read arrived"]
         assert browser.sees("#source mark")[0].startswith("↑ sends read_ok to c")
         assert self.texts("#source .line:has(mark) .number") == ["16 *"]
         assert {"11 *", "12  ", "13 *", "17  "} <= set(self.texts("#source .number"))
-        browser.press("#scroller", ARROW_RIGHT * 2)
+        browser.press("#scroller", ARROW_RIGHT)
         assert self.texts("#source h3") == ["The sender n0 ran the lines with * after read arrived"]
         browser.run("document.getElementById('follow').click()")
         assert browser.sees(".node.acts"), "the state is out of view"
         browser.click("set.py:9")
+        browser.click_on("#details button")  # from the arrival to the sender
         assert "as on a timer" in self.step(), self.step()
         assert self.texts("#source .line:has(mark) .number")[0] == "9 *"
         assert "12 *" in self.texts("#source .listing:last-child .number"), "the receiver is missing"
@@ -568,6 +569,7 @@ class Tests:
         under_rows = [text.strip() for text in self.texts("#transcript .change")]
         assert under_rows == [change + "handle, set.py:12"], under_rows
         self.browser.click(":21")
+        self.browser.press("#scroller", ARROW_LEFT)
         assert not self.texts("#details .change"), "the client's step has changed nothing"
         self.browser.press("#scroller", ARROW_RIGHT)
         assert "n0 gets add" in self.step(), self.step()
@@ -610,8 +612,8 @@ class Tests:
         command = [self.eddy, "sim", "broadcast", "broken:broadcast-once", *flags.split(), "--store", store]
         subprocess.run([*command, "--minimise-budget", "3600"], stdout=subprocess.DEVNULL, check=False)
         self.browser.open((store / "index.html").as_uri())
-        assert [text.endswith("(shrunk)") for text in self.texts("td:first-child")] == [True, False]
-        link = self.browser.run("document.querySelector('td a').href")
+        assert [text.endswith("(shrunk)") for text in self.texts("td:first-child")] == [False, True]
+        link = self.browser.run("document.querySelector('.shrunk a').href")
         assert link == (store / "minimised/latest/report.html").resolve().as_uri(), link
 
     def served(self) -> None:

@@ -15,6 +15,7 @@ native.loaded = new Map();
 function runModule(file, module) {
   native.loaded.set(file, module);
   compiled.get(file)?.apply(module.exports, module === main ? [] : [load, module, module.exports, native]);
+  if (file === "helper.js" || file === DEMO) load("./helper_host.js").watchHandlers(module.exports);
   return module;
 }
 

@@ -78,6 +78,27 @@ function say(line) {
   else output.push(line);
 }
 
+/** @type {Record<string, any>[]} What the code has given to node.on(), and to helper.run(). */
+const handlerTables = [{}];
+
+/** @param {Record<string, Function>} library the exports of helper.js or of helper_demo.js */
+function watchHandlers(library) {
+  const { run, on } = library;
+  /** @type {Record<string, (...given: any[]) => void>} Errors name the function that was called. */
+  const watched = {
+    run: (...given) => void (run(...given), handlerTables.push(given[0])),
+    on: (type, handler) => void (on(type, handler), (handlerTables[0][type] = handler)),
+  };
+  Object.assign(library, run ? { run: watched.run } : { on: watched.on });
+}
+
+/** @param {{ src?: string, body?: { type?: string } }} turn */
+function noteHandler({ src = "", body: { type = "" } = {} }) {
+  const handler =
+    src[0] === "c" && handlerTables.map((table) => table[type]).find((one) => one?.fileName === "node.js");
+  if (handler) output.push(`handler ${handler.lineNumber} ${type}`); // for script.c
+}
+
 /**
  * Returns the function that takes a turn, and returns whether the node still lives.
  * @param {{ seed: number, notesSenders: boolean }} settings
@@ -94,6 +115,7 @@ function prepare(settings, runProgram) {
         runJob(runProgram);
       }
       if (!work) throw new Error("the code has not called helper.run() or node.main()");
+      if (notesSenders) noteHandler(turn);
       for (let jobs = work(turn), job = jobs.next(); !job.done; job = jobs.next()) runJob(job.value);
     } catch (error) {
       native.print(1, `${describeError(error)}\n`);
@@ -111,6 +133,7 @@ function prepare(settings, runProgram) {
 module.exports = {
   prepare,
   say,
+  watchHandlers,
   serve: (/** @type {typeof work} */ given) => void (work = given),
   needTurn() {}, // here no code can run outside of one
   peek: () => firstTurn,

@@ -20,13 +20,13 @@ unpack_link() {
 
 # The first lines stand in for the browser and the rest of the page.
 load_draft() {
-	node -e "const stored = require('./$stored/storage.json');
-		const localStorage = { getItem: (key) => stored[key] ?? null }, window = { addEventListener() {} };
+	node -e "const kept = require('./$stored/storage.json');
+		const localStorage = { getItem: (key) => kept[key] ?? null }, window = { addEventListener() {} };
 		const CodeMirror = { Doc: (text) => ({ text, on() {} }) };
 		const textsMatching = () => [], choiceNamed = () => 'a skeleton', entry = (map, key, value) => value;
-		$(cat $page/drafts.js)
-		require('assert').equal(new Drafts().of('echo').text, stored['eddy.code.echo']);
-		console.log(stored['eddy.code.echo']);" >"$scratch/echo.js"
+		$(cat $page/storage.js $page/drafts.js)
+		require('assert').equal(new Drafts().of('echo').text, kept['eddy.code.echo']);
+		console.log(kept['eddy.code.echo']);" >"$scratch/echo.js"
 }
 
 run_draft() {

@@ -80,11 +80,16 @@ class Browser(ABC):
         """Clicks with the mouse. That fails if the element is hidden or covered."""
         self.command("ElementClick", id=self.find(selector, using))
 
-    def click_at(self, x: int, y: int) -> None:
-        """Clicks on a point of the window. Firefox cannot click on a group in an SVG in any other way."""
+    def click_at(self, x: int, y: int, times: int = 1, pause_ms: int = 0) -> None:
+        """Clicks on a point of the window. Firefox cannot click on a group in an SVG in any other way.
+
+        Only the clicks of one call make a double click.
+        """
         move = {"type": "pointerMove", "x": x, "y": y, "duration": 0}
-        steps = [move, {"type": "pointerDown", "button": 0}, {"type": "pointerUp", "button": 0}]
+        click: list[dict[str, Any]] = [{"type": "pointerDown", "button": 0}, {"type": "pointerUp", "button": 0}]
+        steps = [move, *click, *[{"type": "pause", "duration": pause_ms}, *click] * (times - 1)]
         self.command("PerformActions", actions=[{"type": "pointer", "id": "mouse", "actions": steps}])
+        self.command("ReleaseActions")
 
     def click(self, text: str) -> None:
         """Clicks on the first button or text of the diagram that has these words."""
@@ -107,6 +112,7 @@ class Chromium(Browser):
         "ElementSendKeys": "POST /element/{id}/value",
         "ElementClick": "POST /element/{id}/click",
         "PerformActions": "POST /actions",
+        "ReleaseActions": "DELETE /actions",
         "SwitchToFrame": "POST /frame",
         "TakeScreenshot": "GET /screenshot",
     }

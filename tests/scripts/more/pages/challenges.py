@@ -246,8 +246,7 @@ def solves(challenge: str, page: Page) -> None:
     equal(page.browser.sees("#hints li, #model"), [])
     page.browser.click_on("#next-hint")
     assert page.text("#editor-task").strip() and page.browser.sees("#hints li")
-    page.browser.click_on("#show-solution")
-    page.browser.click_on("#take-solution")
+    paste(page, page.browser.run(f"solutionOf({{ name: '{challenge}' }})"))  # its button would forfeit the star
     contains(code_in(page), "async ")
     is_first = challenge[1:] in ("", "a")
     takes_all = is_first or bool(os.environ.get("ALL_TESTS"))

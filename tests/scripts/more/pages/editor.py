@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import base64
 import json
-import shutil
 import sys
 import threading
 import zlib
@@ -13,10 +12,9 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from unittest import SkipTest
 
-from browsers import ARROW_LEFT, ENTER, Firefox
-from play_page import PLAYGROUND, Page, poll, run_in_chromium
+from browsers import ARROW_LEFT, ENTER
+from play_page import PLAYGROUND, Page, in_firefox, poll, run_in_chromium
 from playing import BUILD, ROOT, contains, eddy, equal, found, replays, written
 
 HELPER = 'const helper = require("./helper.js");\n'
@@ -347,9 +345,7 @@ def test_shared_code_replaces_nothing_unasked(page: Page) -> None:
 
 
 def test_firefox(_: Page) -> None:
-    if not shutil.which("firefox-esr") and not shutil.which("firefox"):
-        raise SkipTest("no Firefox")
-    with closing(Firefox()) as browser:
+    with closing(in_firefox()) as browser:
         names_lines_and_loops(Page(browser))
         keeps_a_link_in(Page(browser))
 

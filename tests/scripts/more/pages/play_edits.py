@@ -140,7 +140,7 @@ def test_a_reload_loses_nothing(page: Page) -> None:
         page.seek(3)
         page.browser.press("#speed", "5")
         before = shown()
-        contains(before[0], "You have typed values")
+        contains(before[0], "<<missing-value value=7>>")
         page.browser.reload()
         equal(shown(), before)
         page.click("#undo")
@@ -174,9 +174,10 @@ def test_the_diagram_has_clicks_in_their_order(page: Page) -> None:
     head = "format 2\nrun -w g-counter --node g-counter-plain --node-count 3 --latency 100\nend 0.000000009\nconclude\n"
     eddy("sim", written("file", head + "\n".join(lines)), "--store", "store", "--minimise-budget", "0", status=1)
     page.browser.open(Path("store/latest/report.html").resolve().as_uri())
+    page.browser.click_on("#wide")
     page.browser.click_on("#events-title button")
-    listed = [text.split(") at ")[-1] for text in page.each("#chronicle span")[: len(clicks)]]
-    equal(listed, ["n1: paused", "n2: paused", "n1: resumed", "n0: add 2 → ok", "n0: killed"])
+    listed = [text.split(" -> ")[-1] for text in page.each("#chronicle span")[: len(clicks)]]
+    equal(listed, ["n1: paused", "n2: paused", "n1: resumed", "n0: add {delta: 2} → add_ok", "n0: killed"])
 
 
 # ---- which files count

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import json
+import shutil
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import Any
+from unittest import SkipTest
 
-from browsers import SELECT_ALL, TIMEOUT_S, Browser, Chromium
+from browsers import SELECT_ALL, TIMEOUT_S, Browser, Chromium, Firefox
 from playing import BUILD, contains, equal, run_tests, serving
 
 PLAYGROUND = (BUILD / "playground/index.html").as_uri()
@@ -115,19 +117,25 @@ class Page:
                 self.browser.open("about:blank")
 
     @contextmanager
-    def diagram(self) -> Iterator[None]:
-        """Switches to the other view. Meanwhile, selectors are for that."""
-        self.click("#switch")
-        self.wait("document.querySelector('#report iframe')")
+    def frame(self, selector: str) -> Iterator[None]:
+        """Waits for the page's only frame. Meanwhile, selectors are for that."""
+        self.wait(f"document.querySelector('{selector}')")
         self.browser.command("SwitchToFrame", id=0)
         try:
+            yield
+        finally:
+            self.browser.command("SwitchToFrame", id=None)
+
+    @contextmanager
+    def diagram(self, control: str = "#switch") -> Iterator[None]:
+        """Switches to the other view. Meanwhile, selectors are for that."""
+        self.click(control)
+        with self.frame("#report iframe"):
             # Firefox answers a script with null if the blank page gives way to the diagram meanwhile.
             poll(lambda: self.browser.run("document.querySelectorAll('#drawing *').length"),
                  lambda: "the diagram is empty")
             poll(lambda: self.browser.run(DIAGRAM_FITS), lambda: "the diagram does not fit its frame")
             yield
-        finally:
-            self.browser.command("SwitchToFrame", id=None)
         self.click("#switch")
 
     def seek(self, seconds: float) -> None:
@@ -137,6 +145,11 @@ class Page:
         self.wait()
 
     # ---- the mouse and the keyboard
+
+    def aim(self, selector: str, text: str, place: int) -> tuple[int, int]:
+        """Returns the middle of one of the elements that have this text."""
+        x, y = self.browser.run(f"({AIM})(...{json.dumps([selector, text, place])})")
+        return x, y
 
     def click(self, selector: str, text: str = "", place: int = 0) -> None:
         """Clicks on one of the elements that have this text. It waits for the verdict, which may move them."""
@@ -190,6 +203,13 @@ class Page:
         self.click("#dismiss")
         files = poll(lambda: [file for file in folder.glob("*.scenario") if file.stat().st_size], lambda: "no file")
         return Path(files[0])
+
+
+def in_firefox() -> Firefox:
+    """Starts Firefox, or skips the test."""
+    if not shutil.which("firefox-esr") and not shutil.which("firefox"):
+        raise SkipTest("no Firefox")
+    return Firefox()
 
 
 def run_in_chromium(about: str, module: dict[str, Any]) -> int:

@@ -5,14 +5,12 @@ from __future__ import annotations
 
 import base64
 import json
-import shutil
 import sys
 import zlib
 from contextlib import closing
-from unittest import SkipTest
 
-from browsers import ARROW_RIGHT, END, ENTER, TAB, Firefox
-from play_page import PLAYGROUND, Page, labelled, run_in_chromium
+from browsers import ARROW_RIGHT, END, ENTER, TAB
+from play_page import PLAYGROUND, Page, in_firefox, labelled, run_in_chromium
 from playing import ROOT, contains, equal, found, replays, written
 
 PUZZLES = {file.stem[3:]: file for file in sorted(ROOT.glob("harness/playground/puzzles/*.scenario"))}
@@ -133,9 +131,7 @@ def test_each_solution_solves_its_puzzle(page: Page) -> None:
 
 
 def test_firefox(_: Page) -> None:
-    if not shutil.which("firefox-esr") and not shutil.which("firefox"):
-        raise SkipTest("no Firefox")
-    with closing(Firefox()) as browser:
+    with closing(in_firefox()) as browser:
         page = Page(browser)
         lose_a_broadcast(page)
         assert is_solved(page)

@@ -27,9 +27,13 @@ EDDY = BUILD / "bin/eddy"
 HANG_S = 600
 
 
+def attempt(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([EDDY, *arguments], capture_output=True, text=True, check=False, timeout=HANG_S)
+
+
 def eddy(*arguments: str | Path, status: int = 0) -> str:
     """Returns all that the command prints. It must end with this status."""
-    done = subprocess.run([EDDY, *arguments], capture_output=True, text=True, check=False, timeout=HANG_S)
+    done = attempt(*arguments)
     assert done.returncode == status, f"exit status {done.returncode}: {done.stdout}{done.stderr}"
     return done.stdout + done.stderr
 
