@@ -11,11 +11,15 @@
 
 #define SECONDS_MAX "5" /* of processor time, for one attempt at one source */
 
-/* What is never used explains no failure. Neither does a malloc(3) that might fail, or a leak. */
+/*
+ * What is never used explains no failure. Neither does a malloc(3) that might fail, or a leak. No flag says that of
+ * realloc(3), so the analyzer must not recognise it.
+ */
 #define USUAL "-Wall -Wno-unused -Wno-error -fdiagnostics-color=never -fno-show-column"
 #define ANALYZER                                                                                              \
 	"-Wformat-truncation=2 -fanalyzer -Wno-analyzer-possible-null-dereference -Wno-analyzer-malloc-leak " \
-	"-Wno-analyzer-possible-null-argument -Wno-analyzer-file-leak -Wno-analyzer-fd-leak"
+	"-Wno-analyzer-possible-null-argument -Wno-analyzer-file-leak -Wno-analyzer-fd-leak "                 \
+	"-Drealloc=realloc_that_succeeds"
 
 #define UNSET "use of uninitialized value '"
 

@@ -77,6 +77,9 @@ if echo | ${CC:-cc} -fanalyzer -fsyntax-only -x c - 2>/dev/null; then
 	check 'once' test "$(grep -c 'compiler says' "$said")" -eq 1
 	with_code "char id[3]; snprintf(id, sizeof(id), \"%d\", (int)m->msg_id); $wrong"
 	check 'a text that is cut' says 1 'node.c:12: the compiler says: .*truncated' "$eddy" glomers 1 node.c
+	printf '#include <stdlib.h>\nint *grow(int *p) { p = realloc(p, 8); p[1] = 1; return p; }\n' >grow.c && with_code "$wrong"
+	check 'a realloc(3) that may fail' says 1 . simulate node.c grow.c
+	check 'gets no warning' lacks 'compiler says'
 	printf 'int one(void) {}\nint two(void) {}\n' >twice.c && with_code "$wrong"
 	check 'a text is not repeated for each line' says 1 'twice.c:1, 2: the compiler says: control' simulate node.c twice.c
 	cat >unpack.c <<-'EOF'
