@@ -26,10 +26,11 @@
 
 #include "common/toolkit/array.h"
 
-#define ERROR_TEXT        "Unknown error " CPU_TEXT(SCOUT_ERROR)
-#define MALLOC_SEED_BYTES 8
-#define READINGS_MAX      20000 /* a script that ignores the exceptions may be waiting for the clock */
-#define HASH_SEED_BYTES   24
+#define ERROR_TEXT          "Unknown error " CPU_TEXT(SCOUT_ERROR)
+#define MALLOC_SEED_BYTES   8
+#define MIMALLOC_SEED_BYTES 32    /* Python has this second allocator from 3.13 on */
+#define READINGS_MAX        20000 /* a script that ignores the exceptions may be waiting for the clock */
+#define HASH_SEED_BYTES     24
 
 /* PTRACE_GET_SYSCALL_INFO, and the first byte of its answer at the beginning of a call. */
 #define GET_CALL_INFO 0x420e
@@ -140,6 +141,15 @@ is_foreign_module(const char *path)
 	       (strstr(path, "/lib-dynload/") == NULL || strstr(path, "/_ctypes.") != NULL) && access(path, F_OK) == 0;
 }
 
+/* The loader, the allocators and the check of the stack's size read these before any code in Python runs. */
+static bool
+describes_process(const struct scout *scout, const char *path)
+{
+	return !scout->imports &&
+	       (strcmp(path, "/proc/self/exe") == 0 || strcmp(path, "/proc/self/maps") == 0 ||
+		   paths_is_below(path, "/proc/sys/vm") || paths_is_below(path, "/sys/devices/system/node"));
+}
+
 /* Returns whether the path at an address names a file that is likely to stay as it is, and notes that file. */
 static bool
 stays(struct scout *scout, const struct thread *t, uint64_t address)
@@ -147,7 +157,7 @@ stays(struct scout *scout, const struct thread *t, uint64_t address)
 	char path[PATH_MAX];
 
 	if (!read_path(scout, t, address, path))
-		return path[0] == '\0'; /* the call is about a descriptor */
+		return path[0] == '\0' || describes_process(scout, path); /* without one, it is about a descriptor */
 	if (is_foreign_module(path))
 		return false;
 	for (size_t i = 0; i < scout->count; i++)
@@ -165,7 +175,7 @@ link_stays(struct scout *scout, const struct thread *t, uint64_t address)
 {
 	char path[PATH_MAX];
 
-	return read_path(scout, t, address, path) && (S_ISDIR(look_at(path).link.st_mode) || stays(scout, t, address));
+	return (read_path(scout, t, address, path) && S_ISDIR(look_at(path).link.st_mode)) || stays(scout, t, address);
 }
 
 /* ---- calls --------------------------------------------------------------- */
@@ -173,6 +183,8 @@ link_stays(struct scout *scout, const struct thread *t, uint64_t address)
 static bool
 is_own_draw(struct scout *scout, const struct thread *t)
 {
+	if (!scout->imports && t->args[1] == MIMALLOC_SEED_BYTES && t->args[2] == GRND_NONBLOCK && scout_knows(t))
+		return true;
 	if (scout->seeded_malloc || t->args[1] != MALLOC_SEED_BYTES || t->args[2] != GRND_NONBLOCK)
 		return scout_is_hash_seed(t);
 	return scout->seeded_malloc = true;
@@ -229,6 +241,7 @@ is_constant(struct scout *scout, const struct thread *t)
 	case SYS_getrandom:
 		return is_own_draw(scout, t);
 	case SYS_gettid:
+	case SYS_sched_getaffinity:
 	case SYS_sysinfo: /* qsort(3) asks for the size of the memory */
 		return !scout->imports;
 	case SYS_prlimit64:
