@@ -24,7 +24,7 @@ static const char script[] =
     "{ echo \"submissions could read $path: move it, or close it to other users\"; exit 1; }; done";
 
 /* How shells, compilers, linkers and interpreters name a cause. */
-static const char error_symptoms[] = "error[: ]|not found|cannot find|undefined|No such file|denied";
+static const char error_symptoms[] = "error[: ]|out of memory|not found|cannot find|undefined|No such file|denied";
 
 /* What bubblewrap says in a namespace in which AppArmor leaves it no rights. */
 static const char apparmor_symptoms[] = "uid map: Permission denied|RTM_NEWADDR: Operation not permitted";
@@ -108,7 +108,7 @@ starts(const struct submission *s, const char *folder, const char **said)
 	return started;
 }
 
-/* Returns the first line that names an error, or else the first line. */
+/* Returns the first line that names an error, or else the first that has any text. */
 static const char *
 cause_in(struct arena *arena, const char *said)
 {
@@ -119,7 +119,8 @@ cause_in(struct arena *arena, const char *said)
 			return line;
 		rest += strlen(line);
 	}
-	return arena_copy(arena, said, strcspn(said, "\n"));
+	said += strspn(said, "\n ");
+	return *said != '\0' ? arena_copy(arena, said, strcspn(said, "\n")) : "it says nothing";
 }
 
 const char *

@@ -3,10 +3,15 @@
 # arguments: its disk is eddy's.
 # shellcheck disable=SC2016 # the quotes hold JavaScript
 set -e
-node --check "$1"
-node -p '
+
+# From version 24 on, Node.js reserves 512 MiB for compiled code, which a class's limit on memory refuses.
+node=node
+(node -e '' && :) >/dev/null 2>&1 || node='node --jitless'
+
+$node --check "$1"
+$node -p '
 const quoted = (file) => `"${path.resolve(file).replace(/["$`\\]/g, "\\$&")}"`;
-`#!/bin/sh\n[ -z "$EDDY_SEED" ] || set --\nexec node --require ${quoted("helper_preload.js")} ${quoted(process.argv[1])} "$@"`' "$1" >"$2"
+`#!/bin/sh\n[ -z "$EDDY_SEED" ] || set --\nexec ${process.argv[2]} --require ${quoted("helper_preload.js")} ${quoted(process.argv[1])} "$@"`' "$1" "$node" >"$2"
 chmod 755 "$2"
 source=$1
 
