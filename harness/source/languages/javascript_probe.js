@@ -8,6 +8,8 @@ const FRAMES = 40;
 const FRAME = /^ +at (?:async )?(?:(.*?) \()?(?:file:\/\/)?(\/.*):(\d+):\d+\)?$/;
 const writeSync = fs.writeSync;
 
+let task = 0; // the number of the input on which the program works, while eddy gets the lines
+
 /** @param {string} path or a URL */
 function isOwn(path) {
   return /^(file:)?\//.test(path) && !path.includes(`${__dirname}/`) && !path.includes("/node_modules/");
@@ -31,7 +33,7 @@ function frames() {
 
 /** @param {unknown} text */
 function tell(text) {
-  writeSync(EDDY, JSON.stringify(["print", 0, frames(), String(text)]));
+  writeSync(EDDY, JSON.stringify(["print", task, frames(), String(text)]));
 }
 
 fs.writeSync = (...args) => {
@@ -48,15 +50,41 @@ socket.write = function (/** @type {unknown[]} */ ...args) {
 };
 
 function tellLine() {
-  writeSync(EDDY, JSON.stringify(["ran", 0, frames()]));
+  writeSync(EDDY, JSON.stringify(["ran", task, frames()]));
+}
+
+/**
+ * Lets a timer continue the task that has set it, as do the promises that it resolves.
+ * @returns {() => void} a function to call when input arrives
+ */
+function followTasks() {
+  /** @type {Map<number, number>} by the ids of timers */
+  const owners = new Map();
+  let inputs = 0;
+
+  require("async_hooks")
+    .createHook({
+      init: (id, type) => {
+        if (type === "Timeout" || type === "Immediate") owners.set(id, task);
+      },
+      before: (id) => {
+        if (owners.has(id)) task = Number(owners.get(id));
+      },
+    })
+    .enable();
+  return () => {
+    task = ++inputs;
+  };
 }
 
 if (writeSync(EDDY, '["ask"]') === 1 && process.features.inspector) {
   const noteInput = require(`${__dirname}/lines.cjs`).watchLines(isOwn, tellLine);
+  const beginTask = followTasks();
   const { push } = socket;
   const { readSync } = fs;
   socket.push = function (/** @type {unknown[]} */ ...args) {
     noteInput();
+    beginTask();
     return push.apply(this, args);
   };
   fs.readSync = (...args) => {

@@ -14,7 +14,7 @@ __import__("python_probe").begin()
 sys.path[:] = [folder for folder in sys.path if folder != os.path.dirname(__file__)]
 hidden = __import__("importlib.machinery").machinery.PathFinder.find_spec(__name__)  # the system's own
 code = hidden.loader.get_code(__name__) if hidden else ""
-for name in set(sys.modules) - modules:
+for name in set(sys.modules) - modules - {"_collections"}:  # from 3.12 on, a new one has another class deque
     del sys.modules[name]
 os.write(EDDY, b'["back"]')
 exec(code, {"__name__": __name__, "__file__": hidden and hidden.origin})

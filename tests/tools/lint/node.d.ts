@@ -35,6 +35,9 @@ declare module "net" {
     push(this: Socket, ...values: unknown[]): boolean;
   }
 }
+declare module "async_hooks" {
+  function createHook(hooks: { init(id: number, type: string): void; before(id: number): void }): { enable(): void };
+}
 declare module "inspector" {
   class Session {
     connect(): void;
