@@ -177,6 +177,7 @@ put_in_quarantine(struct block *block)
 		block->kind = BLOCK_VALUE;
 	}
 	block->is_freed = true;
+	checked_journal_note(block->start, 0, JOURNAL_FREED);
 	if (checked_process.sanitizer != NULL)
 		checked_process.sanitizer->poison(block->start, block->size);
 	quarantine.starts[place] = block->start;
@@ -217,7 +218,11 @@ checked_blocks_find_freed(const char *text, size_t length)
 static void *
 allocate_for_jansson(size_t size)
 {
-	return add(checked_own_memory(size), size, BLOCK_JANSSON)->start;
+	void *start = add(checked_own_memory(size), size, BLOCK_JANSSON)->start;
+
+	if (!checked_journal.has_all)
+		checked_journal_note(start, size, JOURNAL_ZEROED);
+	return start;
 }
 
 static void

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "checked_journal.h"
 #include "checked_lines.h"
 #include "common/memory.h"
 
@@ -65,14 +66,19 @@ int checked_on_unseeded(void);
 int __sanitizer_install_malloc_and_free_hooks(void (*)(const volatile void *, size_t), void (*)(const volatile void *));
 void __ubsan_get_current_report_data(const char **, const char **, const char **, unsigned *, unsigned *, char **);
 
-const char *
+#define CHECKED_OPTIONS                                                                                \
+	"detect_leaks=0:handle_segv=0:handle_sigbus=0:handle_sigfpe=0:use_sigaltstack=0:"              \
+	"detect_stack_use_after_return=1:max_uar_stack_size_log=16:strict_memcmp=0:"                   \
+	"allocator_may_return_null=1:allocator_release_to_os_interval_ms=-1:verify_asan_link_order=0:" \
+	"detect_container_overflow=0:alloc_dealloc_mismatch=0:new_delete_type_mismatch=0:"             \
+	"allow_addr2line=1:malloc_context_size=" CHECKED_CALLERS
+
+/* For the record of allocations, it fills as much of a block as eddy reads, and uses an address again only late. */
+__attribute__((no_sanitize("address"))) const char *
 __asan_default_options(void)
 {
-	return "detect_leaks=0:handle_segv=0:handle_sigbus=0:handle_sigfpe=0:use_sigaltstack=0:"
-	       "detect_stack_use_after_return=1:max_uar_stack_size_log=16:quarantine_size_mb=4:strict_memcmp=0:"
-	       "allocator_may_return_null=1:allocator_release_to_os_interval_ms=-1:verify_asan_link_order=0:"
-	       "detect_container_overflow=0:alloc_dealloc_mismatch=0:new_delete_type_mismatch=0:"
-	       "allow_addr2line=1:malloc_context_size=" CHECKED_CALLERS;
+	return checked_journal.is_wanted ? CHECKED_OPTIONS ":quarantine_size_mb=64:max_malloc_fill_size=2097152"
+					 : CHECKED_OPTIONS ":quarantine_size_mb=4";
 }
 
 void

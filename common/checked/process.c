@@ -33,6 +33,8 @@ checked_begin(const char *files, const struct checked_sanitizer *sanitizer, bool
 	    .files = files, .sanitizer = sanitizer, .stack_top = (char *)__builtin_frame_address(0) + CALLERS_BYTES};
 	finds_leaks = sanitizer != NULL && sees_all;
 	takes_turns = getenv("EDDY_SEED") != NULL;
+	if (has_hooks || sanitizer != NULL)
+		checked_journal_begin(sanitizer != NULL ? sanitizer->watch_heap : NULL);
 	if (has_hooks)
 		checked_blocks_begin();
 	else if (finds_leaks)

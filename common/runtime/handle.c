@@ -7,8 +7,7 @@
 #include "common/toolkit/array.h"
 #include "core.h"
 
-#define SLOT_BITS 24 /* enough for all timers and RPCs; the other 40 bits count the uses of a slot */
-#define SLOTS_MAX ((size_t)1 << SLOT_BITS)
+#define SLOTS_MAX ((size_t)1 << HANDLE_SLOT_BITS)
 
 static size_t
 slot_of(uint64_t handle)
@@ -37,7 +36,7 @@ handle_new(struct handles *handles, struct alarm *alarm)
 	size_t slot = take_slot(handles);
 
 	handles->slots[slot].alarm = alarm;
-	return ++handles->slots[slot].generation << SLOT_BITS | slot;
+	return ++handles->slots[slot].generation << HANDLE_SLOT_BITS | slot;
 }
 
 void
@@ -45,7 +44,7 @@ handle_end(struct handles *handles, uint64_t handle)
 {
 	struct handle_slot *slot = &handles->slots[slot_of(handle)];
 
-	assert(slot->generation == handle >> SLOT_BITS && slot->alarm != NULL);
+	assert(slot->generation == handle >> HANDLE_SLOT_BITS && slot->alarm != NULL);
 	slot->alarm = NULL;
 	slot->next = handles->free;
 	handles->free = slot_of(handle) + 1;
@@ -56,7 +55,7 @@ handle_find(const struct handles *handles, uint64_t handle)
 {
 	size_t slot = slot_of(handle);
 
-	if (slot >= handles->count || handles->slots[slot].generation != handle >> SLOT_BITS)
+	if (slot >= handles->count || handles->slots[slot].generation != handle >> HANDLE_SLOT_BITS)
 		return NULL;
 	return handles->slots[slot].alarm;
 }

@@ -95,6 +95,14 @@ claims_find(const char *line, size_t length)
 }
 
 const char *
+claims_find_claim(const char *line, size_t length)
+{
+	const char *at = claims_find(line, length);
+
+	return at != NULL && kind_of((struct piece){at, line + length}) <= CLAIM_ASSERTION ? at : NULL;
+}
+
+const char *
 claims_state(const char *text, size_t length)
 {
 	return begins_with((struct piece){text, text + length}, words[LINE_STATE]) ? text + strlen(words[LINE_STATE])

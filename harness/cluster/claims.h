@@ -67,6 +67,8 @@ struct claims {
 
 /* Returns where a claim, a place or a state begins in a line, or NULL if the line has none. */
 const char *claims_find(const char *line, size_t length);
+/* The same, but not for a place or a state. */
+const char *claims_find_claim(const char *line, size_t length);
 /* Returns where the JSON begins if claims_find() has found a state, and otherwise NULL. */
 const char *claims_state(const char *text, size_t length);
 

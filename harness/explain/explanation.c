@@ -58,19 +58,12 @@ explanation_add_costs(struct explanation *e, const struct evidence *evidence)
 }
 
 void
-explanation_finish(struct explanation *e)
+explanation_choose_rows(struct explanation *e, const bool *overwrites)
 {
 	const struct finding_moment *moment = e->finding.moments, *end = moment + e->finding.moment_count;
 
-	if (e->costs != NULL && !e->is_whole) {
-		e->slice.rows = arena_alloc(&e->arena, 0); /* loops add the counts to both, so they must not be NULL */
-		e->rows = arena_alloc(&e->arena, 0);
-		return;
-	}
-	finding_add_misdirected(&e->finding, &e->transcript);
-	finding_add_silent_nodes(&e->finding, &e->transcript);
-	e->trail = trail_follow(&e->transcript, &e->finding);
-	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, e->is_whole);
+	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, overwrites, e->is_whole);
+	e->row_count = 0;
 	e->rows = arena_zero(&e->arena, (e->slice.count + e->slice.step_count + FINDING_MOMENTS) * sizeof(*e->rows));
 	for (size_t shown = 0, step = 0; shown < e->slice.count || step < e->slice.step_count;) {
 		struct explanation_row row;
@@ -85,6 +78,20 @@ explanation_finish(struct explanation *e)
 	}
 	while (moment < end)
 		add_moment(e, moment++);
+}
+
+void
+explanation_finish(struct explanation *e)
+{
+	if (e->costs != NULL && !e->is_whole) {
+		e->slice.rows = arena_alloc(&e->arena, 0); /* loops add the counts to both, so they must not be NULL */
+		e->rows = arena_alloc(&e->arena, 0);
+		return;
+	}
+	finding_add_misdirected(&e->finding, &e->transcript);
+	finding_add_silent_nodes(&e->finding, &e->transcript);
+	e->trail = trail_follow(&e->transcript, &e->finding);
+	explanation_choose_rows(e, NULL);
 	e->advice = words_join(&e->arena, explanation_advice(e), "\n", e->advice);
 }
 

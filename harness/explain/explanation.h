@@ -22,6 +22,7 @@
 struct explanation_change {
 	const char *text;  /* "n0: logs[\"7\"] = [3, 3], was [3]" */
 	const char *place; /* "node.c:265"; NULL: unknown */
+	bool is_detail;    /* a tall screen may leave it out, together with the rest of its step */
 	const struct explanation_change *next;
 };
 
@@ -68,6 +69,8 @@ void explanation_begin(struct explanation *, const struct history *, const struc
 void explanation_add_costs(struct explanation *, const struct evidence *);
 /* Chooses the rows, words them, and adds the advice. */
 void explanation_finish(struct explanation *);
+/* Chooses the rows of a finished one again. `overwrites` is as for slice_make(). */
+void explanation_choose_rows(struct explanation *, const bool *overwrites);
 void explanation_free(struct explanation *);
 /* Returns whether a row is a witness or a moment of the finding. */
 bool explanation_is_witness(const struct explanation_row *);

@@ -79,6 +79,7 @@ struct finding {
 	struct finding_moment {
 		int64_t time_ns;
 		const char *node, *text; /* "n1", "exited with status 1" */
+		const char *claim;       /* what the node has claimed, as "KEY = VALUE"; NULL: nothing */
 		const char *detail;      /* a picture adds it, since it lacks the title; NULL: none */
 	} moments[FINDING_MOMENTS];      /* in the order of time */
 	size_t moment_count;

@@ -19,6 +19,7 @@ struct choosing {
 	const bool *is_eligible; /* the rows among which a large run chooses; NULL: all */
 	int64_t end_ns;          /* later rows are not shown, unless they are origins */
 	bool hides_background;
+	bool has_overwrites;
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
 };
@@ -74,7 +75,10 @@ cost_of(struct choosing *c, size_t row)
 	       (fold->has_subject || (m != NULL && (m->untrue || m->copies > 1)) ? 1 : DETOUR) * (is_dull ? DETOUR : 1);
 }
 
-/* Whether a node sent the row's message for a client's read that neither finding nor cause names. */
+/*
+ * Whether a node sent the row's message for a client's read that neither finding nor cause names. No read matters
+ * once the step is known that has replaced the value.
+ */
 static bool
 serves_other_read(const struct choosing *c, size_t row)
 {
@@ -82,7 +86,7 @@ serves_other_read(const struct choosing *c, size_t row)
 				   *cause = m != NULL ? trace_cause(c->t->trace, m) : NULL;
 
 	return cause != NULL && trace_is_client(c->t->trace, cause->src) && strcmp(cause->type, "read") == 0 &&
-	       !c->is_origin[transcript_entry(c->t, cause)->row];
+	       (c->has_overwrites || !c->is_origin[transcript_entry(c->t, cause)->row]);
 }
 
 /* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
@@ -206,6 +210,38 @@ show_loss(struct choosing *c, const struct trace_message *lost)
 	}
 }
 
+/* Returns the row of the message that has caused a row's, or 0. */
+static size_t
+cause_of(const struct transcript *t, size_t row)
+{
+	const struct trace_message *m = t->rows[row].message, *cause = m != NULL ? trace_cause(t->trace, m) : NULL;
+
+	return cause != NULL ? transcript_entry(t, cause)->row : 0;
+}
+
+/* Shows the first such rows from the first witness on, each from the beginning of the exchange that has led to it. */
+static void
+show_overwrites(struct choosing *c, const bool *overwrites)
+{
+	size_t row = 1, count = 0;
+
+	while (row <= c->t->count && !c->is_witness[row])
+		row++;
+	for (; row <= c->t->count && c->t->rows[row].time_ns <= c->end_ns && count < SLICE_OVERWRITES; row++) {
+		size_t first = row, cause;
+
+		if (!overwrites[row])
+			continue;
+		count += !c->is_shown[row];
+		while ((cause = cause_of(c->t, first)) != 0 && cause < first && row - cause <= SLICE_LEAD_ROWS)
+			first = cause;
+		for (; first <= row; first++)
+			if (first == row || !is_mere_repeat(&c->folds[first]))
+				show(c, first);
+	}
+	c->has_overwrites = count > 0;
+}
+
 /* Returns how many further rows the run gets. */
 static size_t
 narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail, bool is_small)
@@ -322,7 +358,7 @@ collect(struct arena *arena, const struct choosing *c)
 
 struct slice
 slice_make(const struct transcript *t, const struct finding *finding, const struct trail *trail,
-    const struct cause *cause, bool whole)
+    const struct cause *cause, const bool *overwrites, bool whole)
 {
 	struct arena *arena = finding->arena;
 	struct choosing c = {.t = t,
@@ -353,6 +389,8 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 		for (size_t i = 0; i < MIN(cause->operations.count, CAUSE_ROWS_NAMED); i++)
 			show(&c, cause->operations.rows[i]);
 	}
+	if (overwrites != NULL)
+		show_overwrites(&c, overwrites);
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);

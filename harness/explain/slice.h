@@ -13,6 +13,8 @@
 #define SLICE_TRAIL_ROWS 6  /* in place of these if a value got lost on its way, and all of them have it */
 #define SLICE_CYCLE_ROWS 2  /* a stall that repeats no more different rows shows those instead, */
 #define SLICE_STALL_ROWS 2  /* and so many others */
+#define SLICE_OVERWRITES 3  /* rows that replace a value of the finding, */
+#define SLICE_LEAD_ROWS  5  /* each with up to so many that lead to it */
 #define SLICE_ROW_STEPS  12 /* of one request */
 #define SLICE_STEPS      48 /* if the rows have more steps, only the witnesses show theirs */
 
@@ -41,10 +43,11 @@ struct slice {
 
 /*
  * Makes a slice in the finding's arena. It has the rows that the trail and the cause name. The cause may be NULL.
- * `whole` leaves nothing out.
+ * `overwrites` says by the numbers of rows where a node has replaced a value of the finding in its variables, or is
+ * NULL. `whole` leaves nothing out.
  */
-struct slice slice_make(
-    const struct transcript *, const struct finding *, const struct trail *, const struct cause *, bool whole);
+struct slice slice_make(const struct transcript *, const struct finding *, const struct trail *, const struct cause *,
+    const bool *overwrites, bool whole);
 /* slice_steps.c: the part of that which adds the steps to the rows. */
 void slice_add_steps(struct arena *, struct slice *, const struct transcript *, bool whole);
 

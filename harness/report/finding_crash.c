@@ -301,11 +301,15 @@ finding_of_claim(struct finding *finding, const struct claims *claims)
 		finding_printf(finding, title, "An assertion of %s has failed: %s", after->by.node, claims->broken);
 		finding->promised = "Everything that a node asserts is true.";
 		finding_moment(finding, after->by.time, after->by.node, "finds it false");
+		finding->moments[0].claim = claims->broken;
 		return;
 	}
-	for (const struct claim *side = before; side <= after; side++)
-		finding_moment(
-		    finding, side->by.time, side->by.node, arena_printf(finding->arena, "claims %s", side->value));
+	for (const struct claim *side = before; side <= after; side++) {
+		const char *claim = arena_printf(finding->arena, "%s = %s", claims->broken, side->value);
+
+		finding_moment(finding, side->by.time, side->by.node, arena_printf(finding->arena, "claims %s", claim));
+		finding->moments[finding->moment_count - 1].claim = claim;
+	}
 	if (claims->kind == CLAIM_EQUAL) {
 		finding_printf(
 		    finding, title, SENTENCE("two-claims key", "Two values were claimed for %s"), claims->broken);

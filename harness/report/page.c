@@ -116,7 +116,7 @@ write_transcript(const struct recording *r, FILE *out)
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
 		if (!screen_is_row(line->kind))
 			continue;
-		if (line->kind == SCREEN_CHANGE) {
+		if (line->kind == SCREEN_CHANGE || line->kind == SCREEN_DETAIL) {
 			fputs("<div class=\"change\">", out);
 			write_row(&arena, line->text, out);
 			fputs("</div>\n", out);

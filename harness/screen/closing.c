@@ -1,6 +1,8 @@
 /* Keeps the end of a command's output, and shares the window between it and the code. */
 #include "closing.h"
 
+#include <sys/param.h>
+
 #include <ctype.h>
 #include <err.h>
 #include <stdarg.h>
@@ -9,7 +11,9 @@
 
 #include "harness/os/safe_output.h"
 
-#define PROMPT_LINES 1 /* the shell's, below the output */
+#define PROMPT_LINES 1  /* the shell's, below the output */
+#define TALL_LINES   50 /* in a lower window a screen scrolls anyway, so it keeps the details that these would hold */
+#define AROUND_LINES 6  /* the verdict above a screen, and the last lines below it */
 
 static struct closing {
 	pid_t process;
@@ -192,7 +196,7 @@ closing_go_on(void)
 static void
 show(const struct screen *screen, bool fits_window)
 {
-	struct screen beginning = {0};
+	struct screen beginning = {0}, fitted = {0};
 	size_t count;
 	const struct screen_line *lines;
 
@@ -202,7 +206,11 @@ show(const struct screen *screen, bool fits_window)
 	}
 	closing_set_finding(title_of(screen), next_of(screen));
 	closing.is_stored = screen_has(screen, SCREEN_NEXT);
-	lines = screen_lines(&closing.arena, screen, &count);
+	screen_add_all(&fitted, screen);
+	if (fits_window)
+		screen_fit_rows(&fitted, MAX(screen_window_height(stdout), TALL_LINES) - AROUND_LINES, stdout);
+	lines = screen_lines(&closing.arena, &fitted, &count);
+	screen_free(&fitted);
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
 		if (fits_window && (line->kind == SCREEN_SOURCE || line->kind == SCREEN_OUTLINE))
 			screen_add_line(&closing.code, line);

@@ -23,6 +23,7 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_EXTENT] = "extent",
     [SCREEN_WITNESS] = "witness",
     [SCREEN_CHANGE] = "change",
+    [SCREEN_DETAIL] = "detail",
     [SCREEN_MESSAGE] = "message",
     [SCREEN_PRINTED] = "printed",
     [SCREEN_CAUSE] = "cause",

@@ -16,6 +16,8 @@
 #define SCREEN_FILE    "screen.tsv"
 #define SCREEN_UNTIMED INT64_MAX
 
+#define SCREEN_CHANGE_MARGIN 18
+
 struct test_options;
 struct workload;
 
@@ -34,6 +36,7 @@ enum screen_kind {
 	SCREEN_FAULT,  /* the rows; a tab stands before the place in the source */
 	SCREEN_WITNESS,
 	SCREEN_CHANGE, /* of a node's variables, under its row */
+	SCREEN_DETAIL, /* one that a tall screen may leave out */
 	SCREEN_MESSAGE,
 
 	SCREEN_PRINTED, /* never broken into lines */
@@ -121,6 +124,11 @@ const char *screen_endless_repeats(struct arena *, const struct costs *);
  * run `is_stored`, the list refers to `eddy why`.
  */
 void screen_fit(struct screen *, int room, bool is_stored, FILE *);
+/*
+ * Does that for a screen that is too tall even without the code that can go. It then also drops the list of functions,
+ * and the earliest details until it takes no more than `room` lines, and says so. Any other screen stays as it is.
+ */
+void screen_fit_rows(struct screen *, int room, FILE *);
 
 /* ---- screen_print.c ---- */
 

@@ -15,8 +15,6 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
-#define CHANGE_MARGIN 18
-
 struct columns {
 	int number, who, what;
 };
@@ -99,9 +97,9 @@ static void
 add_changes(struct screen *screen, struct arena *arena, const struct explanation_row *row)
 {
 	for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
-		screen_add_at(screen, SCREEN_CHANGE, row->time_ns,
-		    words_join(
-			arena, arena_printf(arena, "%*s%s", CHANGE_MARGIN, "", change->text), "\t", change->place));
+		screen_add_at(screen, change->is_detail ? SCREEN_DETAIL : SCREEN_CHANGE, row->time_ns,
+		    words_join(arena, arena_printf(arena, "%*s%s", SCREEN_CHANGE_MARGIN, "", change->text), "\t",
+			change->place));
 }
 
 /* Returns what a run with steps has beside its rows, or NULL. */

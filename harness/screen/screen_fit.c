@@ -29,7 +29,7 @@ struct fitting {
 	int line_count;
 	struct piece *pieces;
 	size_t piece_count;
-	bool is_stored;
+	bool is_stored, lists_steps;
 	bool has_mark[UCHAR_MAX + 1]; /* in the code of the screen that is being composed */
 };
 
@@ -202,7 +202,8 @@ compose(struct fitting *f)
 		next = p->end;
 	}
 	add_lines(&screen, f, next, f->line_count);
-	add_steps(&screen, f, shows_code);
+	if (f->lists_steps)
+		add_steps(&screen, f, shows_code);
 	return screen;
 }
 
@@ -246,7 +247,7 @@ choose(struct fitting *f, int room, FILE *out)
 void
 screen_fit(struct screen *screen, int room, bool is_stored, FILE *out)
 {
-	struct fitting f = {.screen = screen, .is_stored = is_stored};
+	struct fitting f = {.screen = screen, .is_stored = is_stored, .lists_steps = true};
 
 	read_outline(&f);
 	if (f.piece_count > 0 && screen_height(screen, out) > room) {
@@ -257,5 +258,53 @@ screen_fit(struct screen *screen, int room, bool is_stored, FILE *out)
 		screen_free(screen);
 		*screen = fitted;
 	}
+	arena_free(&f.arena);
+}
+
+/* ---- details -------------------------------------------------------------------------- */
+
+/* The further lines of a step are indented more than its first one. */
+static bool
+continues_step(const struct screen_line *line)
+{
+	return line->kind == SCREEN_DETAIL && strspn(line->text, " ") > SCREEN_CHANGE_MARGIN;
+}
+
+/* Returns the screen without the details before the line with this index. */
+static struct screen
+without_details(const struct screen_line *lines, size_t count, size_t end)
+{
+	struct screen screen = {0};
+
+	screen_add(&screen, SCREEN_EXTENT, "Minor changes are left out to fit the window. A pipe gets them.");
+	for (size_t i = 0; i < count; i++)
+		if (i >= end || lines[i].kind != SCREEN_DETAIL)
+			screen_add_line(&screen, &lines[i]);
+	return screen;
+}
+
+void
+screen_fit_rows(struct screen *screen, int room, FILE *out)
+{
+	struct fitting f = {.screen = screen};
+	struct screen least;
+	const struct screen_line *lines;
+	size_t count;
+
+	read_outline(&f);
+	for (struct piece *p = f.pieces; p < f.pieces + f.piece_count; p++)
+		p->radius = has_role(p, "needed") ? NEEDED_RADIUS : HIDDEN;
+	least = compose(&f);
+	if (screen_has(&least, SCREEN_DETAIL) && screen_height(&least, out) > room) {
+		screen_remove(&least, SCREEN_OUTLINE);
+		lines = screen_lines(&f.arena, &least, &count);
+		for (size_t end = 1; end <= count && screen_height(screen, out) > room; end++) {
+			if (lines[end - 1].kind != SCREEN_DETAIL || (end < count && continues_step(&lines[end])))
+				continue;
+			screen_free(screen);
+			*screen = without_details(lines, count, end);
+		}
+	}
+	screen_free(&least);
 	arena_free(&f.arena);
 }

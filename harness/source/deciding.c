@@ -218,6 +218,7 @@ add_exact(struct choosing *c)
 		    .node = node,
 		    .time_ns = moment->time_ns,
 		    .printed = finding->printed,
+		    .claim = moment->claim,
 		    .weight = WEIGHT_EXACT};
 
 		if (node >= 0 && is_race)
@@ -416,6 +417,8 @@ deciding_episode(const struct episodes *all, struct deciding_point point)
 	case POINT_TIMER:
 		return episode_of_timer(all, point.message);
 	default:
+		if (point.claim != NULL)
+			return episode_of_claim(all, point.node, point.time_ns, point.claim);
 		if (point.access > 0)
 			return episode_of_race(all, point.node, point.time_ns, point.printed, point.access);
 		return episode_of_moment(all, point.node, point.time_ns, point.printed);

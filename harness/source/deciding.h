@@ -16,6 +16,7 @@ struct deciding_point {
 	int node; /* of a moment, with its time */
 	int64_t time_ns;
 	const char *printed; /* what the node wrote at that moment; may be NULL */
+	const char *claim;   /* what it claimed then; may be NULL */
 	int access;          /* 1 or 2: `printed` reports a data race, and this is that access of it; 0: it does not */
 	enum point_weight {
 		WEIGHT_ANSWER, /* a witness that only answers */

@@ -352,6 +352,44 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const c
 	return i > 0 ? episode_of_step(x, i) : (struct episode){0};
 }
 
+/* Returns 2 if a text has all of a claim, 1 if it has its key, and otherwise 0. */
+static int
+likeness(struct arena *arena, const char *text, const char *claim)
+{
+	const char *equals = strstr(claim, " = ");
+
+	if (strstr(text, claim) != NULL)
+		return 2;
+	return equals != NULL &&
+	       strstr(text, arena_copy(arena, claim, (size_t)(equals - claim) + strlen(" ="))) != NULL;
+}
+
+/* A linked node's claim is known only by its format. If no text fits, the label does not say which claim it is. */
+struct episode
+episode_of_claim(const struct episodes *all, int node, int64_t time_ns, const char *claim)
+{
+	struct execution *x = all->execution;
+	const struct code_claim *best = NULL;
+	int most = 0;
+	struct episode e;
+
+	for (const struct code_claim *c = x->nodes[node].claim; c != NULL; c = c->earlier) {
+		if (x->steps[c->step].turn.time_ns == time_ns && c->stack.count > 0 &&
+		    likeness(&x->arena, c->text, claim) >= most) {
+			best = c;
+			most = likeness(&x->arena, c->text, claim);
+		}
+	}
+	if (best == NULL)
+		return episode_of_moment(all, node, time_ns, NULL);
+	e = episode_of_step(x, best->step);
+	e.anchor = best->stack.frames[0];
+	e.stack = &best->stack;
+	e.label = most == 2 ? "makes this claim" : "makes a claim";
+	e.is_stuck = false;
+	return e;
+}
+
 /* ---- reports of errors and data races ------------------------------------------------- */
 
 /* Returns whether a line of a report names a line of code, as in "main.go:16 +0x50" or `"node.py", line 16`. */

@@ -44,6 +44,8 @@ struct episode episode_of_timer(const struct episodes *, const struct trace_mess
  * last step up to this time. `printed` may be NULL.
  */
 struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns, const char *printed);
+/* Returns the step in which a node made a claim such as "leader = n1" at this time, or else the same as that. */
+struct episode episode_of_claim(const struct episodes *, int node, int64_t time_ns, const char *claim);
 
 /*
  * Returns the node's last step up to this time that has run the line of an access in a race detector's report. The

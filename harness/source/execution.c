@@ -503,6 +503,17 @@ execution_print(
 }
 
 void
+execution_claim(struct execution *x, struct strand *strand, const struct code_stack *stack, const char *text)
+{
+	struct code_claim *claim = arena_alloc(&x->arena, sizeof(*claim));
+
+	current_step(x, strand);
+	*claim = (struct code_claim){
+	    x->step_count, *stack, arena_printf(&x->arena, "%s", text), x->nodes[strand->node].claim};
+	x->nodes[strand->node].claim = claim;
+}
+
+void
 execution_queue(struct execution *x, int node)
 {
 	for (struct code_sending *s = x->nodes[node].unsent; s != NULL; s = s->next)

@@ -102,15 +102,23 @@ struct code_sending {
 	struct code_sending *next;
 };
 
+struct code_claim {
+	size_t step;
+	struct code_stack stack;
+	const char *text; /* all that the node wrote at once */
+	const struct code_claim *earlier;
+};
+
 struct code_node {
 	struct code_turn turn;
-	struct code_sending *unsent; /* what it has printed, and the network has not seen yet */
-	struct buffer printing;      /* the beginning of a line */
-	struct code_sending begun;   /* who wrote that */
-	size_t gaps;                 /* as in a turn, with the present one */
-	size_t state_step;           /* the number of its latest one (state_steps.h); 0: it has had none */
-	bool is_dispatching;         /* eddy's runtime has read a message in this turn */
-	size_t strays;               /* its lines that were no messages */
+	struct code_sending *unsent;    /* what it has printed, and the network has not seen yet */
+	struct buffer printing;         /* the beginning of a line */
+	struct code_sending begun;      /* who wrote that */
+	size_t gaps;                    /* as in a turn, with the present one */
+	size_t state_step;              /* the number of its latest one (state_steps.h); 0: it has had none */
+	bool is_dispatching;            /* eddy's runtime has read a message in this turn */
+	size_t strays;                  /* its lines that were no messages */
+	const struct code_claim *claim; /* its latest one; NULL: it has made none */
 	struct code_crash {
 		struct code_stack stack; /* empty: it has no frame of the user's */
 		size_t step, visits;     /* as in a sending; the step is 0 if the node has not crashed */
@@ -185,6 +193,8 @@ void execution_crash(struct execution *, struct strand *, const struct code_stac
 void execution_exit(struct execution *, struct strand *, const struct code_stack *);
 /* Notes that a strand with this stack writes to stdout. Several messages in one write get no stack. */
 void execution_print(struct execution *, struct strand *, const struct code_stack *, const char *bytes, size_t length);
+/* Notes that a strand with this stack makes a claim. It copies the text. */
+void execution_claim(struct execution *, struct strand *, const struct code_stack *, const char *text);
 /* Notes that the last line of a node waits in the startup queue. */
 void execution_queue(struct execution *, int node);
 /* Returns a digest by which a printed line is matched with its message. */

@@ -194,14 +194,20 @@ by_address(const void *a, const void *b)
 	return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
-/* Returns the address of a function of eddy's runtime, or 0. The library of pkg-config has renamed them all. */
+/* Returns the address of a name in eddy's runtime, or 0. The library of pkg-config has renamed them all. */
+static uint64_t
+find_symbol(struct image *image, const char *name)
+{
+	const uint64_t address = strtoull(image_ask(image, "symbol eddy.%s", name), NULL, 10);
+
+	return address != 0 ? address : strtoull(image_ask(image, "symbol %s", name), NULL, 10);
+}
+
 static uint64_t
 add_hook(struct image *image, const char *function)
 {
-	uint64_t address = strtoull(image_ask(image, "symbol eddy.%s", function), NULL, 10);
+	const uint64_t address = find_symbol(image, function);
 
-	if (address == 0)
-		address = strtoull(image_ask(image, "symbol %s", function), NULL, 10);
 	if (address != 0)
 		add_address(image, address);
 	return address;
@@ -227,7 +233,11 @@ load(struct image *image, pid_t pid)
 		image->receive_hook = add_hook(image, "node_receive");
 		image->free_hook = add_hook(image, "node_free");
 		image->describe_hook = add_hook(image, "node_describe");
+		image->early_hook = add_hook(image, "node_dispatch");
+		add_hook(image, "startup_queue_heard"); /* a stop between two of that */
+		image->log_hook = image->execution->linked != NULL ? add_hook(image, "node_log") : 0;
 	}
+	image->journal = find_symbol(image, "checked_journal");
 	qsort(image->addresses, image->count, sizeof(*image->addresses), by_address);
 }
 

@@ -37,6 +37,8 @@ struct image {
 	uint64_t queue_hook; /* that of startup_queue_take() */
 	uint64_t defer_hook; /* that of node_defer() */
 	uint64_t turn_hook, receive_hook, free_hook; /* those of node_turn(), node_receive() and node_free() */
+	uint64_t early_hook, log_hook;               /* those of node_dispatch() and node_log() */
+	uint64_t journal;                            /* that of its struct checked_journal */
 	uint64_t describe_hook;                      /* that of node_describe() */
 	bool uses_runtime; /* it has called node_turn(). A checked build may have the runtime in it, and not use it */
 };

@@ -4,6 +4,7 @@
 #if TRACER
 #include "common/toolkit/array.h"
 #include "fnv.h"
+#include "harness/cluster/claims.h"
 #include "harness/source/state/c_watch.h"
 #include "harness/value/bisect.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
@@ -174,6 +175,25 @@ note_hook(struct image *image, const struct thread *t, int node)
 	free(line);
 }
 
+void
+native_claim(struct image *image, const struct thread *t, int node, const char *text)
+{
+	const struct code_stack stack =
+	    image->language->stack != NULL ? image->language->stack(image, t) : image_unwind(image, t, false);
+
+	execution_claim(image->execution, strand_of(image, t, node), &stack, text);
+}
+
+/* A linked node writes nothing to stderr. So the format of node_log() stands for the claim. */
+static void
+note_log(struct image *image, const struct thread *t, int node)
+{
+	char format[32] = "";
+
+	if (thread_read(t, t->args[2], format, sizeof(format) - 1) && claims_find_claim(format, strlen(format)) != NULL)
+		native_claim(image, t, node, format);
+}
+
 static int64_t
 depth_of(const struct image *image, const struct thread *t)
 {
@@ -202,6 +222,10 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 		n->is_checking = false;
 		if (image->execution->detail == WATCH_ALL)
 			c_watch_runtime(image, t, node, address == image->receive_hook);
+	} else if (address == image->early_hook) {
+		c_watch_early(image, node);
+	} else if (address == image->log_hook) {
+		note_log(image, t, node);
 	} else if (address == image->free_hook || address == image->describe_hook) {
 		c_watch_end(image->execution, node);
 		n->is_checking = image->execution->is_stand_in;

@@ -24,6 +24,8 @@ void native_hide(struct execution *, const struct thread *, uint64_t address, vo
 
 /* Notes that a thread whose registers are loaded writes these bytes to stdout. */
 void native_print(struct image *, const struct thread *, int node, const char *bytes, size_t length);
+/* The same for a claim that it writes to stderr. */
+void native_claim(struct image *, const struct thread *, int node, const char *text);
 /* Notes the stack of a thread that has stopped with a fatal signal, or at the call that ends its process. */
 void native_note_end(struct execution *, const struct thread *, int node, bool is_exit);
 /* Sets `wait` for the strands of a stopped thread. */

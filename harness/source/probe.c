@@ -194,6 +194,15 @@ probe_serve(struct execution *x, struct thread *t, int node, bool has_console)
 }
 
 void
+probe_claim(struct execution *x, const struct thread *t, const char *text)
+{
+	struct strand *strand = probe_of(x, t->id)->strand;
+
+	if (strand != NULL)
+		execution_claim(x, strand, &strand->stack, text);
+}
+
+void
 probe_print(struct execution *x, const struct thread *t, const char *bytes, size_t length)
 {
 	struct strand *strand = probe_of(x, t->id)->strand;

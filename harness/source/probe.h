@@ -43,5 +43,7 @@ bool probe_is_calling(const struct thread *);
 void probe_serve(struct execution *, struct thread *, int node, bool has_console);
 /* Notes that a thread writes these bytes to stdout, unless it has no probe, or that has told of them itself. */
 void probe_print(struct execution *, const struct thread *, const char *bytes, size_t length);
+/* The same for a claim that it writes to stderr. */
+void probe_claim(struct execution *, const struct thread *, const char *text);
 
 #endif

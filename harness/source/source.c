@@ -30,6 +30,7 @@
 /* All steps are watched in a run with no more messages. Linked nodes are so fast that watching them costs most. */
 #define SMALL_RUN        500
 #define SMALL_LINKED_RUN 50
+#define SMALL_SLICED_RUN 250  /* of these, if a row that is left out may have overwritten a value of the finding */
 #define SMALL_WHOLE_RUN  3000 /* with --transcript */
 #define ROWS_WATCHED_MAX 500
 #define HUNG_LIMIT_S     1           /* in place of --turn-limit, for a run that is known to hang */
@@ -253,6 +254,7 @@ finish_observing(struct source_replay *r)
 	if (!has_lines(p, map))
 		return;
 	source_data_put(map, &all);
+	state_rows_choose(p->explanation, map);
 	open_request_put(map, x, &p->explanation->finding);
 	passages = passages_choose(&all, p->points, p->point_count);
 	if (passages.count > 0 && x->visit_count > 0 && !x->lacks_debugger)
@@ -304,7 +306,9 @@ watch_rows(struct plan *p)
 {
 	const struct explanation *e = p->explanation;
 	struct source_replay *r = &p->replay;
-	const size_t small = r->test.cluster.node.program != NULL ? SMALL_LINKED_RUN : SMALL_RUN;
+	const bool may_lack_rows = r->is_stand_in && e->slice.left_out > 0 && r->values.values.count > 0;
+	const size_t linked = may_lack_rows ? SMALL_SLICED_RUN : SMALL_LINKED_RUN;
+	const size_t small = r->test.cluster.node.program != NULL ? linked : SMALL_RUN;
 
 	for (size_t i = 0; i < MIN(e->slice.count, ROWS_WATCHED_MAX); i++) {
 		const struct transcript_row *row = &e->transcript.rows[e->slice.rows[i].number];
@@ -383,6 +387,7 @@ observe(struct explanation *e, const struct test_options *test, bool is_stand_in
 	const struct value *source = NULL;
 
 	p.points = deciding_points(&e->arena, e, &p.point_count);
+	p.replay.values = state_values_of(&e->finding);
 	begin_plan(&p, test);
 	if (e->finding.is_of_traffic && e->transcript.trace->message_count > SMALL_WHOLE_RUN)
 		watch_only_examples(&p);
@@ -462,6 +467,7 @@ source_attach(struct explanation *e, const struct value *source)
 
 	e->source = source;
 	finding_name_handler(&e->finding, evidence_text(source, "handler"), evidence_text(source, "deferred-at"));
+	state_rows_choose(e, source);
 	state_rows_attach(e, source);
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;

@@ -133,6 +133,8 @@ source_data_of_point(struct execution *x, const struct deciding_point *point)
 		value_put_int(&x->arena, map, "time", point->time_ns);
 		if (point->printed != NULL)
 			value_put_string(&x->arena, map, "printed", value_string(&x->arena, point->printed));
+		if (point->claim != NULL)
+			value_put_string(&x->arena, map, "claim", value_string(&x->arena, point->claim));
 		if (point->access > 0)
 			value_put_int(&x->arena, map, "access", point->access);
 	} else {
@@ -148,6 +150,7 @@ source_data_point(struct deciding_point *point, const struct trace *trace, const
 	    .node = trace_endpoint(trace, evidence_text(map, "node")),
 	    .time_ns = evidence_number(map, "time"),
 	    .access = value_get(map, "printed") != NULL ? (int)evidence_number(map, "access") : 0,
+	    .claim = value_get(map, "claim") != NULL ? evidence_text(map, "claim") : NULL,
 	    .printed = value_get(map, "printed") != NULL ? evidence_text(map, "printed") : NULL};
 	for (int kind = POINT_ARRIVAL; kind <= POINT_TIMER; kind++)
 		for (size_t i = 0; value_get(map, point_keys[kind]) != NULL && i < trace->message_count; i++)

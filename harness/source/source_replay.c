@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "common/checked/checked_journal.h"
+#include "harness/cluster/claims.h"
 #include "harness/exit.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/judge/failure.h"
@@ -158,6 +160,8 @@ simulate(void)
 	char failure[FAILURE_MAX];
 	struct run run;
 
+	if (x->linked != NULL)
+		checked_journal_begin_json();
 	run_test(&run, &replay->test);
 	failure_of_run(failure, &run);
 	follower_end(&replay->follower, failure);
@@ -169,7 +173,7 @@ simulate(void)
 static void
 on_executed(struct thread *t)
 {
-	const struct image *image;
+	struct image *image;
 	struct stat process;
 
 	if (stat(arena_printf(&x->arena, "/proc/%d", t->tid), &process) == 0 && process.st_uid != geteuid()) {
@@ -179,6 +183,8 @@ on_executed(struct thread *t)
 	probe_forget(x, t);
 	if ((image = native_begin(x, t)) == NULL)
 		return;
+	if (x->detail == WATCH_ALL)
+		c_watch_executed(image, t);
 	if (image->language != NULL && image->language->interpreter != NULL)
 		probe_load(t, image->language);
 	else if (replay->image == NULL || image->count > 0)
@@ -212,6 +218,7 @@ on_ending(struct machine *m)
 	if (node_of(m) < 0)
 		return;
 	end_step(node_of(m));
+	state_steps_kill(x, node_of(m));
 	c_watch_forget(x, node_of(m));
 	execution_kill(x, node_of(m));
 }
@@ -237,9 +244,16 @@ note_output(const struct thread *t)
 	for (size_t i = 0; i < pieces.count && pieces.items[i].length <= pieces.length - length;
 	     length += pieces.items[i++].length)
 		thread_read(t, pieces.items[i].address, bytes + length, pieces.items[i].length);
-	probe_print(x, t, bytes, length);
-	if (image != NULL && !image->uses_runtime)
-		native_print(image, t, running, bytes, length);
+	bytes[length] = '\0';
+	if ((int)t->args[0] == STDOUT_FILENO) {
+		probe_print(x, t, bytes, length);
+		if (image != NULL && !image->uses_runtime)
+			native_print(image, t, running, bytes, length);
+	} else if (x->linked == NULL && claims_find_claim(bytes, length) != NULL) {
+		probe_claim(x, t, bytes);
+		if (image != NULL)
+			native_claim(image, t, running, bytes);
+	}
 	free(bytes);
 }
 
@@ -285,7 +299,8 @@ resume(struct thread *t, int request, int signal)
 			probe_serve(x, t, running, t->machine == debugged);
 		} else if (stop != SIGTRAP || !native_trapped(x, t, running)) {
 			if (stop == STOP_CALL && (t->call == SYS_write || t->call == SYS_writev) &&
-			    (int)t->args[0] == STDOUT_FILENO && x->nodes[running].turn.is_watched)
+			    ((int)t->args[0] == STDOUT_FILENO || (int)t->args[0] == STDERR_FILENO) &&
+			    x->nodes[running].turn.is_watched)
 				note_output(t);
 			if (debugged == NULL && (is_exit(t, stop) || debugger_is_crash(t, stop)))
 				native_note_end(x, t, running, is_exit(t, stop));
@@ -306,6 +321,7 @@ observe(void)
 	x->is_stand_in = replay->is_stand_in;
 	x->detail = replay->detail;
 	x->needs_lines = replay->unanswered != NULL;
+	state_steps_look_for(x, &replay->values);
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

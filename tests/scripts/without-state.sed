@@ -4,3 +4,4 @@
 }
 # The note on those that change in most steps.
 /^Only --transcript follows /d
+/^Minor changes are left out /d

@@ -1,8 +1,6 @@
 /* The layouts are those of jansson_private.h and hashtable.h, from version 2.8 on. */
 #include "c_json.h"
 
-#include <sys/param.h>
-
 #include <inttypes.h>
 #include <jansson.h>
 
@@ -13,100 +11,128 @@
 #define HEAD           (2 * WORD) /* the type and the count of references, with which each value begins */
 #define REFERENCES_MAX ((uint64_t)1 << 32)
 
-/*
- * From version 2.14 on, its length comes before a key. The program may have any version, so the memory has to tell. The
- * first bytes of a key are a length that no string behind them has, and that their block has no room for.
- */
-static const struct datum *
-read_key(struct state_reading *r, struct c_memory *m, uint64_t pair, uint64_t address)
-{
-	const uint64_t length = c_memory_word(m, address), used = address + WORD - pair;
-	const struct c_block block = c_memory_block(m, pair);
-	const bool has_length =
-	    block.size > 0 ? block.size > used && length < block.size - used
-			   : length < UINT32_MAX && c_scalar_length(m, address + WORD) == MIN(length, C_TEXT_MAX + 1);
+/* A member of an object has two links of two pointers each, and then these. */
+#define PAIR_LINK  (2 * WORD)
+#define PAIR_VALUE (5 * WORD)
+#define PAIR_KEY   (6 * WORD)
 
-	if (has_length)
-		return c_scalar_text(r, m, address + WORD, length);
-	return c_scalar_text(r, m, address, c_scalar_length(m, address));
+/* Returns the size of the live block at an address, or 0. */
+static uint64_t
+take_block(struct c_reach *r, uint64_t address)
+{
+	const struct c_block *block = c_heap_live(r->heap, address);
+
+	if (block != NULL)
+		c_reach_close(r, address);
+	return block != NULL ? block->size : 0;
 }
 
-/* The members are in a ring. Each link has two pointers, and then the hash, the value and the key. */
-static const struct datum *
-read_object(struct state_reading *r, struct c_memory *m, uint64_t table, int depth)
+static struct datum *
+read_part(struct c_reach *r, uint64_t address, int depth)
 {
-	const uint64_t ring = table + 5 * WORD, count = c_memory_word(m, table);
-	struct datum *d = datum_new(&r->arena, DATUM_MAP);
+	const struct c_block *block = c_heap_find(r->heap, address);
+	struct datum *d = c_json_read(r, address, depth + 1);
 
-	for (uint64_t link = c_memory_word(m, ring + WORD); link != ring; link = c_memory_word(m, link + WORD)) {
-		const struct datum *key = read_key(r, m, link - 2 * WORD, link + 4 * WORD);
+	if (d == NULL && block != NULL && block->is_freed)
+		return datum_leaf(&r->reading->arena, DATUM_FREED);
+	return d != NULL ? d : datum_new(&r->reading->arena, DATUM_UNREAD);
+}
 
-		if (d->count == count || r->work >= r->limit || key->is_partial) {
-			datum_cut(d);
+/* From version 2.14 on, its length comes before a key. The size of the block tells which version this is. */
+static struct datum *
+read_key(struct c_reach *r, uint64_t pair)
+{
+	const uint64_t size = take_block(r, pair), length = c_memory_word(r->memory, pair + PAIR_KEY);
+
+	if (size <= PAIR_KEY)
+		return NULL;
+	if (size > PAIR_KEY + WORD && length == size - PAIR_KEY - WORD - 1)
+		return c_scalar_text(r->reading, r->memory, pair + PAIR_KEY + WORD, length, false);
+	return c_scalar_text(r->reading, r->memory, pair + PAIR_KEY, size - PAIR_KEY - 1, false);
+}
+
+/* The members are in a ring. */
+static struct datum *
+read_object(struct c_reach *r, uint64_t table, int depth)
+{
+	const uint64_t count = c_memory_word(r->memory, table);
+	struct datum *d = datum_new(&r->reading->arena, DATUM_MAP);
+
+	for (uint64_t link = table + 5 * WORD; d->count < count && r->reading->work < r->reading->limit;) {
+		const uint64_t pair = (link = c_memory_word(r->memory, link + WORD)) - PAIR_LINK;
+		const struct datum *key = read_key(r, pair);
+
+		if (key == NULL || key->is_partial)
 			break;
-		}
-		datum_add(&r->arena, d, key->text, c_json_read(r, m, c_memory_word(m, link + 3 * WORD), depth + 1));
+		datum_add(
+		    &r->reading->arena, d, key->text, read_part(r, c_memory_word(r->memory, pair + PAIR_VALUE), depth));
 	}
-	if (d->count < count)
-		datum_cut(d);
+	d->is_cut = d->count < count;
 	return d;
 }
 
 /* An array has its capacity, its length and its items. */
-static const struct datum *
-read_array(struct state_reading *r, struct c_memory *m, uint64_t array, int depth)
+static struct datum *
+read_array(struct c_reach *r, uint64_t array, int depth)
 {
-	const uint64_t count = c_memory_word(m, array + WORD), items = c_memory_word(m, array + 2 * WORD);
-	struct datum *d = datum_new(&r->arena, DATUM_LIST);
+	const uint64_t count = c_memory_word(r->memory, array + WORD),
+		       items = c_memory_word(r->memory, array + 2 * WORD);
+	struct datum *d = datum_new(&r->reading->arena, DATUM_LIST);
 
-	if (count > c_memory_word(m, array))
-		return c_scalar_unreadable(r, m);
-	while (d->count < count && r->work < r->limit)
-		datum_add(&r->arena, d, NULL, c_json_read(r, m, c_memory_word(m, items + d->count * WORD), depth + 1));
-	if (d->count < count)
-		datum_cut(d);
+	if (count > take_block(r, items) / WORD)
+		return NULL;
+	while (d->count < count && r->reading->work < r->reading->limit)
+		datum_add(&r->reading->arena, d, NULL,
+		    read_part(r, c_memory_word(r->memory, items + d->count * WORD), depth));
+	d->is_cut = d->count < count;
 	return d;
 }
 
-static const struct datum *
-read_real(struct state_reading *r, struct c_memory *m, uint64_t address)
+static struct datum *
+read_real(struct c_reach *r, uint64_t address)
 {
 	struct value real = {.type = VALUE_REAL};
 	struct buffer text = {0};
-	const struct datum *d;
+	struct datum *d;
 
-	c_memory_read(m, address, &real.real, sizeof(real.real));
+	c_memory_read(r->memory, address, &real.real, sizeof(real.real));
 	json_write(&text, &real);
-	d = datum_leaf(&r->arena, "%s", buffer_string(&text));
+	d = datum_leaf(&r->reading->arena, arena_copy(&r->reading->arena, text.bytes, text.length));
 	buffer_free(&text);
 	return d;
 }
 
-const struct datum *
-c_json_read(struct state_reading *r, struct c_memory *m, uint64_t address, int depth)
+/* true, false and null are no blocks, but variables of jansson that have the largest count of references. */
+struct datum *
+c_json_read(struct c_reach *r, uint64_t address, int depth)
 {
-	const uint64_t rest = address + HEAD, references = c_memory_word(m, address + WORD);
-	const uint32_t type = (uint32_t)c_memory_word(m, address);
+	const uint64_t rest = address + HEAD, references = c_memory_word(r->memory, address + WORD);
+	const uint64_t first = c_memory_word(r->memory, rest);
+	const uint32_t type = (uint32_t)c_memory_word(r->memory, address);
+	struct arena *arena = &r->reading->arena;
+	uint64_t length;
 
-	if (++r->work > r->limit || depth > DATUM_DEPTH_MAX)
-		return &datum_unread;
-	if (c_memory_block(m, address).kind == BLOCK_FREED)
-		return datum_opaque(&r->arena, "<freed>");
-	if (type > JSON_NULL || (type >= JSON_TRUE ? references != UINT64_MAX : references - 1 >= REFERENCES_MAX))
-		return c_scalar_unreadable(r, m);
-	r->digest = digest_number(r->digest, address);
+	if (r->heap->extent == HEAP_UNKNOWN)
+		return NULL;
+	if (++r->reading->work > r->reading->limit || depth > DATUM_DEPTH_MAX)
+		return datum_new(arena, DATUM_UNREAD);
+	if (type >= JSON_TRUE && type <= JSON_NULL && references == UINT64_MAX && c_heap_find(r->heap, address) == NULL)
+		return datum_leaf(arena, type == JSON_TRUE ? "true" : type == JSON_FALSE ? "false" : "null");
+	if (type >= JSON_TRUE || references - 1 >= REFERENCES_MAX || take_block(r, address) < HEAD + WORD)
+		return NULL;
+	r->reading->digest = digest_number(r->reading->digest, address);
 	switch (type) {
 	case JSON_OBJECT:
-		return read_object(r, m, rest, depth);
+		return read_object(r, rest, depth);
 	case JSON_ARRAY:
-		return read_array(r, m, rest, depth);
+		return read_array(r, rest, depth);
 	case JSON_STRING:
-		return c_scalar_text(r, m, c_memory_word(m, rest), c_memory_word(m, rest + WORD));
+		length = c_memory_word(r->memory, rest + WORD);
+		return length < take_block(r, first) ? c_scalar_text(r->reading, r->memory, first, length, false)
+						     : NULL;
 	case JSON_INTEGER:
-		return datum_leaf(&r->arena, "%" PRId64, (int64_t)c_memory_word(m, rest));
-	case JSON_REAL:
-		return read_real(r, m, rest);
+		return datum_leaf(arena, arena_printf(arena, "%" PRId64, (int64_t)first));
 	default:
-		return datum_leaf(&r->arena, "%s", type == JSON_TRUE ? "true" : type == JSON_FALSE ? "false" : "null");
+		return read_real(r, rest);
 	}
 }

@@ -2,13 +2,12 @@
 #ifndef C_JSON_H
 #define C_JSON_H
 
-#include "c_memory.h"
-#include "datum.h"
+#include "c_reach.h"
 
 /*
- * Returns the value at an address, in the reading's arena, and counts its work. `depth` is that of the value. The
- * reading's digest gets the addresses of its parts, but not their counts of references.
+ * Returns the value at an address and at this depth, and closes its blocks. Returns NULL unless the record has a live
+ * block there that holds a value. The reading's digest gets the addresses of its parts.
  */
-const struct datum *c_json_read(struct state_reading *, struct c_memory *, uint64_t address, int depth);
+struct datum *c_json_read(struct c_reach *, uint64_t address, int depth);
 
 #endif

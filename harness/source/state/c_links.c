@@ -1,120 +1,109 @@
 /* Walks with a stack of its own, so that a list may be long and a tree deep. */
 #include "c_links.h"
 
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/toolkit/array.h"
-#include "harness/value/digest.h"
 
-#define WORD        8
-#define MEMBERS_MAX 8 /* of an entry */
-#define LINKS_MAX   8 /* in one struct: links of its own, or entries of one kind */
-#define NESTING_MAX 4 /* of structs around them */
+#define WORD 8
 
-/* Each list of names ends with NULL. The first member of a head points to an item. */
+/* Each is known by the first member of its head, which points to an item, and by that of its entry. */
 static const struct container {
-	const char *head[3], *entry[MEMBERS_MAX + 1];
-	int left, next; /* indices of the entry's members; -1: it is no tree */
-	int back;       /* the one that points to the head in the first item; -1: none does */
-	bool is_ring;   /* its last item points to the head */
+	const char *head, *entry;
+	size_t size;    /* of the entry, in words */
+	int next, back; /* the entry's words that point to the next item, and in the first item to the head; or -1 */
+	bool is_tree;   /* the first word points to the items before it */
 } containers[] = {
-    {{NULL}, {"tbl", "prev", "next", "hh_prev", "hh_next", "key", "keylen", "hashv"}, -1, 2, -1, false},
-    {{"slh_first"}, {"sle_next"}, -1, 0, -1, false},
-    {{"stqh_first", "stqh_last"}, {"stqe_next"}, -1, 0, -1, false},
-    {{"sqh_first", "sqh_last"}, {"sqe_next"}, -1, 0, -1, false},
-    {{"lh_first"}, {"le_next", "le_prev"}, -1, 0, 1, false},
-    {{"tqh_first", "tqh_last"}, {"tqe_next", "tqe_prev"}, -1, 0, 1, false},
-    {{"cqh_first", "cqh_last"}, {"cqe_next", "cqe_prev"}, -1, 0, 1, true},
-    {{"sph_root"}, {"spe_left", "spe_right"}, 0, 1, -1, false},
-    {{"rbh_root"}, {"rbe_left", "rbe_right", "rbe_parent", "rbe_color"}, 0, 1, -1, false},
+    {"", "tbl", 7, 2, -1, false}, /* uthash */
+    {"slh_first", "sle_next", 1, 0, -1, false},
+    {"stqh_first", "stqe_next", 1, 0, -1, false},
+    {"sqh_first", "sqe_next", 1, 0, -1, false},
+    {"lh_first", "le_next", 2, 0, 1, false},
+    {"tqh_first", "tqe_next", 2, 0, 1, false},
+    {"cqh_first", "cqe_next", 2, 0, 1, false},
+    {"sph_root", "spe_left", 2, 1, -1, true},
+    {"rbh_root", "rbe_left", 4, 1, -1, true},
 };
 static const struct container *const uthash = &containers[0];
 
-/* Offsets in a struct, in bytes. */
+#define CONTAINERS (sizeof(containers) / sizeof(containers[0]))
+
+/* The offsets of links in a struct, in bytes. The caller frees them. */
 struct offsets {
-	uint64_t items[LINKS_MAX];
-	size_t count;
+	uint64_t *items;
+	size_t count, capacity;
 };
 
 /* ---- layouts ------------------------------------------------------------------------- */
 
-/* In all heads and entries, each member but the last begins a word. */
 static bool
-has_members(const struct c_type *type, const char *const *names)
+begins_with(const struct c_type *type, const char *name)
 {
-	size_t i = 0;
+	return type->kind == C_STRUCT && type->count > 0 && type->members[0].type->kind == C_POINTER &&
+	       strcmp(type->members[0].name, name) == 0;
+}
 
-	for (; type->kind == C_STRUCT && i < type->count && names[i] != NULL; i++)
-		if (strcmp(type->members[i].name, names[i]) != 0 ||
-		    (i + 1 < type->count && type->members[i].offset != 8 * WORD * i))
-			return false;
-	return i > 0 && i == type->count && names[i] == NULL && type->members[0].type->kind == C_POINTER;
+/* Returns NULL for a type that is no entry. */
+static const struct container *
+container_of_entry(const struct c_type *type)
+{
+	for (size_t i = 0; i < CONTAINERS; i++)
+		if (begins_with(type, containers[i].entry) && type->size == containers[i].size * WORD &&
+		    (i > 0 || strcmp(type->name, "UT_hash_handle") == 0))
+			return &containers[i];
+	return NULL;
+}
+
+static bool
+points_to(const struct c_type *type, const struct c_type *own)
+{
+	return type->kind == C_POINTER && own != NULL && c_type_is(type->target, own);
 }
 
 bool
-c_links_is_entry(const struct c_type *type)
+c_links_is_link(const struct c_type *type, const struct c_type *own)
 {
-	for (size_t i = 0; i < sizeof(containers) / sizeof(containers[0]); i++)
-		if (has_members(type, containers[i].entry))
-			return true;
-	return false;
+	return container_of_entry(type) != NULL || points_to(type->kind == C_ARRAY ? type->target : type, own);
 }
 
-/* The other pointers of uthash lead to its buckets. */
-bool
-c_links_leads_to_item(const struct c_type *entry, size_t index)
+/* The first pointer of uthash leads to its buckets. */
+uint64_t
+c_links_offset(const struct c_type *type)
 {
-	const struct c_type *link = entry->members[index].type;
-
-	return link->kind == C_POINTER && (link->target->kind == C_UNKNOWN || !has_members(entry, uthash->entry));
+	return container_of_entry(type) == uthash ? WORD : 0;
 }
 
-bool
-c_links_points_to(const struct c_type *pointer, const struct c_type *own)
+struct c_block *
+c_links_item(struct c_heap *heap, const struct c_type *type, uint64_t address)
 {
-	const struct c_type *target = pointer->kind == C_POINTER ? pointer->target : NULL;
+	struct c_block *block = heap->extent == HEAP_ALL ? c_heap_live(heap, address) : NULL;
 
-	return target == own || (target != NULL && target->kind == C_STRUCT && target->size == own->size &&
-				    *own->name != '\0' && strcmp(target->name, own->name) == 0);
+	if (block == NULL || block->size < type->size || type->size == 0)
+		return NULL;
+	return block->size == type->size || block->size % type->size != 0 || c_type_ends_open(type) ? block : NULL;
 }
 
-bool
-c_links_is_bare(const struct c_type *type)
-{
-	for (size_t i = 0; i < type->count; i++) {
-		const struct c_type *member = type->members[i].type;
-
-		if (type->kind != C_STRUCT || member->kind != C_POINTER ||
-		    !(c_links_points_to(member, type) || c_links_points_to(member->target, type)))
-			return false;
-	}
-	return type->count > 0;
-}
-
-/* Finds the entries of a container in a part of an item. Without a container it finds the item's own links. */
+/*
+ * Finds the entries of a container in a part of an item that has `size` bytes. Without a container it finds the item's
+ * own links.
+ */
 static void
 find_links(struct offsets *found, const struct container *c, const struct c_type *own, const struct c_type *part,
-    uint64_t offset, int depth)
+    uint64_t offset, uint64_t size)
 {
-	for (const struct c_member *m = part->members; part->count > 0 && m < part->members + part->count; m++) {
-		const bool is_link = c != NULL ? has_members(m->type, c->entry) : c_links_points_to(m->type, own);
-
-		if (is_link && found->count < LINKS_MAX)
-			found->items[found->count] = offset + m->offset / 8;
-		found->count += is_link;
-		if (m->type->kind == C_STRUCT && depth < NESTING_MAX && !c_links_is_entry(m->type))
-			find_links(found, c, own, m->type, offset + m->offset / 8, depth + 1);
+	if (c != NULL ? container_of_entry(part) == c : points_to(part, own)) {
+		ARRAY_GROW(found->items, found->count, found->capacity);
+		found->items[found->count++] = offset;
+	} else if (c == NULL && part->kind == C_ARRAY && points_to(part->target, own)) {
+		for (uint64_t end = part->size > 0 ? offset + part->size : size; offset + WORD <= end; offset += WORD)
+			find_links(found, c, own, part->target, offset, size);
+	} else if (part->kind == C_STRUCT && container_of_entry(part) == NULL) {
+		for (size_t i = 0; i < part->count; i++)
+			find_links(found, c, own, part->members[i].type, offset + part->members[i].offset / 8, size);
 	}
-}
-
-bool
-c_links_has_own(const struct c_type *type)
-{
-	struct offsets links = {0};
-
-	find_links(&links, NULL, type, type, 0, 0);
-	return links.count > 0;
 }
 
 /* ---- walking ------------------------------------------------------------------------- */
@@ -141,139 +130,121 @@ add_item(struct c_walk *w, uint64_t address)
 	w->items[w->count++] = address;
 }
 
-/* With `has_left`, the first link leads to the items before a struct. A link to the `end` leads to none. */
+/* A container's item may be anywhere in a live block, or in a variable. */
+static bool
+can_enter(struct c_walk *w, uint64_t address)
+{
+	const struct c_block *block = c_heap_find(w->heap, address);
+
+	return block != NULL && !block->is_freed && (block->is_variable || w->heap->extent == HEAP_ALL) &&
+	       block->start + block->size - address >= w->type->size;
+}
+
+/* Pushes what a struct's own links lead to, if that is such a struct by itself, or is freed. */
 static void
-walk(struct c_walk *w, struct c_memory *m, uint64_t first, uint64_t end, const struct offsets *links, bool has_left)
+push_own_links(struct c_walk *w, struct stack *stack, uint64_t address)
+{
+	struct offsets links = {0};
+
+	find_links(&links, NULL, w->type, w->type, 0, MIN(c_heap_find(w->heap, address)->size, C_MEMORY_PAGE));
+	w->has_own_links |= links.count > 0;
+	w->is_graph |= links.count > 1;
+	while (links.count > 0) {
+		const uint64_t next = c_memory_word(w->memory, address + links.items[--links.count]);
+		const struct c_block *block = c_heap_find(w->heap, next);
+
+		if (c_links_item(w->heap, w->type, next) != NULL || (block != NULL && block->is_freed))
+			push(stack, next, false);
+	}
+	free(links.items);
+}
+
+/* Follows the entry of a container at this offset in each item. A link to the `end` leads to none. */
+static void
+walk(struct c_walk *w, const struct container *c, uint64_t entry, uint64_t first, uint64_t end)
 {
 	struct number_map met = {0};
 	struct stack stack = {0};
 
-	for (push(&stack, first, false); stack.count > 0 && !w->is_cut;) {
+	for (push(&stack, first, false); stack.count > 0 && met.count <= w->limit;) {
 		const struct pending at = stack.items[--stack.count];
 
 		if (!at.is_due &&
 		    (at.address == 0 || at.address == end || (*number_map_add(&met, at.address, 0))++ > 0))
 			continue;
-		if (met.count > w->limit) {
-			w->is_cut = true;
-		} else if (at.is_due || c_memory_block(m, at.address).kind >= BLOCK_FREED ||
-			   !c_memory_read(m, at.address, &(char){0}, 1)) {
+		if (at.is_due || !can_enter(w, at.address)) {
+			w->is_cut |= !at.is_due && c_heap_find(w->heap, at.address) == NULL;
 			add_item(w, at.address);
-		} else {
-			for (size_t i = links->count; i-- > has_left;)
-				push(&stack, c_memory_word(m, at.address + links->items[i]), false);
-			push(&stack, at.address, true);
-			if (has_left)
-				push(&stack, c_memory_word(m, at.address + links->items[0]), false);
+			continue;
 		}
+		if (c == NULL)
+			push_own_links(w, &stack, at.address);
+		else
+			push(&stack, c_memory_word(w->memory, at.address + entry + WORD * (uint64_t)c->next), false);
+		push(&stack, at.address, true);
+		if (c != NULL && c->is_tree)
+			push(&stack, c_memory_word(w->memory, at.address + entry), false);
 	}
+	w->is_cut |= stack.count > 0;
 	number_map_free(&met);
 	free(stack.items);
 }
 
-/* Returns whether the first item may be linked to this head by the entry at an address. uthash has no head. */
-static bool
-fits_head(struct c_memory *m, const struct container *c, uint64_t head, uint64_t entry)
-{
-	if (c == uthash)
-		return c_memory_word(m, entry) != 0 && c_memory_word(m, entry + WORD) == 0;
-	return c->back == -1 || c_memory_word(m, entry + WORD * (uint64_t)c->back) == head;
-}
-
-/* Of a list with a pointer to its last link, only one entry ends there. */
-static bool
-fits_tail(struct c_memory *m, const struct c_walk *w, const struct container *c, uint64_t head, uint64_t offset)
-{
-	return c->head[1] == NULL || c->back != -1 || w->is_cut || w->count == 0 ||
-	       c_memory_word(m, head + WORD) == w->items[w->count - 1] + offset;
-}
-
-static uint64_t
-digest_of_set(const struct c_walk *w)
-{
-	uint64_t digest = 0;
-
-	for (size_t i = 0; i < w->count; i++)
-		digest += digest_number(1, w->items[i]);
-	return digest;
-}
-
 /*
- * An item may have several entries, for several containers. Returns how many of these fit this one, where all that lead
- * to the same items count as one. It keeps the items of the first.
+ * An item may have entries for several containers. Returns whether only one can be that of this head, and walks along
+ * that. The first item of uthash has a table, and no item before it.
  */
-static size_t
-walk_entries(struct c_walk *w, struct c_memory *m, const struct container *c, uint64_t head, uint64_t first)
+static bool
+walk_entry(struct c_walk *w, const struct container *c, uint64_t head, uint64_t first)
 {
 	struct offsets entries = {0};
+	uint64_t entry = 0;
 	size_t fitting = 0;
 
 	find_links(&entries, c, w->type, w->type, 0, 0);
-	for (size_t i = 0; i < entries.count && entries.count <= LINKS_MAX; i++) {
-		const uint64_t entry = entries.items[i], next = entry + WORD * (uint64_t)c->next;
-		const struct offsets links =
-		    c->left == -1 ? (struct offsets){{next}, 1} : (struct offsets){{entry, next}, 2};
-		const bool is_sure = entries.count == 1 && c != uthash;
-		struct c_walk other = {.limit = w->limit, .type = w->type};
+	for (size_t i = 0; i < entries.count; i++) {
+		const uint64_t at = first + entries.items[i];
 
-		if (!is_sure && !fits_head(m, c, head, first + entry))
+		if (c == uthash ? c_memory_word(w->memory, at) == 0 || c_memory_word(w->memory, at + WORD) != 0
+				: entries.count > 1 && c->back != -1 &&
+				      c_memory_word(w->memory, at + WORD * (uint64_t)c->back) != head)
 			continue;
-		walk(&other, m, first, c->is_ring ? head : 0, &links, c->left != -1);
-		if (!is_sure && !fits_tail(m, &other, c, head, entry)) {
-			free(other.items);
-		} else if (fitting == 0) {
-			*w = other;
-			fitting = 1;
-		} else {
-			fitting += digest_of_set(&other) != digest_of_set(w);
-			free(other.items);
-		}
+		entry = entries.items[i];
+		fitting++;
 	}
-	return fitting;
+	free(entries.items);
+	if (fitting == 1)
+		walk(w, c, entry, first, head);
+	return fitting == 1;
 }
 
 /* Where it cannot tell the entry, only the first item is certain. */
-static void
-keep_first(struct c_walk *w, uint64_t first)
-{
-	w->count = 0;
-	add_item(w, first);
-	w->is_cut = true;
-}
-
 bool
-c_links_walk_head(struct c_walk *w, struct c_memory *m, const struct c_type *type, uint64_t address)
+c_links_walk_head(struct c_walk *w, const struct c_type *type, uint64_t address)
 {
-	for (const struct container *c = containers; c < containers + sizeof(containers) / sizeof(containers[0]); c++) {
+	for (const struct container *c = uthash + 1; c < containers + CONTAINERS; c++) {
 		uint64_t first;
 
-		if (!has_members(type, c->head) || type->members[0].type->target->kind != C_STRUCT)
+		if (!begins_with(type, c->head) || type->size > 2 * WORD ||
+		    type->members[0].type->target->kind != C_STRUCT)
 			continue;
 		w->type = type->members[0].type->target;
-		first = c_memory_word(m, address);
-		if (first != 0 && (first != address || !c->is_ring) && walk_entries(w, m, c, address, first) != 1)
-			keep_first(w, first);
+		first = c_memory_word(w->memory, address);
+		if (first != 0 && first != address && !walk_entry(w, c, address, first)) {
+			add_item(w, first);
+			w->is_cut = true;
+		}
 		return true;
 	}
 	return false;
 }
 
 bool
-c_links_walk_from(struct c_walk *w, struct c_memory *m, const struct c_type *type, uint64_t address)
+c_links_walk_from(struct c_walk *w, const struct c_type *type, uint64_t address)
 {
-	struct offsets links = {0};
-	size_t tables;
-
 	w->type = type;
-	if ((tables = walk_entries(w, m, uthash, 0, address)) > 1)
-		keep_first(w, address);
-	if (tables > 0)
+	if (walk_entry(w, uthash, 0, address))
 		return true;
-	find_links(&links, NULL, type, type, 0, 0);
-	if (links.count == 0 || links.count > LINKS_MAX)
-		return false;
-	w->has_own_links = true;
-	w->is_graph = links.count > 1;
-	walk(w, m, address, 0, &links, false);
-	return true;
+	walk(w, NULL, 0, address, 0);
+	return w->has_own_links;
 }

@@ -1,4 +1,4 @@
-/* The memory of a stopped program, and the blocks of its heap. No address can do harm. */
+/* The memory of a stopped program. No address can do harm. */
 #ifndef C_MEMORY_H
 #define C_MEMORY_H
 
@@ -8,19 +8,6 @@
 #define C_MEMORY_PAGE      4096
 #define C_MEMORY_PAGES_MAX 2048                /* further ones count as unreadable */
 #define C_MEMORY_BYTES_MAX ((uint64_t)2 << 20) /* the rest of a larger array or block is not read */
-#define C_MEMORY_UNSET     0xbe                /* AddressSanitizer fills a new block with it */
-#define C_MEMORY_SLACK     40                  /* glibc rounds a block up by fewer bytes */
-
-struct c_block {
-	enum {
-		BLOCK_UNKNOWN, /* no block, or none that eddy can find */
-		BLOCK_EXACT, /* only AddressSanitizer tells this and the last two. It also knows variables on stacks */
-		BLOCK_ROUNDED, /* one of glibc, which is found only from its beginning */
-		BLOCK_FREED,
-		BLOCK_OUTSIDE, /* the program must not touch this address, such as the one behind an array */
-	} kind;
-	uint64_t start, size;
-};
 
 /* Zero-initialise it, and set the first group. It keeps the pages that it has read, so the program must not run. */
 struct c_memory {
@@ -40,20 +27,12 @@ struct c_memory {
 bool c_memory_read(struct c_memory *, uint64_t address, void *bytes, size_t length);
 /* Returns the word at an address, or 0. */
 uint64_t c_memory_word(struct c_memory *, uint64_t address);
-/* Returns the length of some memory without the bytes at its end that have this value. */
-uint64_t c_memory_without(struct c_memory *, unsigned char filling, uint64_t address, uint64_t length);
+/* Returns whether all bytes of some memory have this value. */
+bool c_memory_is_all(struct c_memory *, unsigned char value, uint64_t address, uint64_t length);
+/* Returns the length of some memory without the run of equal bytes at its end. `filling` gets that byte, or is NULL. */
+uint64_t c_memory_used(struct c_memory *, uint64_t address, uint64_t length, unsigned char *filling);
 /* Returns a digest of some memory. What cannot be read counts as zeros. */
 uint64_t c_memory_digest(struct c_memory *, uint64_t address, uint64_t length);
-/* Lets these bytes read as zeros from now on. The program keeps its own. */
-void c_memory_ignore(struct c_memory *, uint64_t address, uint64_t length);
-/* Returns whether the program has AddressSanitizer, and these bytes look as if it had never written them. */
-bool c_memory_looks_unset(struct c_memory *, uint64_t address, uint64_t length);
-/* The same, if they are so many, or have such neighbours, that this is no chance. */
-bool c_memory_is_unset(struct c_memory *, uint64_t address, uint64_t length);
-/* Returns the block of malloc(3) that begins at an address. */
-struct c_block c_memory_block(struct c_memory *, uint64_t address);
-/* The same for the block that has this address anywhere in it. */
-struct c_block c_memory_block_around(struct c_memory *, uint64_t address);
 /* Frees the pages. */
 void c_memory_free(struct c_memory *);
 

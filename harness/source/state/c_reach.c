@@ -6,193 +6,86 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
-#include "harness/value/bisect.h"
-#include "harness/value/digest.h"
 
-#define WORD        8
-#define ADDRESS_MAX ((uint64_t)1 << 48)
+#define WORD         8
+#define ADDRESS_MASK (((uint64_t)1 << 48) - 1)
 
-/* ---- regions -------------------------------------------------------------------------- */
-
-static void
-add_region(struct c_regions *regions, uint64_t address, uint64_t size)
+/* A pointer just behind a block leads to it, too. */
+const struct c_block *
+c_reach_target(struct c_reach *r, uint64_t word)
 {
-	if (size == 0 || address >= ADDRESS_MAX)
+	const struct c_block *block;
+
+	if (r->heap->extent != HEAP_ALL || (word &= ADDRESS_MASK) < C_MEMORY_PAGE)
+		return NULL;
+	if ((block = c_heap_find(r->heap, word)) == NULL)
+		block = c_heap_find(r->heap, word - 1);
+	return block != NULL && !block->is_freed && !block->is_variable ? block : NULL;
+}
+
+void
+c_reach_close(struct c_reach *r, uint64_t start)
+{
+	number_map_add(&r->closed, start, 0);
+}
+
+void
+c_reach_follow(struct c_reach *r, struct datum *d, uint64_t word)
+{
+	const struct c_block *block = c_reach_target(r, word);
+
+	if (block == NULL || number_map_has(&r->closed, block->start))
 		return;
-	ARRAY_GROW(regions->items, regions->count, regions->capacity);
-	regions->items[regions->count++] = (struct c_region){address, address + MIN(size, ADDRESS_MAX)};
+	ARRAY_GROW(r->roots, r->count, r->capacity);
+	r->roots[r->count++] = (struct c_root){d, block};
 }
 
-static int
-by_start(const void *a, const void *b)
+uint64_t
+c_reach_scan(struct c_reach *r, struct datum *d, uint64_t address, uint64_t size)
 {
-	const struct c_region *one = a, *other = b;
+	const uint64_t taken = MIN(size, C_MEMORY_BYTES_MAX), used = c_memory_used(r->memory, address, taken, NULL);
 
-	return (one->start > other->start) - (one->start < other->start);
+	r->reading->is_too_large |= taken < size;
+	r->reading->work += taken / C_BYTES_PER_ITEM + used / (WORD * WORD);
+	for (uint64_t at = roundup(address, WORD); at < address + used && at + WORD <= address + taken; at += WORD)
+		c_reach_follow(r, d, c_memory_word(r->memory, at));
+	return c_memory_digest(r->memory, address, taken);
 }
 
-/* Sorts them, and joins those that overlap. */
-static void
-merge(struct c_regions *regions)
-{
-	size_t count = 0;
-
-	if (regions->count > 0)
-		qsort(regions->items, regions->count, sizeof(*regions->items), by_start);
-	for (size_t i = 0; i < regions->count; i++) {
-		if (count > 0 && regions->items[i].start <= regions->items[count - 1].end)
-			regions->items[count - 1].end = MAX(regions->items[count - 1].end, regions->items[i].end);
-		else
-			regions->items[count++] = regions->items[i];
-	}
-	regions->count = count;
-}
-
-/* Returns the first merged region that ends behind an address, or an empty one behind all addresses. */
-static struct c_region
-region_from(const struct c_regions *regions, uint64_t address)
-{
-	size_t i;
-
-	BISECT(i, 0, regions->count, regions->items[i].end > address);
-	return i < regions->count ? regions->items[i] : (struct c_region){UINT64_MAX, UINT64_MAX};
-}
-
-void
-c_reach_name(struct c_reach *r, uint64_t address, uint64_t size)
-{
-	add_region(&r->named, address, MIN(size, C_MEMORY_BYTES_MAX));
-}
-
-void
-c_reach_close(struct c_reach *r, uint64_t address, uint64_t size)
-{
-	add_region(&r->closed, address, size);
-}
-
-static void
-add_pointer(struct c_pointers *pointers, uint64_t address, const struct datum_path *path)
-{
-	ARRAY_GROW(pointers->items, pointers->count, pointers->capacity);
-	pointers->items[pointers->count++] = (struct c_loose){.address = address, .path = path};
-}
-
-void
-c_reach_follow(struct c_reach *r, uint64_t address, const struct datum_path *path)
-{
-	add_pointer(&r->loose, address, path);
-}
-
-void
-c_reach_follow_to(struct c_reach *r, uint64_t address, uint64_t size, const struct datum_path *path)
-{
-	add_pointer(&r->loose, address, path);
-	r->loose.items[r->loose.count - 1].size = size;
-}
-
-/* ---- unnamed bytes -------------------------------------------------------------------- */
-
-/* Returns whether an address has memory that may change, and that is not accounted for yet. */
-static bool
-is_open(struct c_reach *r, uint64_t address)
-{
-	struct c_memory *m = r->memory;
-
-	if (address < C_MEMORY_PAGE || address >= ADDRESS_MAX || region_from(&r->closed, address).start <= address)
-		return false;
-	r->reading->work++;
-	return (m->is_constant == NULL || !m->is_constant(m->arg, address)) && c_memory_read(m, address, &(char){0}, 1);
-}
-
+/* Returns a digest of a block and of all that it leads to. The roots behind the present ones serve as its stack. */
 static uint64_t
-take_in(struct c_reach *r, uint64_t address, uint64_t size)
+digest_from(struct c_reach *r, const struct c_block *block)
 {
-	const uint64_t digest = c_memory_digest(r->memory, address, size);
+	const size_t count = r->count;
+	struct number_map met = {0};
+	uint64_t digest = 0;
 
-	r->reading->digest += digest_number(digest, address);
-	r->reading->work += size / C_BYTES_PER_ITEM;
+	for (c_reach_follow(r, NULL, block->start); r->count > count;) {
+		block = r->roots[--r->count].block;
+		r->reading->is_too_large |= ++r->reading->work >= r->reading->limit;
+		if (r->reading->work < r->reading->limit && (*number_map_add(&met, block->start, 0))++ == 0)
+			digest += c_reach_scan(r, NULL, block->start, block->size);
+	}
+	number_map_free(&met);
 	return digest;
 }
 
-/* In a block of glibc, a word may be left over from its last owner. So eddy only notes that it may lead further. */
-static void
-scan_gap(struct c_reach *r, struct c_region gap, bool is_exact, const struct datum_path *path)
-{
-	struct state_reading *reading = r->reading;
-	const uint64_t size = gap.end - gap.start, digest = take_in(r, gap.start, size);
-
-	ARRAY_GROW(reading->unnamed, reading->unnamed_count, reading->unnamed_capacity);
-	reading->unnamed[reading->unnamed_count++] = (struct unnamed_bytes){gap.start, size, digest, path};
-	reading->work += size / WORD / WORD;
-	for (uint64_t at = roundup(gap.start, WORD); at + WORD <= gap.end && reading->work < reading->limit;
-	     at += WORD) {
-		const uint64_t word = c_memory_word(r->memory, at);
-
-		if (is_open(r, word))
-			add_pointer(is_exact ? &r->loose : &r->doubtful, word, path);
-	}
-}
-
-static void
-scan_block(struct c_reach *r, struct c_block block, const struct datum_path *path)
-{
-	const uint64_t end = block.start + MIN(block.size, C_MEMORY_BYTES_MAX);
-
-	add_region(&r->scanned, block.start, block.size);
-	r->reading->is_too_large |= block.size > C_MEMORY_BYTES_MAX;
-	for (uint64_t at = block.start; at < end;) {
-		const struct c_region named = region_from(&r->named, at);
-
-		if (named.start > at)
-			scan_gap(r, (struct c_region){at, MIN(named.start, end)}, block.kind == BLOCK_EXACT, path);
-		at = named.end;
-	}
-}
-
-/* A pointer just behind an array leads to that array. */
-static void
-visit(struct c_reach *r, struct c_loose loose)
-{
-	struct c_block block = {BLOCK_EXACT, loose.address, loose.size};
-
-	if (!is_open(r, loose.address))
-		return;
-	if (loose.size == 0)
-		block = c_memory_block_around(r->memory, loose.address);
-	if (block.kind == BLOCK_OUTSIDE && is_open(r, loose.address - 1))
-		block = c_memory_block_around(r->memory, loose.address - 1);
-	if (block.kind == BLOCK_UNKNOWN)
-		add_pointer(&r->doubtful, loose.address, loose.path);
-	if (block.size > 0 && (*number_map_add(&r->blocks, block.start, 0))++ == 0)
-		scan_block(r, block, loose.path);
-}
-
+/* Where the work ends depends on all other variables. So after that no digest is of use. */
 void
 c_reach_finish(struct c_reach *r)
 {
-	struct state_reading *reading = r->reading;
+	struct number_map digests = {0};
 
-	merge(&r->named);
-	merge(&r->closed);
-	for (size_t i = 0; i < r->named.count; i++)
-		take_in(r, r->named.items[i].start, r->named.items[i].end - r->named.items[i].start);
-	reading->limit = reading->work + DATUM_ITEMS_MAX;
-	for (size_t i = 0; i < r->loose.count && reading->work < reading->limit; i++)
-		visit(r, r->loose.items[i]);
-	merge(&r->scanned);
-	for (size_t i = 0; i < r->doubtful.count && reading->unbounded == NULL; i++)
-		if (region_from(&r->scanned, r->doubtful.items[i].address).start > r->doubtful.items[i].address)
-			reading->unbounded = r->doubtful.items[i].path;
-	reading->is_too_large |= reading->work >= reading->limit || r->memory->is_exhausted;
-}
+	r->reading->limit = r->reading->work + DATUM_ITEMS_MAX;
+	for (size_t i = 0; i < r->count; i++) {
+		const struct c_root root = r->roots[i];
 
-void
-c_reach_free(struct c_reach *r)
-{
-	free(r->named.items);
-	free(r->closed.items);
-	free(r->scanned.items);
-	free(r->loose.items);
-	free(r->doubtful.items);
-	number_map_free(&r->blocks);
+		if (!number_map_has(&digests, root.block->start))
+			number_map_add(&digests, root.block->start, (int64_t)digest_from(r, root.block));
+		root.datum->hidden += (uint64_t)*number_map_add(&digests, root.block->start, 0);
+		root.datum->is_partial |= r->reading->work >= r->reading->limit;
+	}
+	number_map_free(&digests);
+	number_map_free(&r->closed);
+	free(r->roots);
 }

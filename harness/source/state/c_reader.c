@@ -1,4 +1,7 @@
-/* Goes through the types depth first, with a limit on the depth and on the work. */
+/*
+ * Reads the variables' own bytes first, and leaves a leaf for each pointer. Then it goes through these pointers breadth
+ * first, and turns each leaf into the block that it leads to, unless another pointer has got that block before.
+ */
 #include "c_reader.h"
 
 #include <sys/param.h>
@@ -7,49 +10,60 @@
 
 #include "c_json.h"
 #include "c_links.h"
-#include "c_reach.h"
 #include "c_runtime.h"
 #include "c_scalar.h"
+#include "common/checked/checked_journal.h"
+#include "common/toolkit/array.h"
 #include "datum_words.h"
 #include "harness/value/digest.h"
 
-#define SLOTS_MET 200 /* so many empty structs of an array can be named by a pointer */
+#define WORD           8
+#define FILLED_WORD    (UINT64_MAX / UINT8_MAX * JOURNAL_FILLING)
+#define CHARS_PER_ITEM 16 /* in the count of work */
+#define ATTEMPTS       4  /* at a reading that finds arrays to be shorter than their blocks */
 
-/* Where a struct is shown. */
-struct met {
+/* A value in memory. */
+struct object {
+	const struct c_type *type;
+	uint64_t address;
 	const struct datum_path *path;
-	const struct datum *record; /* NULL: it has not been read */
+	const struct c_block *block;
+	int subscripts;              /* as in a struct c_member, but without those in the path */
+	bool is_last;                /* nothing follows it in its block, so an array without a length fills the rest */
+	const struct c_type *linked; /* pointers to this struct only hold a list together; NULL: none do */
+};
+
+struct pointers {
+	struct pointer {
+		struct datum *datum;
+		struct object target; /* without its block */
+		uint64_t place;       /* the address of the pointer itself */
+	} * items;
+	size_t count, capacity, next;
+};
+
+/* How a block is shown. */
+struct shown {
+	struct object object;
+	const struct datum *datum;
 };
 
 struct reader {
 	struct state_reading *reading;
 	struct arena *arena;
 	struct c_memory *memory;
-	struct c_reach reach;
+	struct c_heap *heap;
 	uint64_t node;
-	struct number_map met;    /* the structs that were, by their addresses and sizes */
-	struct number_map starts; /* their addresses */
-	bool follows;             /* pointers. In a union it does not, since the member that is in use is unknown */
+	struct c_reach reach;
+	struct number_map shown; /* by the starts of blocks */
+	struct pointers first, later,
+	    rest; /* `later` ones give way to a better name, and the `rest` has got no block */
+	struct datum *chars[UINT8_MAX + 1]; /* the items of all arrays of char */
+	uint64_t links;                     /* a digest of those that were read so far */
+	bool is_outdated;                   /* it has shown too much of a block as an array */
 };
 
-/* A struct in memory. The globals are one at the address 0. */
-struct scope {
-	const struct c_type *type;
-	uint64_t address;
-	const struct c_type *linked; /* pointers to this struct only hold a list together; NULL: none do */
-};
-
-static const struct datum *read_value(
-    struct reader *, const struct c_type *, uint64_t address, const struct datum_path *);
-static void add_members(struct reader *, struct datum *, struct scope, const struct datum_path *);
-
-static void
-free_reader(struct reader *r)
-{
-	c_reach_free(&r->reach);
-	number_map_free(&r->met);
-	number_map_free(&r->starts);
-}
+static void read_into(struct reader *, struct datum *, struct object);
 
 static bool
 is_full(struct reader *r)
@@ -58,530 +72,455 @@ is_full(struct reader *r)
 	return r->reading->work >= r->reading->limit;
 }
 
-static uint64_t
-key_of(const struct c_type *type, uint64_t address)
+/* A large part must leave something for the later ones. Returns the limit as it was. */
+static size_t
+share_work(struct reader *r, bool is_last)
 {
-	return digest_number(digest_number(1, address), type->size);
+	const size_t limit = r->reading->limit;
+
+	if (!is_last)
+		r->reading->limit -= (limit - MIN(r->reading->work, limit)) / 4;
+	return limit;
 }
 
-/* Returns NULL for a struct that has not been met, and for any other type. */
-static struct met *
-find_met(struct reader *r, const struct c_type *type, uint64_t address)
+static struct datum *
+read_value(struct reader *r, struct object o)
 {
-	if (type->kind != C_STRUCT || !number_map_has(&r->met, key_of(type, address)))
+	struct datum *d = datum_new(r->arena, DATUM_UNREAD);
+
+	read_into(r, d, o);
+	return d;
+}
+
+static void
+push(struct pointers *all, struct pointer pointer)
+{
+	ARRAY_GROW(all->items, all->count, all->capacity);
+	all->items[all->count++] = pointer;
+}
+
+/* Returns NULL if the block is not shown. */
+static const struct shown *
+find_shown(struct reader *r, const struct c_block *block)
+{
+	if (block == NULL || !number_map_has(&r->shown, block->start))
 		return NULL;
-	return (struct met *)(intptr_t)*number_map_add(&r->met, key_of(type, address), 0);
+	return (const struct shown *)(intptr_t)*number_map_add(&r->shown, block->start, 0);
 }
 
 static void
-meet(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
+note_shown(struct reader *r, const struct datum *d, struct object o)
 {
-	struct met *met;
+	struct shown *shown = arena_alloc(r->arena, sizeof(*shown));
 
-	if (type->kind != C_STRUCT || find_met(r, type, address) != NULL)
+	*shown = (struct shown){o, d};
+	number_map_add(&r->shown, o.address, (int64_t)(intptr_t)shown);
+	c_reach_close(&r->reach, o.address);
+}
+
+/* ---- leaves ------------------------------------------------------------------------- */
+
+/* Makes a leaf that changes with an address, but does not show it. */
+static void
+set_address(struct datum *d, const char *text, uint64_t address)
+{
+	*d = (struct datum){.kind = DATUM_LEAF, .text = text, .address = address, .own = address, .is_reference = true};
+}
+
+static void
+read_bytes(struct reader *r, struct datum *d, struct object o)
+{
+	*d = (struct datum){.kind = DATUM_LEAF, .text = o.type->kind == C_UNION ? "<union>" : "<value>"};
+	d->own = c_reach_scan(&r->reach, d, o.address, o.type->size);
+	d->is_unset = o.block->is_filled && c_memory_is_all(r->memory, JOURNAL_FILLING, o.address, o.type->size);
+}
+
+/* `offset` and `count` are in bits. An integer may hold a pointer, or a handle of the runtime. */
+static void
+read_number(struct reader *r, struct datum *d, struct object o, uint64_t offset, unsigned count)
+{
+	const uint64_t bits = c_scalar_bits(r->memory, o.address, offset, count);
+	const uint64_t filling = FILLED_WORD >> offset % 8 | FILLED_WORD << (8 - offset % 8);
+	const bool is_word = count == 8 * WORD && o.type->kind != C_REAL;
+
+	if (is_word && c_reach_target(&r->reach, bits) != NULL) {
+		set_address(d, DATUM_POINTER, bits);
+		c_reach_follow(&r->reach, d, bits);
 		return;
-	met = arena_alloc(r->arena, sizeof(*met));
-	*met = (struct met){.path = path};
-	number_map_add(&r->met, key_of(type, address), (int64_t)(intptr_t)met);
-	number_map_add(&r->starts, address, 0);
+	}
+	*d = (struct datum){.kind = DATUM_LEAF, .text = c_scalar_words(r->arena, o.type, bits, count), .own = bits};
+	d->is_unset = o.block->is_filled && (bits ^ filling) << (64 - count) == 0;
+	d->is_handle = is_word && c_runtime_is_handle(r->memory, r->node, bits);
 }
 
-/* Notes that all of a variable or a block is shown. */
 static void
-account_for_all(struct reader *r, uint64_t address, uint64_t size)
+read_pointer(struct reader *r, struct datum *d, struct object o)
 {
-	c_reach_name(&r->reach, address, size);
-	c_reach_close(&r->reach, address, size);
+	const struct c_type *type = o.type->target;
+	const uint64_t address = c_memory_word(r->memory, o.address);
+	const struct datum *json;
+
+	r->reading->digest = digest_number(r->reading->digest, address);
+	set_address(d, DATUM_POINTER, address);
+	if (address == 0) {
+		*d = (struct datum){.kind = DATUM_LEAF, .text = "NULL"};
+	} else if (address == FILLED_WORD) {
+		d->is_unset = true;
+	} else if (type->kind == C_FUNCTION || address == r->node) {
+		d->text = address == r->node ? "<node>" : "<function>";
+	} else if (type->kind == C_MACHINE) {
+		d->text = arena_printf(r->arena, "<%s>", type->name);
+		c_reach_close(&r->reach, address);
+	} else if (type->kind == C_JSON && (json = c_json_read(&r->reach, address, o.path->depth)) != NULL) {
+		*d = *json;
+		d->address = address;
+	} else {
+		push(&r->first, (struct pointer){d, {type, address, o.path, .subscripts = o.subscripts}, o.address});
+	}
 }
 
 /* ---- arrays ------------------------------------------------------------------------- */
 
-static bool
-read_zeros(const void *arg, uint64_t address, void *page)
-{
-	(void)arg;
-	memset(page, 0, C_MEMORY_PAGE);
-	return address < C_MEMORY_BYTES_MAX;
-}
-
-/* Returns what a value of this type is if all its bytes are 0. */
-static const struct datum *
-zero_of(const struct reader *r, const struct c_type *type, const struct datum_path *path)
-{
-	struct c_memory zeros = {.read_page = read_zeros};
-	struct reader own = {.reading = r->reading, .arena = r->arena, .memory = &zeros, .follows = r->follows};
-	const struct datum *d = read_value(&own, type, 0, path);
-
-	free_reader(&own);
-	c_memory_free(&zeros);
-	return d;
-}
-
-/* A large table is mostly empty, so its empty slots share one datum and cost next to nothing. */
+/* Equal chars share one datum, and so do the empty slots of a table. So they cost next to nothing. */
 static struct datum *
-read_slots(struct reader *r, const struct c_type *item, uint64_t address, uint64_t size, const struct datum_path *path)
+read_slot(struct reader *r, struct datum *slots, struct object o, size_t index)
 {
-	const uint64_t taken = MIN(size, C_MEMORY_BYTES_MAX) / item->size * item->size;
-	const uint64_t end = roundup(c_memory_without(r->memory, 0, address, taken), item->size);
-	const uint64_t set = roundup(c_memory_without(r->memory, C_MEMORY_UNSET, address, end), item->size);
-	const bool ends_unset = end == taken && c_memory_is_unset(r->memory, address + set, end - set);
-	const uint64_t count = (ends_unset ? set : end) / item->size;
-	const uint64_t met = MIN(MIN(MAX(count, SLOTS_MET), DATUM_ITEMS_MAX), taken / item->size);
-	struct datum *d = datum_new(r->arena, DATUM_SLOTS);
-	const struct datum_path *first = datum_path_to(r->arena, path, d, NULL, 0);
+	struct datum **shared = NULL, *d;
 
-	r->reading->work += taken / C_BYTES_PER_ITEM;
-	for (size_t i = 0; item->kind == C_STRUCT && i < met; i++)
-		meet(r, item, address + i * item->size, datum_path_to(r->arena, path, d, NULL, i));
-	d->zero = zero_of(r, item, first);
-	d->rest = ends_unset ? read_value(r, item, address + set, first) : d->zero;
-	d->digest += ends_unset;
-	while (d->count < count && !is_full(r)) {
-		const uint64_t at = address + d->count * item->size;
-
-		r->reading->work += d->count % 16 == 0;
-		datum_add(r->arena, d, NULL,
-		    c_memory_without(r->memory, 0, at, item->size) == 0
-			? d->zero
-			: read_value(r, item, at, datum_path_to(r->arena, path, d, NULL, d->count)));
-	}
-	d->known = d->count < count ? d->count : taken / item->size;
-	if (d->known < size / item->size)
-		datum_cut(d);
-	r->reading->is_too_large |= d->is_cut;
-	return d;
+	o.address += index * o.type->size;
+	if (c_memory_is_all(r->memory, 0, o.address, o.type->size))
+		shared = &slots->zero;
+	else if (o.type->kind == C_CHAR && !c_memory_is_all(r->memory, JOURNAL_FILLING, o.address, 1))
+		shared = &r->chars[c_scalar_bits(r->memory, o.address, 0, 8)];
+	r->reading->work += index % CHARS_PER_ITEM == 0;
+	if (shared != NULL && *shared != NULL)
+		return *shared;
+	o.path = datum_path_to(r->arena, o.path, slots, NULL, index);
+	d = read_value(r, o);
+	return shared != NULL && !d->is_partial ? *shared = d : d;
 }
 
-static struct datum *
-read_array(struct reader *r, const struct c_type *item, struct c_block block, const struct datum_path *path)
-{
-	struct datum *d;
-
-	if (item->size == 0)
-		return datum_opaque(r->arena, "<array>");
-	if (item->kind == C_CHAR)
-		return c_scalar_chars(r->reading, r->memory, block.start, block.size, block.kind == BLOCK_ROUNDED);
-	d = read_slots(r, item, block.start, block.size, path);
-	d->is_rounded = block.kind == BLOCK_ROUNDED;
-	return d;
-}
-
-/* ---- what a pointer leads to --------------------------------------------------------- */
-
-/* Returns a leaf that changes with the address, but does not show it. */
-static struct datum *
-address_leaf(struct reader *r, const char *text, uint64_t address)
-{
-	struct datum *d = datum_leaf(r->arena, "%s", text);
-
-	d->digest = digest_number(DATUM_LEAF, address);
-	d->address = address;
-	return d;
-}
-
-/* The same for a pointer to memory that is only compared as bytes. */
-static struct datum *
-loose_leaf(struct reader *r, uint64_t address, const struct datum_path *path)
-{
-	c_reach_follow(&r->reach, address, path);
-	return address_leaf(r, "<pointer>", address);
-}
-
-static struct datum *
-reference_to(struct reader *r, const struct met *met, uint64_t address)
-{
-	const char *name = datum_name(r->arena, met->path);
-	struct datum *d = address_leaf(r, arena_printf(r->arena, "&%s", *name != '\0' ? name : "state"), address);
-
-	d->is_reference = true;
-	d->target = &met->record;
-	return d;
-}
-
-/* Returns a leaf if the program cannot use what is at an address, and otherwise NULL. */
-static struct datum *
-find_obstacle(struct reader *r, uint64_t address, const struct datum_path *path)
-{
-	const struct c_block block = c_memory_block(r->memory, address);
-
-	if (block.kind == BLOCK_FREED)
-		return datum_leaf(r->arena, "<freed>");
-	if (!c_memory_read(r->memory, address, &(char){0}, 1))
-		return c_scalar_unreadable(r->reading, r->memory);
-	return block.kind == BLOCK_OUTSIDE ? loose_leaf(r, address, path) : NULL;
-}
-
-/* Returns whether the last member of a struct is an array that may fill the rest of its block. */
-static bool
-ends_open(const struct c_type *type)
-{
-	const struct c_type *last = type->count > 0 ? type->members[type->count - 1].type : type;
-
-	return last->kind == C_ARRAY && last->size <= last->target->size;
-}
-
-/* Returns whether a block may be a larger struct that begins with this one. */
-static bool
-may_be_holder(const struct c_type *type, struct c_block block)
-{
-	const uint64_t slack = block.kind == BLOCK_ROUNDED ? C_MEMORY_SLACK : 1;
-
-	for (size_t i = 0; i < type->holder_count; i++)
-		if (type->holders[i] > type->size && block.size - type->holders[i] < slack)
-			return true;
-	return false;
-}
-
-/* Returns whether a block that begins with a value of this type can only be an array of them. */
-static bool
-is_array(struct reader *r, const struct c_type *type, struct c_block block)
-{
-	if (type->kind != C_STRUCT)
-		return block.size >= type->size && !number_map_has(&r->starts, block.start);
-	if (block.size < 2 * type->size || ends_open(type) || may_be_holder(type, block))
-		return false;
-	if (block.kind == BLOCK_ROUNDED)
-		return block.size - type->size >= C_MEMORY_SLACK || !c_links_has_own(type);
-	return block.size % type->size == 0;
-}
-
-/* Notes that one value is shown. Its block may have more than glibc's slack behind it, or something before it. */
 static void
-account_for(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
+read_array(struct reader *r, struct datum *d, struct object o)
 {
-	const struct c_block block = c_memory_block(r->memory, address);
+	const struct c_type *item = o.type->target;
+	const uint64_t size = o.type->size > 0 ? o.type->size : o.block->start + o.block->size - o.address;
+	const uint64_t known = MIN(size, C_MEMORY_BYTES_MAX) / item->size;
+	unsigned char filling;
+	uint64_t used = c_memory_used(r->memory, o.address, known * item->size, &filling);
+	const struct datum *text;
 
-	if (block.kind == BLOCK_ROUNDED
-		? block.size - type->size < MIN(type->size, C_MEMORY_SLACK) && !may_be_holder(type, block)
-		: block.size == type->size) {
-		account_for_all(r, address, block.size);
-	} else {
-		c_reach_name(&r->reach, address, type->size);
-		c_reach_follow(&r->reach, address, path);
-	}
-}
-
-static struct datum *
-read_linked(struct reader *r, const struct c_walk *walk, const struct datum_path *path)
-{
-	struct datum *list = datum_new(r->arena, DATUM_LINKED);
-
-	for (size_t i = 0; i < walk->count; i++)
-		meet(r, walk->type, walk->items[i], datum_path_to(r->arena, path, list, NULL, i));
-	r->reading->work += walk->count;
-	while (list->count < walk->count && !is_full(r)) {
-		const struct datum_path *own = datum_path_to(r->arena, path, list, NULL, list->count);
-		const struct scope at = {walk->type, walk->items[list->count], walk->has_own_links ? walk->type : NULL};
-		struct datum *item = find_obstacle(r, at.address, own);
-		struct met *met = find_met(r, at.type, at.address);
-
-		if (item == NULL && met->path->in != list) {
-			item = reference_to(r, met, at.address);
-		} else if (item == NULL) {
-			met->record = item = datum_new(r->arena, DATUM_RECORD);
-			account_for(r, at.type, at.address, path);
-			add_members(r, item, at, own);
-		}
-		item->address = at.address;
-		datum_add(r->arena, list, NULL, item);
-	}
-	if (list->count < walk->count || walk->is_cut)
-		datum_cut(list);
-	list->is_graph = walk->is_graph;
-	return list;
-}
-
-typedef bool walk_fn(struct c_walk *, struct c_memory *, const struct c_type *, uint64_t address);
-
-/* Returns NULL if the function finds no linked structs there. */
-static struct datum *
-read_if_linked(struct reader *r, walk_fn *walk_at, struct scope at, const struct datum_path *path)
-{
-	struct c_walk walk = {.limit = (r->reading->limit - MIN(r->reading->work, r->reading->limit)) / 2};
-	struct datum *d = NULL;
-
-	if (r->follows && path->depth <= DATUM_DEPTH_MAX && walk_at(&walk, r->memory, at.type, at.address))
-		d = read_linked(r, &walk, path);
-	free(walk.items);
-	return d;
-}
-
-/* The head of a container stands for its items. */
-static struct datum *
-read_struct(struct reader *r, struct scope at, const struct datum_path *path)
-{
-	struct datum *d = read_if_linked(r, c_links_walk_head, at, path);
-	struct met *met = find_met(r, at.type, at.address);
-
-	if (d != NULL)
-		return d;
-	d = datum_new(r->arena, DATUM_RECORD);
-	if (met != NULL && met->record == NULL)
-		met->record = d;
-	d->is_behind_pointer = path->before != NULL && path->in->is_single;
-	add_members(r, d, at, path);
-	return d;
-}
-
-/* Reads the one value that a pointer is known to lead to. */
-static struct datum *
-read_single(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
-{
-	struct datum *d = datum_new(r->arena, DATUM_SLOTS);
-
-	d->is_single = type->kind == C_STRUCT || type->kind == C_UNION;
-	d->is_rounded = !d->is_single; /* so it is written with its index */
-	d->known = 1;
-	account_for(r, type, address, path);
-	meet(r, type, address, path);
-	datum_add(r->arena, d, NULL, read_value(r, type, address, datum_path_to(r->arena, path, d, NULL, 0)));
-	return d;
-}
-
-static struct datum *
-read_string(struct reader *r, uint64_t address, const struct datum_path *path)
-{
-	const uint64_t length = c_scalar_length(r->memory, address);
-
-	c_reach_name(&r->reach, address, length + 1);
-	c_reach_follow(&r->reach, address, path);
-	return c_scalar_text(r->reading, r->memory, address, length);
-}
-
-static struct datum *
-read_target(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
-{
-	const struct c_block block = c_memory_block(r->memory, address);
-	struct datum *d = find_obstacle(r, address, path);
-
-	if (d != NULL)
-		return d;
-	if (find_met(r, type, address) != NULL)
-		return reference_to(r, find_met(r, type, address), address);
-	if (c_links_is_bare(type))
-		return loose_leaf(r, address, path);
-	if (is_array(r, type, block)) {
-		account_for_all(r, address, block.size);
-		return read_array(r, type, block, path);
-	}
-	if (type->kind == C_CHAR)
-		return read_string(r, address, path);
-	if (type->kind == C_STRUCT)
-		d = read_if_linked(r, c_links_walk_from, (struct scope){type, address, NULL}, path);
-	return d != NULL ? d : read_single(r, type, address, path);
-}
-
-static const struct datum *
-read_pointer(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
-{
-	struct datum *d;
-
-	if (address == 0)
-		return datum_leaf(r->arena, "NULL");
-	if (type->kind == C_FUNCTION)
-		return address_leaf(r, "<function>", address);
-	if (type->kind == C_MACHINE || address == r->node)
-		return address_leaf(
-		    r, arena_printf(r->arena, "<%s>", *type->name != '\0' ? type->name : "node"), address);
-	if (r->follows && type->kind == C_JSON)
-		return c_json_read(r->reading, r->memory, address, path->depth);
-	if (!r->follows || type->kind == C_UNKNOWN || type->size == 0)
-		return loose_leaf(r, address, path);
-	d = read_target(r, type, address, path);
-	d->address = address;
-	return d;
+	if (filling != 0 && (filling != JOURNAL_FILLING || !o.block->is_filled))
+		used = known * item->size;
+	*d = (struct datum){.kind = DATUM_SLOTS, .known = known, .own = size};
+	o = (struct object){item, o.address, o.path, o.block, .subscripts = o.subscripts - 1};
+	r->reading->work += known * item->size / C_BYTES_PER_ITEM;
+	if (howmany(used, item->size) < known)
+		d->rest = read_slot(r, d, o, known - 1);
+	while (d->count < howmany(used, item->size) && !is_full(r))
+		datum_add(r->arena, d, NULL, read_slot(r, d, o, d->count));
+	if (d->count < howmany(used, item->size))
+		d->known = d->count;
+	r->reading->is_too_large |= d->is_cut = d->known < size / item->size;
+	if (item->kind == C_CHAR && d->known > 0 &&
+	    (text = c_scalar_text(r->reading, r->memory, o.address, c_scalar_length(r->memory, o.address, used), true)))
+		d->text = text->text;
 }
 
 /* ---- structs ------------------------------------------------------------------------ */
 
-/* Reads an array without a length, at the end of a struct. */
-static const struct datum *
-read_open_end(struct reader *r, struct scope scope, const struct c_member *m, const struct datum_path *path)
-{
-	const uint64_t offset = m->offset / 8;
-	struct c_block rest = c_memory_block(r->memory, scope.address);
-
-	if (rest.size < MAX(offset, 1))
-		return m->type->target->kind == C_CHAR ? read_string(r, scope.address + offset, path)
-						       : datum_opaque(r->arena, "<array>");
-	rest.start += offset;
-	rest.size -= offset;
-	c_reach_name(&r->reach, rest.start, rest.size);
-	return read_array(r, m->type->target, rest, path);
-}
-
-static const struct datum *
-read_member(struct reader *r, struct scope scope, const struct c_member *m, const struct datum_path *path)
-{
-	const uint64_t address = scope.address + m->offset / 8;
-
-	if (m->width > 0) {
-		r->reading->work++;
-		return c_scalar_integer(r->reading, r->memory, m->type, scope.address, m->offset, m->width);
-	}
-	if (m->type->kind == C_ARRAY && m->type->size == 0)
-		return read_open_end(r, scope, m, path);
-	if (m->type->kind == C_STRUCT && scope.linked != NULL)
-		return read_struct(r, (struct scope){m->type, address, scope.linked}, path);
-	return read_value(r, m->type, address, path);
-}
-
-/* Returns whether a member is left out. The items that an entry links may be shown nowhere, so their bytes count. */
-static bool
-is_left_out(struct reader *r, struct scope scope, const struct c_member *m, const struct datum_path *path)
-{
-	const uint64_t address = scope.address + m->offset / 8;
-
-	if (m->type->kind == C_MACHINE && scope.type->kind == C_STRUCT)
-		c_memory_ignore(r->memory, address, m->type->size);
-	if (!c_links_is_entry(m->type))
-		return m->type->kind == C_MACHINE || (scope.linked != NULL && c_links_points_to(m->type, scope.linked));
-	for (size_t i = 0; i < m->type->count; i++)
-		if (c_links_leads_to_item(m->type, i))
-			c_reach_follow(
-			    &r->reach, c_memory_word(r->memory, address + m->type->members[i].offset / 8), path);
-	return true;
-}
-
-/* Returns whether all members of a union are pointers to one type, so that it does not matter which is in use. */
-static bool
-has_one_type(const struct c_type *type)
-{
-	for (size_t i = 0; i < type->count; i++)
-		if (type->members[i].type->kind != C_POINTER ||
-		    type->members[i].type->target != type->members[0].type->target)
-			return false;
-	return true;
-}
-
-/* The members of an anonymous part count as its own. */
+/* The members of an anonymous struct count as those of the record. Locks, files and links are left out. */
 static void
-add_members(struct reader *r, struct datum *d, struct scope scope, const struct datum_path *path)
+add_members(struct reader *r, struct datum *d, struct object o)
 {
-	const bool follows = r->follows;
-	const size_t limit = r->reading->limit;
+	for (const struct c_member *m = o.type->members; o.type->count > 0 && m < o.type->members + o.type->count;
+	     m++) {
+		const bool is_last = m + 1 == o.type->members + o.type->count;
+		struct object part = {
+		    m->type, o.address + m->offset / 8, o.path, o.block, m->subscripts, o.is_last && is_last, o.linked};
+		const uint64_t size =
+		    m->type->size == 0 && part.is_last ? o.block->start + o.block->size - part.address : m->type->size;
+		const size_t limit = share_work(r, is_last);
 
-	r->follows &= scope.type->kind != C_UNION || has_one_type(scope.type);
-	for (size_t i = 0; i < scope.type->count; i++) {
-		const struct c_member *m = &scope.type->members[i];
-		const struct datum_path *own = *m->name != '\0' ? datum_path_to(r->arena, path, d, m->name, 0) : path;
-		const struct datum *value;
+		if (c_links_is_link(m->type, o.linked)) {
+			const uint64_t offset = c_links_offset(m->type);
 
-		if (is_left_out(r, scope, m, own))
-			continue;
-		if (i + 1 < scope.type->count) /* a large member must leave something for the later ones */
-			r->reading->limit = limit - (limit - MIN(r->reading->work, limit)) / 4;
-		value = read_member(r, scope, m, own);
-		r->reading->limit = limit;
-		if (*m->name == '\0' && value->kind == DATUM_RECORD) {
-			for (size_t k = 0; k < value->count; k++)
-				datum_add(r->arena, d, value->items[k].key, value->items[k].value);
-		} else if (value->kind != DATUM_RECORD || value->count > 0 || value->is_partial) {
+			r->links += c_reach_scan(&r->reach, d, part.address + offset, size - offset);
+		} else if (*m->name == '\0' && m->type->kind == C_STRUCT) {
+			add_members(r, d, part);
+		} else if (m->type->kind != C_MACHINE && size > 0) {
+			struct datum *value = datum_new(r->arena, DATUM_UNREAD);
+
+			part.path = datum_path_to(r->arena, o.path, d, m->name, 0);
+			if (m->width > 0 && m->width <= 8 * WORD)
+				read_number(r, value, part, m->offset % 8, m->width);
+			else
+				read_into(r, value, part);
 			datum_add(r->arena, d, m->name, value);
 		}
+		r->reading->limit = limit;
 	}
-	r->follows = follows;
 }
 
-/* Returns the datum. */
-static const struct datum *
-note_if_unset(struct reader *r, struct datum *d, uint64_t address, uint64_t size)
+/* Shows a block as an object at its start. Any bytes behind that have no known type. */
+static void
+read_block(struct reader *r, struct datum *d, struct object o)
 {
-	d->may_be_unset = c_memory_looks_unset(r->memory, address, size);
-	return d;
+	const uint64_t size = c_type_ends_open(o.type) ? o.block->size : o.type->size;
+
+	o.is_last = true;
+	note_shown(r, d, o);
+	read_into(r, d, o);
+	d->address = o.address;
+	d->hidden += c_reach_scan(&r->reach, d, o.address + size, o.block->size - size);
 }
 
-static const struct datum *
-read_unset(struct reader *r, const struct c_type *type, uint64_t address)
-{
-	struct datum *d = type->kind == C_SIGNED || type->kind == C_UNSIGNED || type->kind == C_CHAR
-			      ? c_scalar_integer(r->reading, r->memory, type, address, 0, 0)
-			      : datum_leaf(r->arena, "0x%x%x...", C_MEMORY_UNSET, C_MEMORY_UNSET);
+typedef bool walk_fn(struct c_walk *, const struct c_type *, uint64_t address);
 
-	d->is_unset = true;
-	return d;
+/* Returns false if the function finds no linked structs there. `owner` is as in a block. */
+static bool
+read_linked(struct reader *r, struct datum *d, walk_fn *walk_at, struct object o, uint64_t owner)
+{
+	struct c_walk walk = {r->memory, r->heap, .limit = (r->reading->limit - r->reading->work) / 2};
+	const uint64_t links = r->links;
+
+	if (!walk_at(&walk, o.type, o.address)) {
+		free(walk.items);
+		return false;
+	}
+	*d = (struct datum){.kind = DATUM_LINKED, .is_graph = walk.is_graph};
+	r->reading->work += walk.count;
+	while (d->count < walk.count && !is_full(r)) {
+		struct c_block *block = c_links_item(r->heap, walk.type, walk.items[d->count]);
+		const struct object at = {walk.type, walk.items[d->count],
+		    datum_path_to(r->arena, o.path, d, NULL, d->count), block,
+		    .linked = walk.has_own_links ? walk.type : NULL};
+		struct datum *item = datum_new(r->arena, DATUM_UNREAD);
+
+		if (block != NULL && find_shown(r, block) == NULL) {
+			block->owner = owner;
+			read_block(r, item, at);
+		} else {
+			set_address(item, DATUM_POINTER, at.address);
+			push(&r->rest, (struct pointer){item, at, 0});
+		}
+		d->own = digest_number(d->own, at.address);
+		datum_add(r->arena, d, NULL, item);
+	}
+	d->own += r->links - links;
+	d->is_cut = d->count < walk.count || walk.is_cut;
+	free(walk.items);
+	return true;
 }
 
-static const struct datum *
-read_value(struct reader *r, const struct c_type *type, uint64_t address, const struct datum_path *path)
+static void
+read_into(struct reader *r, struct datum *d, struct object o)
 {
-	const bool is_chars = type->kind == C_ARRAY && type->target->kind == C_CHAR;
-	uint64_t word = 0;
+	const enum c_kind kind = o.type->kind;
+	uint64_t first;
 
 	r->reading->work++;
-	r->reading->is_too_large |= path->depth > DATUM_DEPTH_MAX;
-	if (is_full(r) || path->depth > DATUM_DEPTH_MAX)
-		return &datum_unread;
-	if (!c_memory_read(r->memory, address, &word, MIN(type->size, sizeof(word))))
-		return c_scalar_unreadable(r->reading, r->memory);
-	if (!is_chars && c_memory_is_unset(r->memory, address, type->size))
-		return read_unset(r, type, address);
-	switch (type->kind) {
-	case C_SIGNED:
-	case C_UNSIGNED:
-	case C_CHAR:
-	case C_BOOL:
-	case C_ENUM:
-		return note_if_unset(
-		    r, c_scalar_integer(r->reading, r->memory, type, address, 0, 0), address, type->size);
-	case C_REAL:
-		return c_scalar_real(r->reading, r->memory, type, address);
-	case C_POINTER:
-		return read_pointer(r, type->target, word, path);
-	case C_ARRAY:
-		return read_array(r, type->target, (struct c_block){BLOCK_EXACT, address, type->size}, path);
-	case C_STRUCT:
-	case C_UNION:
-		meet(r, type, address, path);
-		return note_if_unset(r, read_struct(r, (struct scope){type, address, NULL}, path), address, type->size);
-	case C_MACHINE:
-		c_memory_ignore(r->memory, address, type->size);
-		return datum_leaf(r->arena, "<%s>", type->name);
-	default:
-		return c_scalar_bytes(r->reading, r->memory, "<value>", address, type->size);
+	r->reading->is_too_large |= o.path->depth > DATUM_DEPTH_MAX;
+	if (is_full(r) || o.path->depth > DATUM_DEPTH_MAX || o.address == 0 ||
+	    !c_memory_read(r->memory, o.address, &first, MIN(o.type->size, WORD))) {
+		*d = (struct datum){.kind = DATUM_UNREAD, .is_partial = true};
+	} else if (kind >= C_SIGNED && kind <= C_ENUM && o.type->size > 0 && o.type->size <= WORD) {
+		read_number(r, d, o, 0, 8 * (unsigned)o.type->size);
+	} else if (kind == C_POINTER) {
+		read_pointer(r, d, o);
+	} else if (kind == C_ARRAY && o.type->target->size > 0) {
+		read_array(r, d, o);
+	} else if (kind == C_MACHINE) {
+		*d = (struct datum){.kind = DATUM_LEAF, .text = arena_printf(r->arena, "<%s>", o.type->name)};
+	} else if (kind != C_STRUCT) {
+		read_bytes(r, d, o);
+	} else if (!read_linked(r, d, c_links_walk_head, o, o.address)) {
+		*d = (struct datum){.kind = DATUM_RECORD};
+		add_members(r, d, o);
+	}
+}
+
+/* ---- pointers that get a block ------------------------------------------------------- */
+
+/*
+ * A block with room for several structs may also be a larger struct, or one with other data behind it. So it counts as
+ * an array only if the program takes the pointer for one.
+ */
+static bool
+is_array(const struct object *o)
+{
+	return o->type->kind != C_STRUCT ||
+	       (o->subscripts > 0 && !c_type_ends_open(o->type) && o->block->array_size % o->type->size == 0);
+}
+
+/* A cursor or a second pointer must not take a block's name from the pointer that has had it so far. */
+static void
+follow(struct reader *r, struct pointer p, bool may_wait)
+{
+	struct c_block *block = r->heap->extent == HEAP_ALL ? c_heap_live(r->heap, p.target.address) : NULL;
+	struct object o = p.target;
+	const bool is_typed = o.type->kind != C_UNKNOWN && o.type->kind != C_JSON && o.type->size > 0;
+	bool is_item, is_all;
+
+	if ((o.block = block) == NULL || !is_typed || block->array_size < o.type->size ||
+	    find_shown(r, block) != NULL) {
+		push(&r->rest, p);
+		return;
+	}
+	is_item = o.type->kind == C_STRUCT && c_links_item(r->heap, o.type, o.address) != NULL;
+	is_all = is_item || is_array(&o);
+	if (may_wait && (!is_all || (block->owner != 0 && block->owner != p.place))) {
+		push(&r->later, p);
+		return;
+	}
+	block->owner = is_all ? p.place : 0;
+	if (is_item && !is_full(r) && read_linked(r, p.datum, c_links_walk_from, o, p.place)) {
+		p.datum->address = o.address;
+		return;
+	}
+	if (is_array(&o))
+		o.type = c_type_array(r->arena, o.type, block->array_size / o.type->size);
+	read_block(r, p.datum, o);
+	p.datum->is_behind_pointer = o.type->kind == C_STRUCT;
+}
+
+static void
+follow_all(struct reader *r)
+{
+	while (r->first.next < r->first.count || r->later.next < r->later.count) {
+		struct pointers *from = r->first.next < r->first.count ? &r->first : &r->later;
+		const size_t limit = share_work(r, from->next + 1 == from->count);
+
+		follow(r, from->items[from->next++], from == &r->first);
+		r->reading->limit = limit;
+	}
+}
+
+/* ---- all other pointers -------------------------------------------------------------- */
+
+/* Returns whether an address is that of an object with the pointer's type, in a block that is shown. */
+static bool
+name_place(struct reader *r, struct pointer p, struct c_block *block)
+{
+	const struct shown *shown = find_shown(r, block);
+	const uint64_t offset = shown != NULL ? p.target.address - block->start : 0;
+	const char *name, *place;
+
+	if (shown == NULL ||
+	    (place = c_type_place(r->arena, shown->object.type, block->size, offset, p.target.type)) == NULL)
+		return false;
+	name = datum_name(r->arena, shown->object.path);
+	if (shown->datum != NULL && shown->datum->is_behind_pointer)
+		place = *place == '.' ? arena_printf(r->arena, "->%s", place + 1) : "[0]";
+	if (*name == '\0')
+		place = *place == '.' ? place + 1 : "state";
+	p.datum->text = arena_printf(r->arena, "&%s%s", name, place);
+	p.datum->target = offset == 0 ? &shown->datum : NULL;
+	return true;
+}
+
+/* A block may hold several arrays. The first one ends where a pointer of another type leads. */
+static void
+end_array(struct reader *r, struct pointer p, struct c_block *block)
+{
+	const struct c_type *type = find_shown(r, block)->object.type;
+	const uint64_t offset = p.target.address - block->start;
+
+	if (block->is_variable || type->kind != C_ARRAY || type->target->size == 1 || offset == 0 ||
+	    offset >= type->size || offset % type->target->size != 0)
+		return;
+	block->array_size = offset;
+	r->is_outdated = true;
+}
+
+/* Nothing can write to a string literal, so that needs no record. */
+static void
+describe(struct reader *r, struct pointer p)
+{
+	const uint64_t address = p.target.address;
+	struct c_block *block = c_heap_find(r->heap, address);
+	struct c_memory *m = r->memory;
+
+	if (name_place(r, p, block) || name_place(r, p, c_heap_find(r->heap, address - 1)))
+		return;
+	if (block != NULL && block->is_freed) {
+		p.datum->text = DATUM_FREED;
+		p.datum->is_reference = false;
+	} else if (find_shown(r, block) != NULL) {
+		end_array(r, p, block);
+	} else if (c_reach_target(&r->reach, address) != NULL) {
+		c_reach_follow(&r->reach, p.datum, address);
+	} else if (!c_memory_read(m, address, &(char){0}, 1)) {
+		p.datum->text = m->is_exhausted ? DATUM_POINTER : "<unreadable>";
+		p.datum->is_partial = true;
+	} else if (m->is_constant == NULL || !m->is_constant(m->arg, address)) {
+		p.datum->is_partial = true;
+		r->reading->unfollowed = r->reading->unfollowed != NULL ? r->reading->unfollowed : p.target.path;
+	} else if (p.target.type->kind == C_CHAR) {
+		*p.datum = *c_scalar_text(r->reading, m, address, c_scalar_length(m, address, UINT64_MAX), false);
 	}
 }
 
 /* ---- all variables ------------------------------------------------------------------- */
 
+/* It is read as the only member of a struct, so that one without a name adds its own members. */
 static void
-add_state(struct reader *r, struct datum *variables, const struct c_variable *state, const struct datum_path *top)
+add_variable(struct reader *r, struct datum *all, struct c_member variable)
 {
-	struct c_member member = {.name = state->name, .type = state->type};
-	const struct c_type around = {.kind = C_STRUCT, .members = &member, .count = 1};
+	const struct c_type around = {.kind = C_STRUCT, .members = &variable, .count = 1};
+	const struct datum_path *top = arena_zero(r->arena, sizeof(*top));
+	struct object o = {
+	    variable.type, variable.offset / 8, .path = datum_path_to(r->arena, top, all, variable.name, 0)};
+	size_t limit;
 
-	if (state->type->kind == C_UNKNOWN) {
-		c_reach_follow_to(&r->reach, state->address, state->type->size,
-		    datum_path_to(r->arena, top, variables, state->name, 0));
+	if (variable.type->size == 0)
 		return;
-	}
-	account_for_all(r, state->address, state->type->size);
-	add_members(r, variables, (struct scope){&around, state->address, NULL}, top);
+	limit = share_work(r, false);
+	o.block = c_heap_variable(r->heap, o.address, o.type->size);
+	if (o.address != 0)
+		note_shown(r, NULL, o);
+	add_members(r, all, (struct object){&around, 0, top, .block = o.block});
+	r->reading->limit = limit;
+}
+
+/* Returns false if it has to be done again. */
+static bool
+read_all(struct state_reading *reading, const struct c_program_state *p)
+{
+	struct reader r = {
+	    reading, &reading->arena, p->memory, p->heap, p->node, .reach = {reading, p->memory, .heap = p->heap}};
+	struct datum *all = datum_new(r.arena, DATUM_RECORD);
+
+	c_reach_close(&r.reach, p->node);
+	if (p->state.type != NULL)
+		add_variable(&r, all, (struct c_member){p->state.name, p->state.type, .offset = 8 * p->state.address});
+	for (size_t i = 0; i < p->globals->count; i++)
+		add_variable(&r, all, p->globals->members[i]);
+	follow_all(&r);
+	for (size_t i = 0; i < r.rest.count; i++)
+		describe(&r, r.rest.items[i]);
+	c_reach_finish(&r.reach);
+	reading->is_too_large |= p->memory->is_exhausted;
+	reading->has_record = p->heap->extent == HEAP_ALL || p->heap->has_ended;
+	reading->digest += r.links;
+	state_reading_finish(reading, all);
+	number_map_free(&r.shown);
+	free(r.first.items);
+	free(r.later.items);
+	free(r.rest.items);
+	return !r.is_outdated;
 }
 
 struct state_reading *
-c_reader_read(struct c_memory *memory, const struct c_variable *state, const struct c_type *globals, uint64_t node)
+c_reader_read(const struct c_program_state *p)
 {
-	struct state_reading *reading = state_reading_new();
-	struct reader r = {.reading = reading,
-	    .arena = &reading->arena,
-	    .memory = memory,
-	    .reach = {.reading = reading, .memory = memory},
-	    .node = node,
-	    .follows = true};
-	struct datum *variables = datum_new(r.arena, DATUM_RECORD);
-	const struct datum_path *top = arena_zero(r.arena, sizeof(*top));
+	c_heap_update(p->heap, p->memory);
+	for (int i = 0; i < ATTEMPTS; i++) {
+		struct state_reading *reading = state_reading_new();
 
-	if (node != 0)
-		c_reach_close(&r.reach, node, c_runtime_size);
-	for (size_t i = 0; i < globals->count; i++)
-		account_for_all(&r, globals->members[i].offset / 8, globals->members[i].type->size);
-	if (state != NULL)
-		add_state(&r, variables, state, top);
-	add_members(&r, variables, (struct scope){globals, 0, NULL}, top);
-	c_reach_finish(&r.reach);
-	reading->variables = variables;
-	reading->digest = digest_number(reading->digest, variables->digest);
-	free_reader(&r);
-	return reading;
+		if (read_all(reading, p))
+			return reading;
+		state_reading_drop(reading);
+	}
+	return state_reading_new();
 }

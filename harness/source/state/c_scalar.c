@@ -7,7 +7,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "harness/value/digest.h"
+#include "common/json/utf8.h"
 
 #define BYTES_PER_ITEM 64 /* of text, in the count of work */
 
@@ -22,158 +22,113 @@ is_signed(const struct c_type *type)
 }
 
 static uint64_t
-low_bits(uint64_t value, uint64_t bits)
+low_bits(uint64_t value, uint64_t count)
 {
-	return bits < 64 ? value & ~(UINT64_MAX << bits) : value;
+	return count < 64 ? value & ~(UINT64_MAX << count) : value;
 }
 
-/* A signed one is extended. */
-static uint64_t
-read_bits(struct c_memory *m, const struct c_type *type, uint64_t address, uint64_t offset, unsigned bits)
+uint64_t
+c_scalar_bits(struct c_memory *m, uint64_t address, uint64_t offset, unsigned count)
 {
 	unsigned char bytes[9] = {0};
-	uint64_t value = 0;
-
-	c_memory_read(m, address + offset / 8, bytes, (offset % 8 + bits + 7) / 8);
-	for (unsigned i = 0; i < 8; i++)
-		value |= (uint64_t)bytes[i] << 8 * i;
-	if (offset % 8 != 0)
-		value = value >> offset % 8 | (uint64_t)bytes[8] << (64 - offset % 8);
-	value = low_bits(value, bits);
-	if (is_signed(type) && bits > 0 && bits < 64 && value >> (bits - 1) != 0)
-		value |= UINT64_MAX << bits;
-	return value;
-}
-
-struct datum *
-c_scalar_bytes(struct state_reading *r, struct c_memory *m, const char *text, uint64_t address, uint64_t size)
-{
-	struct datum *d = datum_leaf(&r->arena, "%s", text);
-
-	d->digest = digest_number(d->digest, c_memory_digest(m, address, MIN(size, C_TEXT_MAX)));
-	return d;
-}
-
-struct datum *
-c_scalar_integer(struct state_reading *r, struct c_memory *m, const struct c_type *type, uint64_t address,
-    uint64_t offset, unsigned width)
-{
-	const uint64_t bits = width > 0 ? width : 8 * type->size;
 	uint64_t value;
 
-	if (bits > 64)
-		return c_scalar_bytes(r, m, "<number>", address + offset / 8, (offset % 8 + bits + 7) / 8);
-	value = read_bits(m, type, address, offset, (unsigned)bits);
-	for (size_t i = 0; i < type->count; i++)
-		if (low_bits(type->members[i].offset ^ value, 8 * type->size) == 0)
-			return datum_leaf(&r->arena, "%s", type->members[i].name);
-	if (type->kind == C_BOOL && value <= 1)
-		return datum_leaf(&r->arena, "%s", value != 0 ? "true" : "false");
-	if (type->kind == C_CHAR)
-		return datum_char(&r->arena, (char)value);
-	if (is_signed(type))
-		return datum_leaf(&r->arena, "%" PRId64, (int64_t)value);
-	return datum_leaf(&r->arena, "%" PRIu64, value);
+	c_memory_read(m, address + offset / 8, bytes, (offset % 8 + count + 7) / 8);
+	memcpy(&value, bytes, sizeof(value));
+	if (offset % 8 != 0)
+		value = value >> offset % 8 | (uint64_t)bytes[8] << (64 - offset % 8);
+	return low_bits(value, count);
 }
 
-struct datum *
-c_scalar_real(struct state_reading *r, struct c_memory *m, const struct c_type *type, uint64_t address)
+/* It takes more digits only if the number needs them. */
+static const char *
+real_words(struct arena *arena, uint64_t bits, unsigned count)
 {
-	struct datum *d;
+	const char *text;
 	double wide;
 	float narrow;
 
-	if (type->size == sizeof(narrow) && c_memory_read(m, address, &narrow, sizeof(narrow))) {
-		d = datum_leaf(&r->arena, "%.7g", (double)narrow);
-		return strtof(d->text, NULL) == narrow ? d : datum_leaf(&r->arena, "%.9g", (double)narrow);
+	memcpy(&narrow, &bits, sizeof(narrow));
+	memcpy(&wide, &bits, sizeof(wide));
+	if (count == 8 * sizeof(narrow)) {
+		text = arena_printf(arena, "%.7g", (double)narrow);
+		return strtof(text, NULL) == narrow ? text : arena_printf(arena, "%.9g", (double)narrow);
 	}
-	if (type->size != sizeof(wide) || !c_memory_read(m, address, &wide, sizeof(wide)))
-		return c_scalar_bytes(r, m, "<number>", address, type->size);
-	d = datum_leaf(&r->arena, "%.15g", wide);
-	return strtod(d->text, NULL) == wide ? d : datum_leaf(&r->arena, "%.17g", wide);
+	text = arena_printf(arena, "%.15g", wide);
+	return strtod(text, NULL) == wide ? text : arena_printf(arena, "%.17g", wide);
+}
+
+const char *
+c_scalar_words(struct arena *arena, const struct c_type *type, uint64_t bits, unsigned count)
+{
+	if (type->kind == C_REAL)
+		return count >= 8 * sizeof(float) ? real_words(arena, bits, count) : "<number>";
+	if (is_signed(type) && count > 0 && count < 64 && bits >> (count - 1) != 0)
+		bits |= UINT64_MAX << count;
+	for (size_t i = 0; i < type->count; i++)
+		if (low_bits(type->members[i].offset ^ bits, 8 * type->size) == 0)
+			return type->members[i].name;
+	if (type->kind == C_BOOL && bits <= 1)
+		return bits != 0 ? "true" : "false";
+	if (type->kind == C_CHAR && bits > ' ' && bits <= '~')
+		return arena_printf(arena, "%d '%c'", (int)bits, (int)bits);
+	return is_signed(type) ? arena_printf(arena, "%" PRId64, (int64_t)bits) : arena_printf(arena, "%" PRIu64, bits);
 }
 
 /* ---- text ---------------------------------------------------------------------------- */
 
-struct datum *
-c_scalar_unreadable(struct state_reading *r, const struct c_memory *m)
-{
-	struct datum *d = datum_opaque(&r->arena, "<unreadable>");
-
-	if (m->is_exhausted)
-		*d = datum_unread;
-	return d;
-}
-
 uint64_t
-c_scalar_length(struct c_memory *m, uint64_t address)
+c_scalar_length(struct c_memory *m, uint64_t address, uint64_t most)
 {
 	uint64_t length = 0;
 	char c;
 
-	while (length <= C_TEXT_MAX && c_memory_read(m, address + length, &c, 1) && c != '\0')
+	while (length < MIN(most, C_TEXT_MAX + 1) && c_memory_read(m, address + length, &c, 1) && c != '\0')
 		length++;
 	return length;
 }
 
-/* Returns NULL if they cannot be read. */
-static const char *
-copy_bytes(struct state_reading *r, struct c_memory *m, uint64_t address, size_t length)
+/* Returns whether they are all characters of UTF-8 that a terminal shows, tabs or ends of lines. */
+static bool
+append_escaped(struct buffer *text, const char *bytes, size_t length)
 {
-	char *bytes = arena_alloc(&r->arena, length + 1);
+	bool is_text = true;
 
-	r->work += length / BYTES_PER_ITEM;
-	bytes[length] = '\0';
-	return c_memory_read(m, address, bytes, length) ? bytes : NULL;
+	for (const char *at = bytes, *next = at; at < bytes + length; at = next) {
+		const int32_t c = utf8_next(&next, bytes + length);
+
+		if (c == '"' || c == '\\')
+			buffer_append_char(text, '\\');
+		if (c >= ' ' && c != 0x7f && c != UTF8_REPLACEMENT) {
+			buffer_append(text, at, (size_t)(next - at));
+			continue;
+		}
+		if (c == '\n')
+			buffer_append_string(text, "\\n");
+		else
+			buffer_printf(text, "\\x%02x", (unsigned char)*at);
+		is_text &= c == '\t' || c == '\n' || c == '\r';
+		next = at + 1;
+	}
+	return is_text;
 }
 
 struct datum *
-c_scalar_text(struct state_reading *r, struct c_memory *m, uint64_t address, uint64_t length)
+c_scalar_text(struct state_reading *r, struct c_memory *m, uint64_t address, uint64_t length, bool needs_text)
 {
 	const size_t taken = MIN(length, C_TEXT_MAX);
-	const char *bytes = copy_bytes(r, m, address, taken);
-	struct datum *d = bytes != NULL ? datum_text(&r->arena, bytes, taken) : c_scalar_unreadable(r, m);
+	char *bytes = arena_alloc(&r->arena, taken + 1);
+	struct buffer text = {0};
+	struct datum *d = NULL;
 
-	d->is_partial |= taken < length;
-	return d;
-}
-
-/* A string is shown without what is left behind it, but with a sign of that. Any other bytes are all shown. */
-static struct datum *
-chars_leaf(struct arena *arena, const struct datum_chars *chars, bool is_rounded)
-{
-	const size_t string = strlen(chars->bytes);
-	size_t length = chars->length;
-	const char *quoted;
-
-	while (length > 0 && chars->bytes[length - 1] == '\0')
-		length--;
-	if (string == length || !datum_is_text(chars->bytes, string) || (string == 0 && !is_rounded))
-		return datum_text(arena, chars->bytes, length);
-	quoted = datum_text(arena, chars->bytes, string)->text;
-	return datum_leaf(arena, "%.*s%s\"", (int)strlen(quoted) - 1, quoted, is_rounded ? "" : "\\0...");
-}
-
-struct datum *
-c_scalar_chars(struct state_reading *r, struct c_memory *m, uint64_t address, uint64_t size, bool is_rounded)
-{
-	struct datum_chars *chars = arena_alloc(&r->arena, sizeof(*chars));
-	const uint64_t taken = MIN(size, C_MEMORY_BYTES_MAX), end = c_memory_without(m, 0, address, taken);
-	const uint64_t set = c_memory_without(m, C_MEMORY_UNSET, address, end);
-	const bool ends_unset = c_memory_is_unset(m, address + set, end - set);
-	const uint64_t length = ends_unset ? set : end;
-	struct datum *d;
-
-	*chars = (struct datum_chars){copy_bytes(r, m, address, MIN(length, C_TEXT_MAX)), MIN(length, C_TEXT_MAX),
-	    length > C_TEXT_MAX ? C_TEXT_MAX : taken, ends_unset ? (char)C_MEMORY_UNSET : '\0'};
-	if (chars->bytes == NULL)
-		return c_scalar_unreadable(r, m);
-	d = chars_leaf(&r->arena, chars, is_rounded);
-	d->chars = chars;
-	d->digest = digest_bytes(DATUM_LEAF, chars->bytes, chars->length) + ends_unset;
-	d->is_unset = ends_unset && length == 0;
-	d->is_rounded = is_rounded;
-	d->is_partial = chars->size < size;
-	r->work += taken / (BYTES_PER_ITEM * BYTES_PER_ITEM);
+	r->work += taken / BYTES_PER_ITEM;
+	if (!c_memory_read(m, address, bytes, taken))
+		return needs_text ? NULL : datum_new(&r->arena, DATUM_UNREAD);
+	if (append_escaped(&text, bytes, taken) || !needs_text) {
+		d = datum_leaf(
+		    &r->arena, arena_printf(&r->arena, "\"%s%s", buffer_string(&text), taken < length ? "..." : "\""));
+		d->is_partial = taken < length;
+	}
+	buffer_free(&text);
 	return d;
 }

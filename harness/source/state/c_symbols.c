@@ -2,6 +2,8 @@
 #include "c_symbols.h"
 
 #if TRACER
+#include <sys/param.h>
+
 #include <ctype.h>
 #include <fnmatch.h>
 #include <inttypes.h>
@@ -9,6 +11,7 @@
 
 #include "common/toolkit/array.h"
 #include "fnv.h"
+#include "harness/os/file_read.h"
 #include "harness/value/digest.h"
 
 #define DIMENSIONS_MAX 16
@@ -37,6 +40,64 @@ static uint64_t
 number(const char *field)
 {
 	return strtoull(field, NULL, 10);
+}
+
+static bool
+is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || c == '_';
+}
+
+/* ---- what only the source tells ----------------------------------------------------- */
+
+/* Returns all of the user's files that have code, as one text. */
+static const char *
+source_of(struct image *image)
+{
+	struct buffer *code = execution_object(image->execution, fnv_text((uintptr_t)image, "source"), sizeof(*code));
+	struct number_map files = {0};
+	const char *fields[IMAGE_FIELDS];
+
+	for (size_t i = 0, count = code->length == 0 ? image->unit_count : 0; i < count; i++)
+		for (char *answer = image_ask(image, "lines %" PRIu64, image->units[i].number);
+		     image_next(&answer, fields);)
+			if (strcmp(fields[0], "0") == 0 && image_owns_file(image, fields[1]) &&
+			    (*number_map_add(&files, fnv_text(FNV_BASIS, fields[1]), 0))++ == 0)
+				file_read(code, fields[1], EXECUTION_FILE_BYTES);
+	number_map_free(&files);
+	return buffer_string(code);
+}
+
+/* Returns what follows the next use of a name from `at` on, without blanks, or NULL. */
+static const char *
+behind_name(const char *at, const char *name)
+{
+	for (const char *start = at; *name != '\0' && (at = strstr(at, name)) != NULL; at++)
+		if ((at == start || !is_in_name(at[-1])) && !is_in_name(at[strlen(name)]))
+			return code_unindented(at + strlen(name));
+	return NULL;
+}
+
+/* Adding a variable to a pointer counts as a subscript, too. */
+static int
+subscripts_of(struct image *image, const char *name)
+{
+	int most = 0;
+
+	for (const char *at = source_of(image); (at = behind_name(at, name)) != NULL;) {
+		const char *code = at;
+		int count = 0;
+
+		for (int depth = 0; *code == '[' || (depth > 0 && *code != '\0'); code++) {
+			count += depth == 0;
+			depth += (*code == '[') - (*code == ']');
+		}
+		if (*(code = code_unindented(code)) == '+')
+			count +=
+			    isalpha((unsigned char)*code_unindented(code + 1)) || *code_unindented(code + 1) == '(';
+		most = MAX(most, count);
+	}
+	return most;
 }
 
 /* ---- types ------------------------------------------------------------------------ */
@@ -71,6 +132,17 @@ kind_of(const struct image *image, const char *word, const char *name, const cha
 
 static const struct c_type *type_of(struct image *, uint64_t id);
 
+/* An anonymous union is called by its members, as "(number|text)". */
+static const char *
+union_name(struct arena *arena, const struct c_type *type)
+{
+	const char *names = "";
+
+	for (size_t i = 0; i < type->count; i++)
+		names = arena_printf(arena, "%s%s%s", names, i > 0 ? "|" : "", type->members[i].name);
+	return arena_printf(arena, "(%s)", names);
+}
+
 static void
 add_members(struct image *image, struct c_type *type, char *answer)
 {
@@ -82,7 +154,11 @@ add_members(struct image *image, struct c_type *type, char *answer)
 
 		if (type->kind != C_ENUM)
 			member = (struct c_member){fields[3], type_of(image, number(fields[0])), number(fields[1]),
-			    (unsigned)number(fields[2])};
+			    (unsigned)number(fields[2]), 0};
+		if (member.type != NULL && (member.type->kind == C_POINTER || member.type->kind == C_ARRAY))
+			member.subscripts = subscripts_of(image, member.name);
+		if (*member.name == '\0' && type->kind == C_STRUCT && member.type->kind == C_UNION)
+			member.name = union_name(&image->execution->arena, member.type);
 		ARRAY_GROW(type->members, type->count, capacity);
 		type->members[type->count++] = member;
 	}
@@ -106,18 +182,6 @@ add_dimensions(struct image *image, struct c_type *type, char *answer)
 	}
 }
 
-static void
-add_holders(struct image *image, struct c_type *type, uint64_t id)
-{
-	const char *fields[IMAGE_FIELDS];
-	size_t capacity = 0;
-
-	for (char *answer = image_ask(image, "holders %" PRIu64, id); image_next(&answer, fields);) {
-		ARRAY_GROW(type->holders, type->holder_count, capacity);
-		type->holders[type->holder_count++] = number(fields[0]);
-	}
-}
-
 static const struct c_type *
 type_of(struct image *image, uint64_t id)
 {
@@ -134,8 +198,6 @@ type_of(struct image *image, uint64_t id)
 		return type;
 	*type = (struct c_type){
 	    .kind = kind_of(image, fields[0], fields[3], fields[4]), .name = fields[3], .size = number(fields[1])};
-	if (type->kind == C_STRUCT)
-		add_holders(image, type, id);
 	if (type->kind == C_POINTER || type->kind == C_ARRAY || type->kind == C_ENUM)
 		type->target = type_of(image, number(fields[2]));
 	if (type->kind == C_ARRAY)
@@ -201,7 +263,8 @@ c_symbols_globals(struct image *image)
 			member = (struct c_member){
 			    .name = unique_name(arena, globals, fields[3], *fields[4] != '\0' ? fields[4] : file),
 			    .type = type_of(image, number(fields[0])),
-			    .offset = 8 * number(fields[1])};
+			    .offset = 8 * number(fields[1]),
+			    .subscripts = subscripts_of(image, fields[3])};
 			ARRAY_GROW(globals->members, globals->count, capacity);
 			globals->members[globals->count++] = member;
 		}
@@ -211,43 +274,12 @@ c_symbols_globals(struct image *image)
 
 /* ---- the state -------------------------------------------------------------------- */
 
-static bool
-defines(struct image *image, const struct image_unit *unit, uint64_t address)
-{
-	const char *fields[IMAGE_FIELDS];
-
-	for (char *answer = image_ask(image, "variables %" PRIu64, unit->number); image_next(&answer, fields);)
-		if (number(fields[1]) == address)
-			return true;
-	return false;
-}
-
-static bool
-is_in_name(char c)
-{
-	return isalnum((unsigned char)c) || c == '_';
-}
-
-/* Returns whether a line has a type's name, and then ")" for its size or "*" for a pointer to it. */
-static bool
-names_state(const char *line, const char *type)
-{
-	const char next = strstr(line, "state_size") != NULL ? ')' : strstr(line, "node_state(") != NULL ? '*' : '\0';
-
-	for (const char *at = line; next != '\0' && (at = strstr(at, type)) != NULL; at++)
-		if ((at == line || !is_in_name(at[-1])) && *code_unindented(at + strlen(type)) == next)
-			return true;
-	return false;
-}
-
 /* Returns whether a line gives a variable the result of node_state(), perhaps with a cast. */
 static bool
 gets_state(const char *line, const char *variable)
 {
-	for (const char *at = line; (at = strstr(at, variable)) != NULL; at++) {
-		const char *value = code_unindented(at + strlen(variable));
-
-		if ((at > line && is_in_name(at[-1])) || *value != '=')
+	for (const char *value = line; (value = behind_name(value, variable)) != NULL;) {
+		if (*value != '=')
 			continue;
 		if (*(value = code_unindented(value + 1)) == '(' && strchr(value, ')') != NULL)
 			value = code_unindented(strchr(value, ')') + 1);
@@ -268,100 +300,64 @@ find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, 
 		const struct code_file *file = execution_file(image->execution, fields[3]);
 		const uint64_t line = number(fields[1]);
 		const struct c_type *type;
-		struct c_type *array;
 
 		if (line == 0 || line > (uint64_t)file->count || !gets_state(file->lines[line], fields[2]))
 			continue;
 		type = type_of(image, number(fields[0]));
 		if (size != 0 ? type->size == size : type->kind == C_STRUCT)
 			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : fields[2], .type = type};
-		if (!is_array || type->size == 0 || size % type->size != 0)
-			continue;
-		array = arena_alloc(&image->execution->arena, sizeof(*array));
-		*array = (struct c_type){.kind = C_ARRAY, .name = "", .size = size, .target = type};
-		return (struct c_variable){.name = fields[2], .type = array};
+		if (is_array && type->size > 0 && size % type->size == 0)
+			return (struct c_variable){
+			    .name = fields[2], .type = c_type_array(&image->execution->arena, type, size / type->size)};
 	}
 	return (struct c_variable){0};
 }
 
-/* Looks in a file for `.state_size = sizeof(struct kafka)`, or for a cast of node_state(), with a type of this unit. */
+/* Returns whether the source has `.state_size = sizeof(struct kafka)` with this name, which may be a typedef's. */
+static bool
+sets_state_size(struct image *image, const char *type)
+{
+	for (const char *at = source_of(image); (at = behind_name(at, "state_size")) != NULL;) {
+		const char *end = behind_name(arena_copy(&image->execution->arena, at, strcspn(at, ",;}")), type);
+
+		if (end != NULL && *end == ')')
+			return true;
+	}
+	return false;
+}
+
 static struct c_variable
-find_named_type(struct image *image, const struct code_file *file, const struct image_unit *unit, uint64_t size)
+find_named_type(struct image *image, const struct image_unit *unit, uint64_t size)
 {
 	const char *fields[IMAGE_FIELDS];
 
 	for (char *answer = image_ask(image, "types %" PRIu64, unit->number); image_next(&answer, fields);) {
-		for (int i = 1; number(fields[1]) == size && i <= file->count; i++) {
-			const struct c_type *type;
+		if (number(fields[1]) == size && sets_state_size(image, fields[2])) {
+			const struct c_type *type = type_of(image, number(fields[0]));
 
-			if (!names_state(file->lines[i], fields[2]))
-				continue;
-			type = type_of(image, number(fields[0]));
 			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : "state", .type = type};
 		}
 	}
 	return (struct c_variable){0};
 }
 
-static bool
-sets_state_size(const struct code_file *file)
-{
-	for (int i = 1; i <= file->count; i++)
-		if (strstr(file->lines[i], ".state_size") != NULL)
-			return true;
-	return false;
-}
-
-/* Returns the unit's source if it sets .state_size, or else an included file with code that does; or NULL. */
-static const struct code_file *
-file_with_state_size(struct image *image, const struct image_unit *unit)
-{
-	const struct code_file *file = execution_file(image->execution, unit->path);
-	const char *fields[IMAGE_FIELDS];
-
-	if (sets_state_size(file))
-		return file;
-	for (char *answer = image_ask(image, "lines %" PRIu64, unit->number); image_next(&answer, fields);)
-		if (strcmp(fields[0], "0") == 0 && image_owns_file(image, fields[1]) &&
-		    sets_state_size(file = execution_file(image->execution, fields[1])))
-			return file;
-	return NULL;
-}
-
-/* Returns the index of the program's unit, or the count of units. A checked build runs a copy of the struct program. */
-static size_t
-find_program(struct image *image, uint64_t program)
-{
-	for (size_t i = 0; i < image->unit_count; i++)
-		if (defines(image, &image->units[i], program))
-			return i;
-	for (size_t i = 0; i < image->unit_count && image->execution->linked == NULL; i++)
-		if (file_with_state_size(image, &image->units[i]) != NULL)
-			return i;
-	return image->unit_count;
-}
-
-/* Only the program's own file counts, since the algorithms of other nodes may be linked in, too. */
+/* What is no struct has the name of its pointer. */
 struct c_variable
-c_symbols_state(struct image *image, uint64_t program, uint64_t size)
+c_symbols_state(struct image *image, uint64_t size)
 {
 	struct c_type *bytes = arena_alloc(&image->execution->arena, sizeof(*bytes));
-	const struct c_variable unknown = {.name = "node_state()", .type = bytes};
-	const size_t own = find_program(image, program);
-	const struct code_file *file = NULL;
-	struct c_variable state;
+	struct c_variable named = {0}, pointer = {0};
 
 	*bytes = (struct c_type){.kind = C_UNKNOWN, .name = "", .size = size};
-	if (own == image->unit_count)
-		return unknown;
-	state = find_pointer(image, &image->units[own], size, false);
-	if (state.type == NULL && (file = file_with_state_size(image, &image->units[own])) == NULL)
-		file = execution_file(image->execution, image->units[own].path);
-	for (size_t i = 0; i < image->unit_count && state.type == NULL; i++)
-		state = find_named_type(image, file, &image->units[(own + i) % image->unit_count], size);
-	if (state.type == NULL)
-		state = find_pointer(image, &image->units[own], size, true);
-	return state.type != NULL ? state : unknown;
+	for (size_t i = 0; i < image->unit_count && named.type == NULL; i++)
+		named = find_named_type(image, &image->units[i], size);
+	if (named.type != NULL && named.type->kind == C_STRUCT)
+		return named;
+	for (size_t i = 0; i < 2 * image->unit_count && pointer.type == NULL; i++)
+		pointer = find_pointer(image, &image->units[i % image->unit_count], size, i >= image->unit_count);
+	if (pointer.type != NULL || named.type != NULL)
+		return pointer.type != NULL ? pointer : named;
+	return (struct c_variable){.name = "node_state()", .type = bytes};
 }
 
 /* Returns NULL if a type has no such member. */

@@ -12,11 +12,11 @@ bool c_symbols_is_optimised(struct image *);
 /* Returns the user's global and static variables that are not const, as c_reader_read() takes them. */
 struct c_type *c_symbols_globals(struct image *);
 /*
- * Returns the type and the name of what node_state() returns, for the struct program at an address. That is a void
- * pointer, so the source has to tell: the type has `size` bytes, and is named with node_state() or with .state_size.
+ * Returns the type and the name of what node_state() returns. That is a void pointer,
+ * so the source has to tell: the type has `size` bytes, and is named with node_state() or with .state_size.
  * If none is, the type is C_UNKNOWN, with that size.
  */
-struct c_variable c_symbols_state(struct image *, uint64_t program, uint64_t size);
+struct c_variable c_symbols_state(struct image *, uint64_t size);
 
 /*
  * A program may have a runtime of its own, as the tutorial builds one: a global struct with a `void *state`, which its

@@ -3,8 +3,9 @@
 #define C_TYPE_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+
+#include "harness/value/arena.h"
 
 enum c_kind {
 	C_UNKNOWN, /* also void */
@@ -28,6 +29,7 @@ struct c_member {
 	const struct c_type *type; /* NULL in an enum */
 	uint64_t offset;           /* in bits; in an enum, its value */
 	unsigned width;            /* of a bit-field; otherwise 0 */
+	int subscripts;            /* the most that follow its name in the program's source: 2 for "name[i][k]" */
 };
 
 struct c_type {
@@ -37,8 +39,6 @@ struct c_type {
 	const struct c_type *target; /* of a pointer, the items of an array, or the integer of an enum */
 	struct c_member *members;
 	size_t count;
-	uint64_t *holders; /* the sizes of the structs that begin with this one */
-	size_t holder_count;
 };
 
 /* A variable, or what node_state() returns. */
@@ -47,5 +47,18 @@ struct c_variable {
 	const struct c_type *type;
 	uint64_t address; /* 0: it cannot be read */
 };
+
+/* Returns whether two types are the same. */
+bool c_type_is(const struct c_type *, const struct c_type *);
+/* Returns whether a type ends with an array that has no length. */
+bool c_type_ends_open(const struct c_type *);
+/* Returns the type of an array, in the arena. */
+const struct c_type *c_type_array(struct arena *, const struct c_type *item, uint64_t count);
+/*
+ * Returns the way from an object with `room` bytes to its part at an offset, such as "[1].term". Returns NULL unless a
+ * part of the wanted type begins there, or an array of such parts ends there. Any part will do for void.
+ */
+const char *c_type_place(
+    struct arena *, const struct c_type *, uint64_t room, uint64_t offset, const struct c_type *wanted);
 
 #endif

@@ -5,15 +5,17 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
+#include <inttypes.h>
 #include <stdlib.h>
 
-#include "c_frames.h"
 #include "c_reader.h"
 #include "c_runtime.h"
 #include "c_symbols.h"
+#include "common/checked/checked_journal.h"
 #include "common/toolkit/array.h"
 #include "fnv.h"
 #include "harness/value/bisect.h"
+#include "harness/value/digest.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "state_limits.h"
 #include "state_steps.h"
@@ -23,6 +25,12 @@
 #define LINES_WORK  2000000 /* nor those of any step */
 #define REPLAY_WORK 6000000 /* after so many there are no readings at all */
 #define PAGE_WORK   8
+
+#define CALLS_BYTES 65536 /* a line that lies deeper below a frame is taken to be on the stack of another task */
+
+#define EARLY_MAX                                                                                           \
+	(EXECUTION_REPEATS - 1) /* the steps of more are not shown, since eddy would not see them all begin \
+				 */
 
 /* What eddy knows of a compiled program. */
 struct layout {
@@ -41,7 +49,13 @@ struct watched {
 		uint64_t start, end;
 	} * constants; /* the parts of files that its process has mapped, and cannot write */
 	size_t constant_count, constant_capacity;
-	struct c_frames frames;
+	struct number_map lines; /* the latest one that each call has begun, by its function and its frame pointer */
+	uint64_t stack_pointer;  /* at the latest line */
+	uint64_t digest;         /* of the latest reading */
+	bool has_started;        /* the runtime was past init at the last reading */
+	bool is_starting;        /* the present step is that of init */
+	const struct trace_message *early[EARLY_MAX]; /* those of peers that the runtime keeps until after init */
+	size_t early_count, early_next;
 	size_t gaps;    /* as in its last turn that was watched */
 	size_t work;    /* in this step */
 	bool is_behind; /* more than one line has run since its last reading */
@@ -57,6 +71,13 @@ static struct layout *
 layout_of(struct image *image)
 {
 	return execution_object(image->execution, fnv_text((uintptr_t)image, "layout"), sizeof(struct layout));
+}
+
+/* Linked nodes share one. */
+static struct c_heap *
+heap_of(struct execution *x, pid_t pid)
+{
+	return execution_object(x, fnv_text((uint64_t)pid << 32, "heap"), sizeof(struct c_heap));
 }
 
 /* The thread that has last run may have ended since, so this asks for its process. */
@@ -83,7 +104,7 @@ static void
 forget(struct watched *w)
 {
 	free(w->constants);
-	c_frames_forget(&w->frames);
+	number_map_free(&w->lines);
 	*w = (struct watched){0};
 }
 
@@ -124,7 +145,7 @@ find_state(struct layout *layout, const struct watched *w, struct c_memory *memo
 			layout->state_pointer = c_symbols_own_runtime(w->image, layout->globals, &layout->state);
 	}
 	if (runtime.size != 0 && layout->state.type == NULL)
-		layout->state = c_symbols_state(w->image, runtime.program, runtime.size);
+		layout->state = c_symbols_state(w->image, runtime.size);
 	state = layout->state;
 	state.address = layout->state_pointer != 0 ? c_memory_word(memory, layout->state_pointer) : runtime.state;
 	return state;
@@ -155,7 +176,9 @@ read_variables(struct watched *w)
 	    (w->node == 0 || c_runtime_find(&memory, w->node).program != 0)) {
 		const struct c_variable state = find_state(layout, w, &memory);
 
-		reading = c_reader_read(&memory, state.type != NULL ? &state : NULL, layout->globals, w->node);
+		reading = c_reader_read(&(struct c_program_state){
+		    &memory, heap_of(w->image->execution, w->pid), state, layout->globals, w->node});
+		w->has_started = !c_runtime_find(&memory, w->node).awaits_init;
 		reading->extent = w->node != 0 || layout->state_pointer != 0 ? READING_RUNTIME : READING_GLOBALS;
 		reading->work += PAGE_WORK * memory.pages.count;
 		w->work += reading->work;
@@ -166,10 +189,29 @@ read_variables(struct watched *w)
 	return reading;
 }
 
-/* The lines of the stack have made all changes since the last line. */
-static void
-take_reading(struct execution *x, struct watched *w, int node, struct code_stack stack)
+/*
+ * Returns the lines that have been running since the last breakpoint, or none. In `total = sum(log)` the write follows
+ * the last line of sum(), so the innermost one is the `earlier` line of the thread's present call. That may be NULL.
+ */
+static struct code_stack
+running_lines(const struct watched *w, const struct thread *t, struct code_line *earlier)
 {
+	const bool enters = *image_ask(w->image, "entry %" PRIu64, thread_get(t, CPU_PC)) != '\0';
+	const struct code_stack now = image_unwind(w->image, t, false);
+	struct code_stack stack = {0};
+
+	if (thread_get(t, CPU_FRAME) - w->stack_pointer > CALLS_BYTES || (!enters && earlier == NULL))
+		return stack;
+	for (size_t i = enters; i < now.count; i++)
+		execution_push(&stack, i == 0 ? earlier : now.frames[i]);
+	return stack;
+}
+
+/* The thread stands at a line, or is NULL. */
+static void
+take_reading(struct execution *x, struct watched *w, int node, const struct thread *t, struct code_line *earlier)
+{
+	struct code_stack stack = {0};
 	struct state_reading *reading = read_variables(w);
 
 	if (reading == NULL) {
@@ -177,7 +219,10 @@ take_reading(struct execution *x, struct watched *w, int node, struct code_stack
 		state_steps_lose(x, node);
 		return;
 	}
-	state_steps_see(x, node, reading, w->is_behind || !x->nodes[node].turn.is_watched ? NULL : &stack);
+	if (t != NULL && !w->is_behind && reading->digest != w->digest)
+		stack = running_lines(w, t, earlier);
+	w->digest = reading->digest;
+	state_steps_see(x, node, reading, &stack);
 	w->is_behind = false;
 }
 
@@ -190,8 +235,20 @@ begin_step(struct execution *x, struct watched *w, int node, bool is_fresh)
 	state_steps_reopen(x, node);
 	w->work = 0;
 	w->is_behind = false;
+	w->is_starting = x->nodes[node].turn.is_start;
 	if (!is_fresh)
-		take_reading(x, w, node, (struct code_stack){0});
+		take_reading(x, w, node, NULL, NULL);
+}
+
+void
+c_watch_executed(struct image *image, struct thread *t)
+{
+	struct c_heap *heap = heap_of(image->execution, t->tracee->pid);
+
+	c_heap_free(heap);
+	if ((heap->journal = image->journal) != 0)
+		thread_write(
+		    t, heap->journal + offsetof(struct checked_journal, is_wanted), &(bool){true}, sizeof(bool));
 }
 
 void
@@ -200,7 +257,7 @@ c_watch_begin(struct execution *x, int node)
 	struct watched *w = watched_of(x, node);
 
 	if (x->nodes[node].turn.gaps != w->gaps)
-		c_frames_forget(&w->frames);
+		number_map_free(&w->lines);
 	w->gaps = x->nodes[node].turn.gaps;
 	if (w->image != NULL && w->image->uses_runtime)
 		state_steps_abandon(x, node); /* the runtime will begin its own */
@@ -225,6 +282,50 @@ message_at(struct execution *x, const struct thread *t, int node)
 	return i < trace->message_count && trace->messages[i].id == id ? &trace->messages[i] : NULL;
 }
 
+/*
+ * Only the runtime tells that a linked node is a new incarnation. Returns whether the node waits for init, and this is
+ * no message of a client. So it runs none of the user's code now.
+ */
+static bool
+note_early(struct execution *x, struct watched *w, int node, const struct trace_message *m)
+{
+	struct c_memory memory = {.read_page = read_page, .arg = w};
+	const struct c_runtime runtime = c_runtime_find(&memory, w->node);
+	const bool is_client = m != NULL && trace_is_client(x->trace, m->src);
+
+	c_memory_free(&memory);
+	if (!runtime.awaits_init)
+		return false;
+	if (w->has_started)
+		state_steps_kill(x, node);
+	if (w->has_started || runtime.early_count != w->early_count)
+		w->early_count = w->early_next = 0;
+	w->has_started = false;
+	if (m != NULL && !is_client && w->early_count < EARLY_MAX && runtime.early_count == w->early_count)
+		w->early[w->early_count++] = m;
+	return !is_client;
+}
+
+void
+c_watch_early(struct image *image, int node)
+{
+	struct execution *x = image->execution;
+	struct watched *w = watched_of(x, node);
+
+	if (w->image != image)
+		return;
+	c_watch_settle(x, node);
+	state_steps_end(x, node);
+	if (w->early_next == w->early_count) {
+		state_steps_lose(x, node);
+		return;
+	}
+	state_steps_begin(
+	    x, node, &(struct state_inputs){.messages = {w->early[w->early_next++]}, .count = 1, .has_waited = true});
+	begin_step(x, w, node, true);
+	w->is_starting = false;
+}
+
 void
 c_watch_runtime(struct image *image, const struct thread *t, int node, bool receives)
 {
@@ -243,8 +344,9 @@ c_watch_runtime(struct image *image, const struct thread *t, int node, bool rece
 	w->node = t->args[0];
 	if (receives && (inputs.messages[0] = message_at(x, t, node)) != NULL)
 		inputs.count = 1;
+	if (note_early(x, w, node, inputs.messages[0]))
+		return;
 	state_steps_begin(x, node, &inputs);
-	c_frames_break(&w->frames);
 	begin_step(x, w, node, is_fresh);
 }
 
@@ -253,8 +355,7 @@ c_watch_resume(struct execution *x, const struct thread *t, int node)
 {
 	struct watched *w = watched_of(x, node);
 
-	if (w->thread != t->tid && w->thread != 0)
-		c_frames_break(&w->frames);
+	w->is_behind |= w->thread != t->tid && w->thread != 0;
 	w->thread = t->tid;
 }
 
@@ -264,7 +365,8 @@ c_watch_line(struct image *image, const struct thread *t, int node, struct code_
 	struct execution *x = image->execution;
 	struct watched *w = watched_of(x, node);
 	const struct layout *layout = layout_of(image);
-	struct code_stack stack = {0};
+	struct code_line *earlier;
+	int64_t *latest;
 
 	if (w->image == NULL && !c_symbols_is_c(image))
 		state_limits_note(x, LIMIT_LANGUAGE, NULL);
@@ -276,16 +378,17 @@ c_watch_line(struct image *image, const struct thread *t, int node, struct code_
 	if (w->image != image)
 		return;
 	if (!has_seen_all)
-		c_frames_forget(&w->frames);
-	else if (!layout->is_optimised)
-		stack = c_frames_advance(&w->frames, image, t, line);
-	if (!state_steps_is_open(x, node))
-		return;
-	if (layout->is_optimised || !has_seen_all || x->nodes[node].turn.is_start || w->work > STEP_WORK ||
-	    layout->work > LINES_WORK)
+		number_map_free(&w->lines);
+	latest =
+	    number_map_add(&w->lines, digest_number(fnv_mix((uintptr_t)line->function), thread_get(t, CPU_FRAME)), 0);
+	earlier = (struct code_line *)(intptr_t)*latest;
+	*latest = (int64_t)(intptr_t)line;
+	if (!state_steps_is_open(x, node) || layout->is_optimised || !has_seen_all || w->is_starting ||
+	    w->work > STEP_WORK || layout->work > LINES_WORK)
 		w->is_behind = true;
 	else
-		take_reading(x, w, node, stack);
+		take_reading(x, w, node, t, earlier);
+	w->stack_pointer = thread_get(t, CPU_STACK);
 }
 
 void
@@ -294,7 +397,7 @@ c_watch_settle(struct execution *x, int node)
 	struct watched *w = watched_of(x, node);
 
 	if (w->image != NULL && state_steps_is_open(x, node))
-		take_reading(x, w, node, c_frames_leave(&w->frames));
+		take_reading(x, w, node, NULL, NULL);
 }
 
 void
@@ -309,6 +412,9 @@ c_watch_end(struct execution *x, int node)
 void
 c_watch_forget(struct execution *x, int node)
 {
-	forget(watched_of(x, node));
+	struct watched *w = watched_of(x, node);
+
+	c_heap_free(heap_of(x, w->pid));
+	forget(w);
 }
 #endif

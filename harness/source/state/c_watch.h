@@ -8,10 +8,14 @@
 
 #include "harness/source/image.h"
 
+/* Asks a program for a record of its allocations. The thread stands at its first instruction. */
+void c_watch_executed(struct image *, struct thread *);
 /* To be called when a step has begun with a turn. */
 void c_watch_begin(struct execution *, int node);
 /* For a thread at the beginning of one of these two functions, with its registers loaded. */
 void c_watch_runtime(struct image *, const struct thread *, int node, bool receives);
+/* To be called at node_dispatch(), where the runtime passes on a message that came before init. */
+void c_watch_early(struct image *, int node);
 /* To be called each time before a thread runs. */
 void c_watch_resume(struct execution *, const struct thread *, int node);
 /* For a thread that is about to run a line. `has_seen_all`: no line has run unseen since the last visit. */

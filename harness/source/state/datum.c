@@ -1,11 +1,8 @@
 /* Builds the trees. */
 #include "datum.h"
 
-#include <sys/param.h>
-
 #include <stdlib.h>
 
-#include "common/json/utf8.h"
 #include "fnv.h"
 #include "harness/value/digest.h"
 #include "memory.h"
@@ -17,88 +14,21 @@ datum_new(struct arena *arena, enum datum_kind kind)
 {
 	struct datum *d = arena_alloc(arena, sizeof(*d));
 
-	*d = (struct datum){.kind = kind, .digest = kind};
+	*d = (struct datum){.kind = kind, .is_partial = kind == DATUM_UNREAD};
 	return d;
 }
 
 struct datum *
-datum_leaf(struct arena *arena, const char *format, ...)
+datum_leaf(struct arena *arena, const char *text)
 {
 	struct datum *d = datum_new(arena, DATUM_LEAF);
-	va_list arguments;
 
-	va_start(arguments, format);
-	d->text = arena_vprintf(arena, format, arguments);
-	va_end(arguments);
-	d->digest = fnv_text(FNV_BASIS, d->text);
+	d->text = text;
 	return d;
 }
 
-struct datum *
-datum_opaque(struct arena *arena, const char *text)
-{
-	struct datum *d = datum_leaf(arena, "%s", text);
-
-	d->is_partial = true;
-	return d;
-}
-
-/* Returns the length of the character of UTF-8 at the beginning, or 0 if there is none that a terminal shows. */
-static size_t
-character_length(const unsigned char *bytes, size_t left)
-{
-	const char *start = (const char *)bytes, *next = start;
-	const int32_t c = utf8_next(&next, start + left);
-
-	return c < ' ' || c == 0x7f || c == UTF8_REPLACEMENT ? 0 : (size_t)(next - start);
-}
-
-bool
-datum_is_text(const char *bytes, size_t length)
-{
-	for (size_t i = 0; i < length;) {
-		const size_t character = character_length((const unsigned char *)bytes + i, length - i);
-
-		if (character == 0 && bytes[i] != '\t' && bytes[i] != '\n' && bytes[i] != '\r')
-			return false;
-		i += MAX(character, 1);
-	}
-	return true;
-}
-
-struct datum *
-datum_char(struct arena *arena, char c)
-{
-	return c > ' ' && c <= '~' ? datum_leaf(arena, "%d '%c'", c, c) : datum_leaf(arena, "%d", c);
-}
-
-struct datum *
-datum_text(struct arena *arena, const char *bytes, size_t length)
-{
-	struct buffer text = {0};
-	struct datum *d;
-
-	for (size_t i = 0; i < length;) {
-		const size_t character = character_length((const unsigned char *)bytes + i, length - i);
-
-		if (bytes[i] == '"' || bytes[i] == '\\')
-			buffer_append_char(&text, '\\');
-		if (character > 0)
-			buffer_append(&text, bytes + i, character);
-		else if (bytes[i] == '\n')
-			buffer_append_string(&text, "\\n");
-		else
-			buffer_printf(&text, "\\x%02x", (unsigned char)bytes[i]);
-		i += MAX(character, 1);
-	}
-	d = datum_leaf(arena, "\"%s\"", buffer_string(&text));
-	buffer_free(&text);
-	return d;
-}
-
-/* The order of a map or a set means nothing. */
 void
-datum_add(struct arena *arena, struct datum *d, const char *key, const struct datum *value)
+datum_add(struct arena *arena, struct datum *d, const char *key, struct datum *value)
 {
 	if (d->count == d->capacity) {
 		struct datum_item *items = arena_alloc(arena, (d->capacity = 2 * d->count + 4) * sizeof(*items));
@@ -108,15 +38,6 @@ datum_add(struct arena *arena, struct datum *d, const char *key, const struct da
 		d->items = items;
 	}
 	d->items[d->count++] = (struct datum_item){key, value};
-	d->is_partial |= value->is_partial;
-	d->digest +=
-	    fnv_mix(digest_number(key != NULL ? fnv_mix(fnv_text(FNV_BASIS, key)) : fnv_mix(d->count), value->digest));
-}
-
-void
-datum_cut(struct datum *d)
-{
-	d->is_cut = d->is_partial = true;
 }
 
 const struct datum *
@@ -125,7 +46,6 @@ datum_slot(const struct datum *d, size_t index)
 	return index < d->count ? d->items[index].value : d->rest;
 }
 
-/* Among unset items, a zero was written on purpose. */
 bool
 datum_is_blank(const struct datum *slots, const struct datum *item)
 {
@@ -138,8 +58,32 @@ datum_path_to(
 {
 	struct datum_path *path = arena_alloc(arena, sizeof(*path));
 
-	*path = (struct datum_path){before, in, key, index, before->depth + !in->is_single};
+	*path = (struct datum_path){before, in, key, index, before->depth + 1};
 	return path;
+}
+
+/* The order of a map or a set means nothing. Neither does the name by which a reference calls its target. */
+static void
+seal(struct datum *d)
+{
+	bool is_unset = d->count > 0 || d->rest != NULL;
+
+	if (d->digest != 0)
+		return;
+	d->digest = digest_number(digest_number(d->kind + 1, d->own), d->hidden);
+	if (d->text != NULL && !d->is_reference)
+		d->digest = fnv_text(d->digest, d->text);
+	d->is_partial |= d->is_cut;
+	for (size_t i = 0; i < d->count + (d->rest != NULL); i++) {
+		struct datum *item = i < d->count ? d->items[i].value : d->rest;
+		const char *key = i < d->count ? d->items[i].key : "";
+
+		seal(item);
+		d->digest += fnv_mix(digest_number(fnv_mix(key != NULL ? fnv_text(FNV_BASIS, key) : i), item->digest));
+		d->is_partial |= item->is_partial;
+		is_unset &= item->is_unset;
+	}
+	d->is_unset |= is_unset && d->address == 0 && (d->kind == DATUM_RECORD || d->kind == DATUM_SLOTS);
 }
 
 /* ---- from a probe ----------------------------------------------------------------- */
@@ -156,25 +100,25 @@ kind_named(const struct value *name)
 	return DATUM_UNREAD;
 }
 
-static const struct datum *of_value(struct state_reading *, const struct value *, int depth);
+static struct datum *of_value(struct state_reading *, const struct value *, int depth);
 
 /* An object comes before the references to it, but may have some in itself. */
-static const struct datum *
+static struct datum *
 of_object(struct state_reading *r, const struct value *v, int depth)
 {
 	const uint64_t id = (uint64_t)v->items[1]->integer;
 	int64_t *place = number_map_add(&r->objects, id, 0);
 	const struct datum **record;
-	struct datum *d = datum_new(&r->arena, DATUM_UNREAD);
+	struct datum *d;
 
 	if (*place == 0)
 		*place = (int64_t)(intptr_t)arena_zero(&r->arena, sizeof(struct datum *));
 	record = (const struct datum **)(intptr_t)*place;
-	*d = *of_value(r, v->items[2], depth + 1);
+	d = of_value(r, v->items[2], depth + 1);
 	d->address = id;
 	d->is_reference = d->kind == DATUM_LEAF;
 	if (d->is_reference) {
-		d->digest = digest_number(DATUM_LEAF, id);
+		d->own = id;
 		d->target = record;
 	} else {
 		*record = d;
@@ -182,7 +126,7 @@ of_object(struct state_reading *r, const struct value *v, int depth)
 	return d;
 }
 
-static const struct datum *
+static struct datum *
 of_collection(struct state_reading *r, const struct value *v, int depth)
 {
 	struct datum *d = datum_new(&r->arena, kind_named(v->items[0]));
@@ -194,7 +138,7 @@ of_collection(struct state_reading *r, const struct value *v, int depth)
 			r->digest = digest_number(r->digest, value_hash(key));
 		i += d->kind == DATUM_RECORD || d->kind == DATUM_MAP;
 		if (i == v->count || v->items[i]->type == VALUE_BOOL || (key != NULL && key->type != VALUE_STRING))
-			datum_cut(d);
+			d->is_cut = true;
 		else
 			datum_add(&r->arena, d, key != NULL ? arena_printf(&r->arena, "%s", key->text) : NULL,
 			    of_value(r, v->items[i], depth + 1));
@@ -203,19 +147,24 @@ of_collection(struct state_reading *r, const struct value *v, int depth)
 	return d;
 }
 
-static const struct datum *
+static struct datum *
 of_value(struct state_reading *r, const struct value *v, int depth)
 {
 	if (v->type == VALUE_STRING)
-		return datum_leaf(&r->arena, "%s", v->text);
+		return datum_leaf(&r->arena, arena_printf(&r->arena, "%s", v->text));
 	if (depth > 2 * DATUM_DEPTH_MAX || !value_is_sequence(v) || v->count == 0)
-		return &datum_unread;
-	if (v->count == 2 && value_is_string(v->items[0], "opaque") && v->items[1]->type == VALUE_STRING)
-		return datum_opaque(&r->arena, v->items[1]->text);
+		return datum_new(&r->arena, DATUM_UNREAD);
+	if (v->count == 2 && value_is_string(v->items[0], "opaque")) {
+		struct datum *d = of_value(r, v->items[1], depth + 1);
+
+		d->is_partial = true;
+		return d;
+	}
 	if (v->count == 3 && v->items[1]->type == VALUE_INT &&
 	    (value_is_string(v->items[0], "object") || value_is_string(v->items[0], "reference")))
 		return of_object(r, v, depth);
-	return kind_named(v->items[0]) != DATUM_UNREAD ? of_collection(r, v, depth) : &datum_unread;
+	return kind_named(v->items[0]) != DATUM_UNREAD ? of_collection(r, v, depth)
+						       : datum_new(&r->arena, DATUM_UNREAD);
 }
 
 /* ---- readings --------------------------------------------------------------------- */
@@ -231,21 +180,22 @@ state_reading_new(void)
 	return r;
 }
 
+void
+state_reading_finish(struct state_reading *r, struct datum *variables)
+{
+	seal(variables);
+	r->variables = variables;
+	r->digest = digest_number(r->digest, variables->digest);
+}
+
 struct state_reading *
 state_reading_of_value(const struct value *v)
 {
 	struct state_reading *r = state_reading_new();
 
-	r->variables = of_value(r, v, 0);
-	r->digest = digest_number(r->digest, r->variables->digest);
+	state_reading_finish(r, of_value(r, v, 0));
 	number_map_free(&r->objects);
 	return r;
-}
-
-bool
-state_reading_is_partial(const struct state_reading *r)
-{
-	return r->variables->is_partial || r->unbounded != NULL || r->is_too_large;
 }
 
 struct state_reading *
@@ -262,6 +212,5 @@ state_reading_drop(struct state_reading *r)
 	if (r == NULL || --r->users > 0)
 		return;
 	arena_free(&r->arena);
-	free(r->unnamed);
 	free(r);
 }

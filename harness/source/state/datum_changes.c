@@ -1,4 +1,7 @@
-/* A short collection of plain values is shown whole. Of any other, only the parts are shown that have changed. */
+/*
+ * A short collection of plain values is shown whole. Of any other, only the parts are shown that have changed. What
+ * has changed in a way that no value tells is just said to have changed.
+ */
 #include "datum_changes.h"
 
 #include <sys/param.h>
@@ -8,69 +11,72 @@
 #include "common/json/utf8.h"
 #include "datum_words.h"
 #include "fnv.h"
-#include "harness/value/digest.h"
-#include "harness/value/number_map.h"
 
-#define ITEM_CHANGES 3  /* a short item of a list with more is shown whole, and so is an array of char */
+#define ITEM_CHANGES 3  /* an item with more is shown whole, if it is short or is another object */
 #define SHORT        28 /* bytes of a short collection */
 #define ROOM         56 /* for a new value */
 #define OLD_ROOM     32 /* for the one that it replaces */
 
 struct finder {
 	struct arena *arena;
+	const struct state_values *values, *due; /* the second has only the values that are due */
 	const struct datum_path *path;
-	bool is_restart, is_message;
+	bool is_restart;
+	bool is_message;  /* the present variable holds one */
+	bool held, holds; /* the item around the present datum has a value of the finding, before and after */
+	const struct datum_path *handle; /* one that has changed; NULL: none has */
+	uint64_t hidden;                 /* of the last such change, which other pointers may lead to as well */
 	struct datum_changes changes;
 };
 
 static void compare(struct finder *, const struct datum *before, const struct datum *after);
 
-static const char *
-words_of(struct finder *f, const struct datum *d, size_t room, size_t focus)
+static size_t
+count_changes(const struct finder *f)
 {
-	struct buffer text = {0};
-	const char *words;
-
-	datum_write(&text, d, room, focus);
-	words = arena_copy(f->arena, buffer_string(&text), text.length);
-	buffer_free(&text);
-	return words;
+	return f->changes.count + f->changes.more;
 }
 
-/* Returns the new change, with its name for a text, or NULL if it is only counted. */
-static struct datum_change *
-add_change(struct finder *f, enum datum_aspect aspect, const struct datum *value)
+/* Both data may be NULL. Freeing what a slot points to is how programs tidy up, so that overwrites nothing. */
+static enum datum_weight
+weigh(const struct finder *f, const struct datum *new, const struct datum *old)
 {
-	const char *name;
+	const char *key = f->path->key;
 
-	if (f->changes.count == DATUM_CHANGES_MAX) {
-		f->changes.more++;
-		return NULL;
-	}
-	name = datum_name(f->arena, f->path);
-	f->changes.items[f->changes.count] = (struct datum_change){f->path, aspect, value, name, name, f->is_message};
-	return &f->changes.items[f->changes.count++];
+	if (f->is_message)
+		return CHANGE_ROUTINE;
+	if (new != NULL &&new->text != NULL && strcmp(new->text, DATUM_FREED) == 0)
+		return CHANGE_PLAIN;
+	if ((f->held ? state_values_touch : state_values_hold)(f->due, key, old) &&
+	    (new == NULL || new->text != NULL || !state_values_hold(f->due, key, new)))
+		return CHANGE_OVERWRITES;
+	if ((f->holds ? state_values_touch : state_values_hold)(f->values, key, new))
+		return CHANGE_HOLDS;
+	if (f->held && !f->holds)
+		return CHANGE_ENTRY;
+	return new != NULL &&new->text == NULL && (old == NULL || old->text != NULL) ? CHANGE_ENTRY : CHANGE_PLAIN;
 }
 
-/*
- * The text is the name, the verb and the value, and what that `was`. Both data may be NULL. A program may also write
- * the bytes of unset memory on purpose, so a new value is never just called unset.
- */
+/* The text is the name, the verb and the value, and what that `was`. Both data may be NULL. */
 static void
 note(struct finder *f, enum datum_aspect aspect, const char *verb, const struct datum *value, const struct datum *was,
     size_t focus)
 {
-	struct datum_change *change = add_change(f, aspect, value);
-	const char *words = "";
+	const bool has_value = value != NULL && verb[strlen(verb) - 1] == ' ';
+	const char *name, *text;
 
-	if (change == NULL)
+	if (f->changes.count == DATUM_CHANGES_MAX) {
+		f->changes.more++;
 		return;
-	if (value != NULL && value->is_unset)
-		words = arena_printf(f->arena, "%s (as in unset memory)", value->text);
-	else if (value != NULL)
-		words = words_of(f, value, ROOM, focus);
-	change->text = arena_printf(f->arena, "%s%s%s%s%s", change->name, verb, words, was != NULL ? ", was " : "",
-	    was != NULL ? words_of(f, was, OLD_ROOM, focus) : "");
+	}
+	name = datum_name(f->arena, f->path);
+	text = arena_printf(f->arena, "%s%s%s%s%s%s", aspect == ASPECT_HIDDEN ? "memory behind " : "",
+	    *name != '\0' ? name : "the state", verb,
+	    has_value ? datum_words(f->arena, f->values, value, ROOM, focus) : "", was != NULL ? ", was " : "",
+	    was != NULL ? datum_words(f->arena, f->values, was, OLD_ROOM, focus) : "");
+	f->changes.items[f->changes.count++] = (struct datum_change){f->path, aspect,
+	    aspect == ASPECT_LOSES ? weigh(f, NULL, value) : weigh(f, has_value ? value : NULL, was), f->is_message,
+	    value, name, text};
 }
 
 static void
@@ -79,18 +85,15 @@ note_value(struct finder *f, const struct datum *value, const struct datum *was)
 	note(f, ASPECT_VALUE, " = ", value, was, 0);
 }
 
-/* Returns whether so many changes of a struct in a list take more room than all of it. */
+/* Returns whether so many changes of an item say less than all of it. */
 static bool
-is_better_whole(struct finder *f, const struct datum *in, const struct datum *item, size_t count)
+is_better_whole(struct finder *f, const struct datum *before, const struct datum *after, size_t count)
 {
-	return in->kind != DATUM_RECORD && in->kind != DATUM_MAP && item->kind == DATUM_RECORD &&
-	       count > ITEM_CHANGES && f->changes.more == 0 && strstr(words_of(f, item, ROOM, 0), "...") == NULL;
-}
-
-static bool
-looks_unset(const struct datum *d)
-{
-	return d->is_unset || d->may_be_unset;
+	if (count <= ITEM_CHANGES || after->kind != DATUM_RECORD || f->changes.more > 0)
+		return false;
+	if (after->is_behind_pointer && before->address != after->address && !f->is_restart)
+		return true;
+	return f->path->key == NULL && strstr(datum_words(f->arena, f->values, after, ROOM, 0), "...") == NULL;
 }
 
 /* `before` is NULL for a new item, and `after` for one that is gone. */
@@ -99,31 +102,32 @@ compare_item(struct finder *f, const struct datum *in, const char *key, size_t i
     const struct datum *after)
 {
 	const size_t count = f->changes.count;
+	const bool held = f->held, holds = f->holds;
 
-	if (before != NULL && after != NULL &&
-	    (before->digest == after->digest || (looks_unset(before) && looks_unset(after))))
+	if (before != NULL && after != NULL && before->digest == after->digest)
+		return;
+	if (before != NULL && (before->is_unset || (before->is_handle && after != NULL && after->own != 0)))
+		before = NULL;
+	if ((before == NULL && (after == NULL || after->is_unset)) || (after != NULL && after->kind == DATUM_UNREAD))
 		return;
 	f->path = datum_path_to(f->arena, f->path, in, key, index);
-	if (after == NULL)
-		note(f, ASPECT_VALUE, " is gone", NULL, before, 0);
-	else if (before == NULL || (before->is_unset && after->kind != DATUM_SLOTS))
+	f->held |= in->kind != DATUM_RECORD && state_values_hold(f->due, key, before);
+	f->holds |= in->kind != DATUM_RECORD && state_values_hold(f->values, key, after);
+	if ((before != NULL && before->is_handle) || (after != NULL && after->is_handle))
+		f->handle = f->path;
+	else if (after == NULL || after->is_unset)
+		note(f, ASPECT_VALUE, after == NULL ? " is gone" : " changed", after, before, 0);
+	else if (before == NULL)
 		note_value(f, after, NULL);
 	else
 		compare(f, before, after);
-	if (after != NULL && is_better_whole(f, in, after, f->changes.count - count)) {
+	if (before != NULL && after != NULL && is_better_whole(f, before, after, f->changes.count - count)) {
 		f->changes.count = count;
 		note_value(f, after, before);
 	}
 	f->path = f->path->before;
-}
-
-static bool
-is_short(struct finder *f, const struct datum *d)
-{
-	for (size_t i = 0; i < d->count; i++)
-		if (i > SHORT || d->items[i].value->kind != DATUM_LEAF)
-			return false;
-	return !d->is_cut && strlen(words_of(f, d, 2 * SHORT, 0)) <= SHORT;
+	f->held = held;
+	f->holds = holds;
 }
 
 /* ---- collections with keys or addresses ---------------------------------------------- */
@@ -144,15 +148,6 @@ index_items(const struct datum *d)
 	return places;
 }
 
-/* Returns the value that a collection has for the item of another one, or NULL. */
-static const struct datum *
-find_item(struct number_map *places, const struct datum *d, const struct datum_item *item)
-{
-	const uint64_t identity = identity_of(item);
-
-	return number_map_has(places, identity) ? d->items[*number_map_add(places, identity, 0)].value : NULL;
-}
-
 /* Returns the items of a collection that the other one is known to lack. */
 static const struct datum *
 only_in(struct finder *f, const struct datum *d, const struct datum *other)
@@ -161,7 +156,7 @@ only_in(struct finder *f, const struct datum *d, const struct datum *other)
 	struct datum *only = datum_new(f->arena, d->kind);
 
 	for (size_t i = 0; i < d->count && !other->is_cut; i++)
-		if (find_item(&places, other, &d->items[i]) == NULL)
+		if (!number_map_has(&places, identity_of(&d->items[i])))
 			datum_add(f->arena, only, d->items[i].key, d->items[i].value);
 	number_map_free(&places);
 	return only;
@@ -172,7 +167,7 @@ is_message(const struct datum *d)
 {
 	size_t keys = 0;
 
-	if (d->kind == DATUM_LEAF)
+	if (d->text != NULL)
 		return strstr(d->text, "\"dest") != NULL && strstr(d->text, "\"body") != NULL;
 	for (size_t i = 0; d->kind == DATUM_MAP && i < d->count; i++)
 		keys += strlen(d->items[i].key) == strlen("'body'") &&
@@ -180,64 +175,60 @@ is_message(const struct datum *d)
 	return keys == 2;
 }
 
-/* A variable that ends with its function is no news. */
-static void
-compare_keyed(struct finder *f, const struct datum *before, const struct datum *after)
+/* Compares the items that both have, and new ones with a key. Returns the first that has moved, or SIZE_MAX. */
+static size_t
+compare_common(struct finder *f, const struct datum *before, const struct datum *after)
 {
-	const bool is_top = f->path->before == NULL;
-	const struct datum *gone = only_in(f, before, after);
-	struct number_map places = index_items(before);
-
-	for (size_t i = 0; i < after->count; i++) {
-		const struct datum *old = find_item(&places, before, &after->items[i]);
-
-		if (is_top)
-			f->is_message = is_message(after->items[i].value);
-		if (old != NULL || !before->is_cut)
-			compare_item(f, after, after->items[i].key, i, old, after->items[i].value);
-	}
-	for (size_t i = 0; i < gone->count && !is_top; i++)
-		compare_item(f, before, gone->items[i].key, 0, gone->items[i].value, NULL);
-	number_map_free(&places);
-}
-
-/* Returns whether items have come or gone. Links in no known roles make no collection: a pointer only leads to items.
- */
-static bool
-compare_members(struct finder *f, const struct datum *before, const struct datum *after)
-{
-	const struct datum *new = only_in(f, after, before), *gone = only_in(f, before, after);
-
-	if (new->count > 0)
-		note(f, ASPECT_GAINS, after->is_graph ? " now leads to " : " gains ", new, NULL, 0);
-	if (gone->count > 0)
-		note(f, ASPECT_LOSES, after->is_graph ? " no longer leads to " : " loses ", gone, NULL, 0);
-	return new->count + gone->count > 0;
-}
-
-/* A new node of a tree may turn the others round, which is no news. */
-static void
-compare_linked(struct finder *f, const struct datum *before, const struct datum *after)
-{
-	const bool has_others = compare_members(f, before, after);
 	struct number_map places = index_items(before);
 	size_t moved = SIZE_MAX;
 	int64_t last = -1;
 
 	for (size_t i = 0; i < after->count; i++) {
-		const struct datum *old = find_item(&places, before, &after->items[i]);
-		int64_t place;
+		const struct datum_item *item = &after->items[i];
+		const int64_t place = *number_map_add(&places, identity_of(item), -1);
 
-		if (old == NULL)
-			continue;
-		compare_item(f, after, NULL, i, old, after->items[i].value);
-		if ((place = *number_map_add(&places, old->address, 0)) < last)
+		if (f->path->before == NULL)
+			f->is_message = is_message(item->value);
+		if (place != -1 || (item->key != NULL && !before->is_cut))
+			compare_item(
+			    f, after, item->key, i, place != -1 ? before->items[place].value : NULL, item->value);
+		if (place != -1 && place < last)
 			moved = MIN(moved, i - 1);
-		last = place;
+		last = place != -1 ? place : last;
 	}
-	if (moved != SIZE_MAX && !(has_others && after->is_graph))
-		note(f, ASPECT_ORDER, " has a new order: ", after, NULL, moved);
 	number_map_free(&places);
+	return moved;
+}
+
+/* A variable that ends with its function is no news. */
+static void
+compare_keyed(struct finder *f, const struct datum *before, const struct datum *after)
+{
+	const struct datum *gone = only_in(f, before, after);
+
+	compare_common(f, before, after);
+	for (size_t i = 0; i < gone->count && f->path->before != NULL; i++)
+		compare_item(f, before, gone->items[i].key, 0, gone->items[i].value, NULL);
+}
+
+/* Links in no known roles make no collection: a pointer only leads to items, and a new one may turn the others round.
+ */
+static void
+compare_members(struct finder *f, const struct datum *before, const struct datum *after)
+{
+	const struct datum *new = only_in(f, after, before), *gone = only_in(f, before, after);
+	size_t moved;
+
+	if (after->kind == DATUM_LINKED && gone->count == before->count && MIN(gone->count, new->count) > 0) {
+		note_value(f, after, before);
+		return;
+	}
+	if (new->count > 0)
+		note(f, ASPECT_GAINS, after->is_graph ? " now leads to " : " gains ", new, NULL, 0);
+	if (gone->count > 0)
+		note(f, ASPECT_LOSES, after->is_graph ? " no longer leads to " : " loses ", gone, NULL, 0);
+	if (after->kind == DATUM_LINKED && (moved = compare_common(f, before, after)) != SIZE_MAX && !after->is_graph)
+		note(f, ASPECT_VALUE, " has a new order: ", after, NULL, moved);
 }
 
 /* ---- lists and arrays --------------------------------------------------------------- */
@@ -247,8 +238,8 @@ part_of(struct finder *f, const struct datum *list, size_t first, size_t end)
 {
 	struct datum *part = datum_new(f->arena, DATUM_LIST);
 
-	for (size_t i = first; i < end; i++)
-		datum_add(f->arena, part, NULL, list->items[i].value);
+	part->items = list->items + first;
+	part->count = end - first;
 	return part;
 }
 
@@ -278,101 +269,46 @@ compare_lists(struct finder *f, const struct datum *before, const struct datum *
 	}
 }
 
-/* Returns whether a slot held nothing, or rubbish, and now holds a struct with several members that say more. */
+/* Returns whether a slot had only zeros, and now holds a struct with several members that say more. */
 static bool
 is_filled(const struct datum *slots, const struct datum *old, const struct datum *new)
 {
 	size_t different = 0;
 
-	if (old->kind != DATUM_RECORD || new->kind != DATUM_RECORD || slots->is_single)
-		return false;
-	for (size_t i = 0; i < MIN(old->count, new->count); i++)
+	for (size_t i = 0; old == slots->zero && new->kind == DATUM_RECORD &&i < MIN(old->count, new->count); i++)
 		different += old->items[i].value->digest != new->items[i].value->digest;
-	return different > 1 && (old == slots->zero || (old->is_partial && !new->is_partial));
+	return different > 1;
 }
 
-/*
- * Returns the slots from an index on, and those before it that differ from the `other` ones, which may be NULL. Returns
- * NULL if there are none. It stops at a pointer that leads nowhere, which is a sign of rubbish.
- */
-static const struct datum *
-some_slots(struct finder *f, const struct datum *slots, size_t first, const struct datum *other)
-{
-	struct datum *part = datum_new(f->arena, DATUM_SLOTS);
-	const size_t end = other != NULL ? MAX(slots->count, MIN(other->count, first)) : slots->count;
-	bool has_any = false;
-
-	part->rest = &datum_unread;
-	for (size_t i = 0; i < end; i++) {
-		const struct datum *item = datum_slot(slots, i);
-		const bool is_taken = i >= first ? !datum_is_blank(slots, item)
-						 : other != NULL && item->digest != datum_slot(other, i)->digest;
-
-		if (is_taken && item->is_partial && has_any)
-			break;
-		datum_add(f->arena, part, NULL, is_taken ? item : part->rest);
-		has_any |= is_taken;
-	}
-	part->known = part->count;
-	part->is_rounded = true;
-	return has_any ? part : NULL;
-}
-
-/* The block has a known filling, so each other item is one that the program has written. Many zeros are no news. */
-static void
-note_new_slots(struct finder *f, const struct datum *slots, size_t first)
-{
-	size_t zeros = 0;
-
-	for (size_t i = first; i < slots->count; i++)
-		zeros += slots->items[i].value == slots->zero;
-	for (size_t i = first; i < slots->count; i++) {
-		const struct datum *item = slots->items[i].value;
-
-		if (item != slots->rest && !looks_unset(item) && (item != slots->zero || zeros <= ITEM_CHANGES))
-			compare_item(f, slots, NULL, i, NULL, item);
-	}
-}
-
-/* A new block of glibc may hold anything. So its items are only said to be there, and not to have been written. */
+/* `before` may be a leaf, which has no slots. Many zeros that come or go are no news. */
 static void
 compare_slots(struct finder *f, const struct datum *before, const struct datum *after)
 {
+	const struct datum *longer = before->known > after->known ? before : after;
 	const size_t common = MIN(before->known, after->known);
 	const bool is_same_rest =
 	    before->rest == NULL || after->rest == NULL || before->rest->digest == after->rest->digest;
-	const bool has_moved =
-	    after->is_rounded && after->rest != NULL && (before->address != after->address || f->is_restart);
-	const size_t end = has_moved ? 0 : is_same_rest ? MIN(common, MAX(before->count, after->count)) : common;
-	const struct datum *part;
+	const size_t end = is_same_rest || MAX(before->count, after->count) + ITEM_CHANGES < common
+			       ? MIN(common, MAX(before->count, after->count))
+			       : common;
+	size_t zeros = 0;
 
 	for (size_t i = 0; i < end; i++) {
 		const struct datum *old = datum_slot(before, i), *new = datum_slot(after, i);
 
 		compare_item(f, after, NULL, i, is_filled(before, old, new) ? NULL : old, new);
 	}
-	if (!after->is_rounded && !before->is_cut)
-		note_new_slots(f, after, common);
-	else if (!before->is_cut && (part = some_slots(f, after, common, has_moved ? before : NULL)) != NULL)
-		note(
-		    f, ASPECT_VALUE, has_moved ? " has moved to a block with " : " has new room, with ", part, NULL, 0);
-	if (!after->is_cut && (part = some_slots(f, before, common, NULL)) != NULL)
-		note(f, ASPECT_VALUE, " has lost the room that held ", part, NULL, 0);
+	for (size_t i = common; i < longer->count; i++)
+		zeros += longer->items[i].value == longer->zero;
+	for (size_t i = common; i < longer->count && !(longer == after ? before : after)->is_cut; i++) {
+		const struct datum *item = longer->items[i].value;
+
+		if (item != longer->rest && (item != longer->zero || zeros <= ITEM_CHANGES))
+			compare_item(f, after, NULL, i, longer == after ? NULL : item, longer == after ? item : NULL);
+	}
 }
 
-/* A pointer that was NULL gets the items of its new block, if that has any. */
-static void
-compare_new_block(struct finder *f, const struct datum *before, const struct datum *after)
-{
-	const size_t count = f->changes.count + f->changes.more;
-
-	if (!after->is_single && !after->is_rounded && !after->is_cut)
-		note_new_slots(f, after, 0);
-	if (f->changes.count + f->changes.more == count)
-		note_value(f, after, before->is_unset ? NULL : before);
-}
-
-/* ---- leaves ------------------------------------------------------------------------- */
+/* ---- any datum ---------------------------------------------------------------------- */
 
 static bool
 is_truth(const struct datum *leaf)
@@ -380,101 +316,35 @@ is_truth(const struct datum *leaf)
 	return strcasecmp(leaf->text, "true") == 0 || strcasecmp(leaf->text, "false") == 0;
 }
 
-/* Two long texts are shown from just before their first difference. */
+/* A flag needs no old value. Two long texts are shown from just before their first difference. */
 static void
-note_texts(struct finder *f, enum datum_aspect aspect, const struct datum *before, const struct datum *after)
+note_texts(struct finder *f, const struct datum *before, const struct datum *after)
 {
+	const size_t count = f->changes.count;
 	size_t same = 0;
 
 	while (before->text[same] != '\0' && before->text[same] == after->text[same])
 		same++;
-	if (same < OLD_ROOM / 2 || MAX(strlen(before->text), strlen(after->text)) <= OLD_ROOM) {
-		note(f, aspect, " = ", after, before, 0);
-		return;
-	}
-	same = utf8_start(after->text, same - OLD_ROOM / 4);
-	note(f, aspect, " = ", datum_leaf(f->arena, "...%s", after->text + same),
-	    datum_leaf(f->arena, "...%s", before->text + same), 0);
+	if (same < OLD_ROOM / 2 || MAX(strlen(before->text), strlen(after->text)) <= OLD_ROOM)
+		same = 0;
+	else
+		same = utf8_start(after->text, same - OLD_ROOM / 4);
+	note_value(f, datum_leaf(f->arena, arena_printf(f->arena, "%s%s", same > 0 ? "..." : "", after->text + same)),
+	    is_truth(before) && is_truth(after)
+		? NULL
+		: datum_leaf(f->arena, arena_printf(f->arena, "%s%s", same > 0 ? "..." : "", before->text + same)));
+	if (f->changes.count > count)
+		f->changes.items[count].value = after;
 }
 
-static char
-byte_at(const struct datum_chars *chars, size_t index)
+static bool
+is_short(struct finder *f, const struct datum *d)
 {
-	return *(index < chars->length ? &chars->bytes[index] : &chars->filling);
+	for (size_t i = 0; i < d->count; i++)
+		if (i > SHORT || d->items[i].value->kind != DATUM_LEAF)
+			return false;
+	return !d->is_cut && strlen(datum_words(f->arena, f->values, d, 2 * SHORT, 0)) <= SHORT;
 }
-
-const struct datum *
-datum_changes_string(struct arena *arena, const struct datum_chars *chars)
-{
-	return datum_text(arena, chars->bytes, strnlen(chars->bytes, chars->length));
-}
-
-const struct datum *
-datum_changes_byte(struct arena *arena, const struct datum_chars *chars, size_t index)
-{
-	struct datum *d = datum_char(arena, byte_at(chars, index));
-
-	d->is_unset = index >= chars->length && chars->filling != '\0';
-	return d;
-}
-
-static size_t
-count_other_bytes(const struct datum_chars *old, const struct datum_chars *new, size_t first)
-{
-	size_t count = 0;
-
-	for (size_t i = first; i < MIN(MIN(old->size, new->size), MAX(old->length, new->length)); i++)
-		count += byte_at(old, i) != byte_at(new, i);
-	return count;
-}
-
-/*
- * An array of char is shown as a string if it holds one before and after. Any other byte is shown with its index,
- * unless a pointer leads to another block now.
- */
-static void
-compare_chars(struct finder *f, const struct datum *before, const struct datum *after)
-{
-	const struct datum_chars *old = before->chars, *new = after->chars;
-	const size_t old_length = strnlen(old->bytes, old->length), length = strnlen(new->bytes, new->length);
-	const struct datum *was = datum_changes_string(f->arena, old), *is = datum_changes_string(f->arena, new);
-	const bool is_moved = before->address != after->address || old->size != new->size;
-	const bool is_string = was->digest != is->digest && datum_is_text(old->bytes, old_length) &&
-			       datum_is_text(new->bytes, length) &&
-			       (count_other_bytes(old, new, 0) > 1 || new->length <= length + 1 || after->is_rounded);
-	const size_t first = is_string ? MAX(old_length, length) + 1 : 0;
-
-	if (is_moved || count_other_bytes(old, new, first) > ITEM_CHANGES) {
-		if (strcmp(before->text, after->text) != 0) {
-			note_texts(f, ASPECT_VALUE, before, after);
-			return;
-		}
-		if (is_moved)
-			return;
-	}
-	if (is_string)
-		note_texts(f, ASPECT_TEXT, was, is);
-	for (size_t i = first; i < MIN(new->size, MAX(old->length, new->length)); i++)
-		if (byte_at(old, i) != byte_at(new, i))
-			compare_item(f, after, NULL, i, datum_changes_byte(f->arena, old, i),
-			    datum_changes_byte(f->arena, new, i));
-}
-
-/* A flag needs no old value. A leaf such as "<function>" does not show what has changed in it. */
-static void
-compare_leaves(struct finder *f, const struct datum *before, const struct datum *after)
-{
-	if (before->chars != NULL && after->chars != NULL && !after->is_unset)
-		compare_chars(f, before, after);
-	else if (is_truth(before) && is_truth(after))
-		note_value(f, after, NULL);
-	else if (strcmp(before->text, after->text) != 0)
-		note_texts(f, ASPECT_VALUE, before, after);
-	else if (*after->text == '<' && !after->is_reference && !f->is_restart)
-		note(f, ASPECT_VALUE, " = another ", after, NULL, 0);
-}
-
-/* ---- any datum ---------------------------------------------------------------------- */
 
 static bool
 is_shown_whole(struct finder *f, const struct datum *before, const struct datum *after)
@@ -486,115 +356,94 @@ is_shown_whole(struct finder *f, const struct datum *before, const struct datum 
 	return (after->kind == DATUM_LIST || after->kind == DATUM_SET) && is_short(f, before) && is_short(f, after);
 }
 
-/* Returns the record that a pointer or a reference leads to, or NULL. */
-static const struct datum *
-record_of(const struct datum *d)
-{
-	if (d->is_reference)
-		d = d->target != NULL ? *d->target : NULL;
-	else if (d->is_single)
-		d = d->items[0].value;
-	return d != NULL && d->kind == DATUM_RECORD ? d : NULL;
-}
-
 /* Which of two pointers shows their target may change, although neither pointer does. */
 static void
 compare_targets(struct finder *f, const struct datum *before, const struct datum *after)
 {
-	const struct datum_path *path = f->path;
+	if (before->is_reference)
+		before = before->target != NULL ? *before->target : NULL;
+	if (after->is_reference)
+		after = after->target != NULL ? *after->target : NULL;
+	if (before != NULL && after != NULL && before->kind == after->kind)
+		compare(f, before, after);
+	else if (before != NULL && after != NULL && after->kind == DATUM_LINKED && after->count > 1)
+		note_value(f, after, NULL);
+}
 
-	if (before->is_reference == after->is_reference || record_of(before) == NULL || record_of(after) == NULL)
-		return;
-	if (after->is_single)
-		f->path = datum_path_to(f->arena, path, after, NULL, 0);
-	compare(f, record_of(before), record_of(after));
-	f->path = path;
+static void
+compare_items(struct finder *f, const struct datum *before, const struct datum *after)
+{
+	if (after->kind == DATUM_LIST || (after->kind == DATUM_LINKED && f->is_restart))
+		compare_lists(f, before, after);
+	else if (after->kind == DATUM_LINKED || after->kind == DATUM_SET)
+		compare_members(f, before, after);
+	else if (after->kind == DATUM_SLOTS && (after->text == NULL || before->address == after->address))
+		compare_slots(f, before, after);
+	else if (after->kind == DATUM_RECORD || after->kind == DATUM_MAP)
+		compare_keyed(f, before, after);
 }
 
 static void
 compare(struct finder *f, const struct datum *before, const struct datum *after)
 {
+	const bool is_same_place = before->address == after->address && after->address != 0 && !f->is_restart;
+	const bool are_references = is_same_place && before->is_reference && after->is_reference;
+	const size_t count = count_changes(f);
+
 	if (before->digest == after->digest || before->kind == DATUM_UNREAD || after->kind == DATUM_UNREAD)
 		return;
-	if ((before->is_reference || after->is_reference) && before->address == after->address && !f->is_restart)
+	if (is_same_place && before->kind != after->kind && (before->is_reference || after->is_reference)) {
 		compare_targets(f, before, after);
-	else if (before->kind == DATUM_LEAF && after->kind == DATUM_SLOTS && !before->is_reference)
-		compare_new_block(f, before, after);
-	else if (is_shown_whole(f, before, after))
-		note_value(f, after, before);
-	else if (after->kind == DATUM_LEAF)
-		compare_leaves(f, before, after);
-	else if (after->kind == DATUM_LIST || (after->kind == DATUM_LINKED && f->is_restart))
-		compare_lists(f, before, after);
-	else if (after->kind == DATUM_LINKED)
-		compare_linked(f, before, after);
-	else if (after->kind == DATUM_SLOTS)
-		compare_slots(f, before, after);
-	else if (after->kind == DATUM_SET)
-		compare_members(f, before, after);
-	else
-		compare_keyed(f, before, after);
-}
-
-/* ---- whole readings ----------------------------------------------------------------- */
-
-/* Bytes that are new or gone need no word: the pointer to them has changed, too. It notes each name once. */
-static void
-compare_unnamed(struct finder *f, const struct state_reading *before, const struct state_reading *after)
-{
-	struct number_map digests = {0}, names = {0};
-
-	for (size_t i = 0; i < before->unnamed_count; i++)
-		number_map_add(&digests, digest_number(before->unnamed[i].address, before->unnamed[i].size << 48),
-		    (int64_t)before->unnamed[i].digest);
-	for (size_t i = 0; i < after->unnamed_count; i++) {
-		const struct unnamed_bytes *bytes = &after->unnamed[i];
-		const uint64_t key = digest_number(bytes->address, bytes->size << 48);
-		struct datum_change *change;
-
-		if (*number_map_add(&digests, key, (int64_t)bytes->digest) == (int64_t)bytes->digest ||
-		    (*number_map_add(&names, (uintptr_t)bytes->path, 0))++ > 0)
-			continue;
-		f->path = bytes->path;
-		if ((change = add_change(f, ASPECT_UNNAMED, NULL)) != NULL)
-			change->text =
-			    arena_printf(f->arena, "changed bytes behind %s that eddy cannot name", change->name);
+		return;
 	}
-	number_map_free(&digests);
-	number_map_free(&names);
+	if (before->text != NULL && after->text != NULL && strcmp(before->text, after->text) != 0 && !are_references) {
+		note_texts(f, before, after);
+		return;
+	}
+	if (before->kind == DATUM_LEAF && after->kind == DATUM_SLOTS && after->text == NULL && before->address == 0)
+		compare_slots(f, before, after);
+	if (count_changes(f) > count)
+		return;
+	if ((before->text == NULL || after->text == NULL) && is_shown_whole(f, before, after)) {
+		note_value(f, after, after->is_reference && before->kind != DATUM_LEAF ? NULL : before);
+		return;
+	}
+	if (before->kind == after->kind)
+		compare_items(f, before, after);
+	if (count_changes(f) == count && before->own != after->own && !before->is_cut && !after->is_cut &&
+	    (!f->is_restart || (after->address == 0 && after->text != NULL))) {
+		note(f, ASPECT_VALUE, " changed", after, NULL, 0);
+	} else if (before->hidden != after->hidden && !before->is_partial && !after->is_partial &&
+		   (after->hidden != f->hidden || after->hidden == 0)) {
+		note(f, ASPECT_HIDDEN, " changed", after, NULL, 0);
+		f->hidden = after->hidden;
+	}
 }
 
+/* A timer's handle gets a line only in a step that would have none. */
 struct datum_changes
-datum_changes_find(
-    struct arena *arena, const struct state_reading *before, const struct state_reading *after, bool is_restart)
+datum_changes_find(struct arena *arena, const struct state_values *values, const struct state_reading *before,
+    const struct state_reading *after, bool is_restart)
 {
-	struct finder f = {.arena = arena, .path = arena_zero(arena, sizeof(*f.path)), .is_restart = is_restart};
+	const struct state_values due = {values->due, values->keys, .fields = values->fields};
+	struct finder f = {arena, values, &due, arena_zero(arena, sizeof(*f.path)), .is_restart = is_restart};
 
 	compare(&f, before->variables, after->variables);
-	f.is_message = false;
-	if (!is_restart)
-		compare_unnamed(&f, before, after);
+	if (f.changes.count == 0 && f.handle != NULL && !is_restart) {
+		f.path = f.handle;
+		f.is_message = false;
+		note(&f, ASPECT_VALUE, " changed", NULL, NULL, 0);
+		f.changes.items[0].weight = CHANGE_ROUTINE;
+	}
 	return f.changes;
 }
 
 bool
 datum_changes_any(struct arena *arena, const struct datum *before, const struct datum *after)
 {
-	struct finder f = {.arena = arena, .path = &(struct datum_path){0}, .changes.count = DATUM_CHANGES_MAX};
+	static const struct state_values none;
+	struct finder f = {arena, &none, &none, &(struct datum_path){0}, .changes.count = DATUM_CHANGES_MAX};
 
 	compare_item(&f, &(struct datum){.kind = DATUM_RECORD}, "", 0, before, after);
-	return f.changes.more > 0;
-}
-
-bool
-datum_changes_unnamed(
-    struct arena *arena, const struct state_reading *before, const struct state_reading *after, const char *name)
-{
-	struct finder f = {.arena = arena};
-
-	compare_unnamed(&f, before, after);
-	for (size_t i = 0; i < f.changes.count; i++)
-		if (strcmp(f.changes.items[i].name, name) == 0)
-			return true;
-	return false;
+	return f.changes.more > 0 || f.handle != NULL;
 }

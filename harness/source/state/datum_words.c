@@ -7,82 +7,144 @@
 
 #define ROOM_MIN    12 /* for an item */
 #define SMALL_SLOTS 8  /* an array with no more numbers is written whole */
+#define ROUNDS      4  /* in which items get their room */
+#define ITEMS_MAX   64 /* among which it chooses */
 
 /* ---- values ------------------------------------------------------------------------- */
 
 static bool
 needs_indices(const struct datum *d)
 {
-	const bool is_small = d->known <= SMALL_SLOTS;
-
-	if (d->kind != DATUM_SLOTS)
-		return false;
-	for (size_t i = 0; i < d->known; i++) {
+	for (size_t i = 0; d->kind == DATUM_SLOTS && i < d->known; i++) {
 		const struct datum *item = datum_slot(d, i);
 
-		if (datum_is_blank(d, item) && (!is_small || item->kind != DATUM_LEAF || item->is_unset))
+		if (datum_is_blank(d, item) && (d->known > SMALL_SLOTS || item->kind != DATUM_LEAF || item->is_unset))
 			return true;
 	}
-	return d->is_rounded || d->is_cut;
+	return d->kind == DATUM_SLOTS && d->is_cut;
 }
+
+static const char *
+excerpt_of(struct arena *arena, const char *text, size_t room)
+{
+	struct buffer words = {0};
+
+	excerpt_text(&words, text, strlen(text), MAX(room, 2 * ROOM_MIN));
+	return words_take(arena, &words);
+}
+
+/* The items of a collection that may be written. */
+struct choice {
+	struct chosen {
+		const char *key, *label, *words; /* `words` is NULL as long as it is left out */
+		const struct datum *value;
+	} items[ITEMS_MAX];
+	size_t count;
+	bool has_more;
+};
 
 static void
-write_items(struct buffer *to, const struct datum *d, size_t room, size_t first)
+list_items(struct arena *arena, struct choice *c, const struct datum *d, size_t first, size_t room)
 {
 	const bool has_indices = needs_indices(d);
-	const size_t start = to->length, count = d->kind == DATUM_SLOTS && !has_indices ? d->known : d->count;
-	size_t i = first, written = 0;
 
-	buffer_append_string(to, first > 0 ? "..., " : "");
-	for (; i < count; i++) {
-		const struct datum *item = datum_slot(d, i);
-		const size_t before = to->length;
+	for (size_t i = first; i < (d->kind == DATUM_SLOTS && !has_indices ? d->known : d->count); i++) {
+		const struct datum *value = datum_slot(d, i);
+		const char *key = i < d->count ? d->items[i].key : NULL, *label = "";
 
-		if (has_indices && datum_is_blank(d, item))
+		if (has_indices && datum_is_blank(d, value))
 			continue;
-		buffer_append_string(to, written > 0 ? ", " : "");
-		if (has_indices) {
-			buffer_printf(to, "[%zu]: ", i);
-		} else if ((d->kind == DATUM_RECORD || d->kind == DATUM_MAP) && *d->items[i].key != '\0') {
-			excerpt_text(to, d->items[i].key, strlen(d->items[i].key), MAX(room / 2, 2 * ROOM_MIN));
-			buffer_append_string(to, ": ");
-		}
-		datum_write(to, item, MAX(room - MIN(to->length - start, room), ROOM_MIN), 0);
-		if (written++ > 0 && to->length - start > room) {
-			to->length = before;
-			break;
-		}
+		if (has_indices)
+			label = arena_printf(arena, "[%zu]: ", i);
+		else if (d->kind != DATUM_SET && key != NULL && *key != '\0')
+			label = arena_printf(arena, "%s: ", excerpt_of(arena, key, room / 2));
+		if (c->count == ITEMS_MAX || (key != NULL && (value->is_unset || value->is_handle)))
+			c->has_more = true;
+		else
+			c->items[c->count++] = (struct chosen){key, label, .value = value};
 	}
-	if (i < count || d->is_cut)
-		buffer_append_string(to, written > 0 ? ", ..." : "...");
-	else if (has_indices && written == 0)
-		buffer_append_string(to, d->rest != NULL && d->rest->is_unset ? "<unset>" : "0");
 }
 
-void
-datum_write(struct buffer *to, const struct datum *d, size_t room, size_t focus)
+/* The first member of a record mostly says what kind of record it is, and a null pointer says least. */
+static int
+round_of(const struct state_values *values, const struct chosen *item, bool is_first)
+{
+	const bool is_wanted = item->key != NULL && state_values_touch(values, item->key, item->value);
+
+	if (item->value->text != NULL && (is_wanted || is_first))
+		return 0;
+	if (item->key != NULL && item->value->text != NULL && strcmp(item->value->text, "NULL") == 0)
+		return ROUNDS - 1;
+	return is_wanted ? 1 : 2;
+}
+
+/* In a list, no item may follow one that is left out. A collection shortens itself, so it stays if it has some room. */
+static void
+choose_items(struct arena *arena, const struct state_values *values, struct choice *c, size_t room)
+{
+	size_t used = 0;
+
+	for (int round = 0; round < ROUNDS; round++) {
+		for (struct chosen *item = c->items; item < c->items + c->count; item++) {
+			const size_t taken = used + strlen(item->label);
+			const char *words;
+
+			if (round_of(values, item, item == c->items) != round)
+				continue;
+			words = datum_words(arena, values, item->value, MAX(room - MIN(taken, room), ROOM_MIN), 0);
+			if (used > 0 && taken + strlen(words) > room + ROOM_MIN / 2 &&
+			    (item->value->text != NULL || taken + 2 * ROOM_MIN > room)) {
+				if (item->key == NULL)
+					return;
+				continue;
+			}
+			item->words = words;
+			used = taken + strlen(words) + strlen(", ");
+		}
+	}
+}
+
+/* Returns whether all items have found room. */
+static bool
+write_items(struct arena *arena, const struct state_values *values, struct buffer *to, const struct datum *d,
+    size_t room, size_t first)
+{
+	struct choice c = {.has_more = d->is_cut};
+	bool is_whole;
+
+	list_items(arena, &c, d, first, room);
+	is_whole = !c.has_more;
+	choose_items(arena, values, &c, room);
+	buffer_append_string(to, first > 0 ? "..." : "");
+	for (size_t i = 0; i < c.count; i++) {
+		is_whole &= c.items[i].words != NULL;
+		if (c.items[i].words != NULL)
+			buffer_printf(to, "%s%s%s", to->length > 0 ? ", " : "", c.items[i].label, c.items[i].words);
+	}
+	if (!is_whole)
+		buffer_append_string(to, to->length > 0 ? ", ..." : "...");
+	else if (to->length == 0 && d->rest != NULL)
+		buffer_append_string(to, d->rest->is_unset ? "..." : "0");
+	return is_whole;
+}
+
+/* An array of char that only begins with a zero holds no string, but small numbers. */
+const char *
+datum_words(struct arena *arena, const struct state_values *values, const struct datum *d, size_t room, size_t focus)
 {
 	const bool is_sequence = d->kind == DATUM_LIST || d->kind == DATUM_SLOTS || d->kind == DATUM_LINKED;
-	const char *brackets = is_sequence && !needs_indices(d) ? "[]" : "{}";
-	const size_t before = to->length + 1;
+	struct buffer items = {0};
 
-	if (d->kind == DATUM_UNREAD) {
-		buffer_append_string(to, "...");
-	} else if (d->is_unset) {
-		buffer_append_string(to, "<unset>");
-	} else if (d->kind == DATUM_LEAF) {
-		excerpt_text(to, d->text, strlen(d->text), MAX(room, 2 * ROOM_MIN));
-	} else if (d->is_single) {
-		datum_write(to, d->items[0].value, room, 0);
-	} else {
-		buffer_append_char(to, brackets[0]);
-		write_items(to, d, room, 0);
-		if (focus > 0 && d->count > 0 && to->bytes[to->length - 1] == '.') {
-			to->length = before;
-			write_items(to, d, room, MIN(focus, d->count - 1));
-		}
-		buffer_append_char(to, brackets[1]);
+	if (d->kind == DATUM_UNREAD || d->is_unset || d->is_handle)
+		return "...";
+	if (d->text != NULL &&
+	    (d->kind == DATUM_LEAF || strcmp(d->text, "\"\"") != 0 || (d->count <= 1 && !datum_slot(d, 0)->is_unset)))
+		return excerpt_of(arena, d->text, room);
+	if (!write_items(arena, values, &items, d, room, 0) && focus > 0 && d->count > 0) {
+		items.length = 0;
+		write_items(arena, values, &items, d, room, MIN(focus, d->count - 1));
 	}
+	return arena_printf(arena, is_sequence && !needs_indices(d) ? "[%s]" : "{%s}", words_take(arena, &items));
 }
 
 /* ---- names -------------------------------------------------------------------------- */
@@ -93,7 +155,7 @@ write_path(struct buffer *name, const struct datum_path *path, bool has_keys)
 	if (path->before == NULL)
 		return;
 	write_path(name, path->before, has_keys);
-	if (path->in->is_single || (path->key != NULL && *path->key == '\0'))
+	if (path->key != NULL && *path->key == '\0')
 		return;
 	if (path->in->kind == DATUM_RECORD) {
 		buffer_printf(name, "%s%s",
@@ -115,14 +177,11 @@ static const char *
 words_of_path(struct arena *arena, const struct datum_path *path, bool has_keys)
 {
 	struct buffer name = {0};
-	const char *words;
 
 	while (!has_keys && path->before != NULL && path->in->kind != DATUM_RECORD)
 		path = path->before;
 	write_path(&name, path, has_keys);
-	words = arena_copy(arena, buffer_string(&name), name.length);
-	buffer_free(&name);
-	return words;
+	return words_take(arena, &name);
 }
 
 const char *
@@ -151,7 +210,5 @@ datum_unread_name(struct arena *arena, const struct state_reading *r)
 {
 	const char *name = datum_name(arena, find_unread(arena, r->variables, &(struct datum_path){0}));
 
-	if (*name == '\0' && r->unbounded != NULL)
-		name = datum_name(arena, r->unbounded);
 	return *name != '\0' ? name : "the state";
 }

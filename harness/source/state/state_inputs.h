@@ -15,7 +15,8 @@ struct state_inputs {
 	const struct trace_message *messages[STATE_INPUTS_MAX]; /* the latest one is last */
 	size_t count, more;
 	bool has_timer;
-	bool goes_on; /* with the inputs of the last turn, and no others */
+	bool has_waited; /* the runtime has kept this message until after init */
+	bool goes_on;    /* with the inputs of the last turn, and no others */
 };
 
 /* To be called at the beginning of each turn, before any thread runs. Returns its inputs. */

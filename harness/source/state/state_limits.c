@@ -29,8 +29,12 @@ sentence_of(struct arena *arena, const struct noted *noted)
 	case LIMIT_OPTIMISED:
 		return "The changes name no lines, since the program is optimised. Build it with -O0, or name its C "
 		       "files.";
-	case LIMIT_UNBOUNDED:
-		return arena_printf(arena, "eddy may miss changes of %s, since it cannot tell the size of that memory.",
+	case LIMIT_UNRECORDED:
+		return arena_printf(
+		    arena, "eddy may miss changes behind %s, since it has no record of that memory.", noted->variable);
+	case LIMIT_NO_RECORD:
+		return arena_printf(arena,
+		    "This build hides what is behind %s. The checked build shows more (eddy build --checked).",
 		    noted->variable);
 	case LIMIT_TOO_LARGE:
 		return arena_printf(arena, "eddy may miss changes of %s, since it is too large.", noted->variable);
@@ -51,7 +55,7 @@ state_limits_put(struct execution *x, struct value *map, bool has_steps)
 {
 	const struct noted *noted = noted_of(x);
 	const bool is_built_in = x->linked != NULL && !c_program_is_source(x->linked);
-	const bool is_minor = noted->limit == LIMIT_LANGUAGE || (is_built_in && noted->limit <= LIMIT_UNBOUNDED);
+	const bool is_minor = noted->limit == LIMIT_LANGUAGE || (is_built_in && noted->limit <= LIMIT_NO_RECORD);
 
 	if (noted->limit > (has_steps ? LIMIT_NONE : LIMIT_OPTIMISED))
 		value_put_string(&x->arena, map, is_minor ? "minor-limit" : "limit",

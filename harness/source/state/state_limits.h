@@ -8,7 +8,8 @@
 enum state_limit {
 	LIMIT_NONE,
 	LIMIT_OPTIMISED,  /* changes have no lines */
-	LIMIT_UNBOUNDED,  /* a variable points into memory of an unknown size */
+	LIMIT_UNRECORDED, /* a variable points into memory that is no block, or the record has ended */
+	LIMIT_NO_RECORD,  /* the build keeps none, or only that of JSON values */
 	LIMIT_TOO_LARGE,  /* a variable is */
 	LIMIT_WORK,       /* later steps are not read */
 	LIMIT_STATE_TYPE, /* that of node_state() is unknown */

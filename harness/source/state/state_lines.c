@@ -4,8 +4,6 @@
 #include <assert.h>
 #include <string.h>
 
-#include "harness/value/digest.h"
-
 /* ---- the changed part in one reading ------------------------------------------------- */
 
 static const struct datum *
@@ -19,9 +17,9 @@ item_with(const struct datum *d, const char *key, uint64_t address)
 
 /* Returns NULL if the reading has nothing at the path, and something unread if that is not known. */
 static const struct datum *
-look_up(struct arena *arena, const struct datum *variables, const struct datum_path *path)
+look_up(const struct datum *variables, const struct datum_path *path)
 {
-	const struct datum *d = path->before != NULL ? look_up(arena, variables, path->before) : variables;
+	const struct datum *d = path->before != NULL ? look_up(variables, path->before) : variables;
 
 	if (path->before == NULL || d == NULL)
 		return d;
@@ -29,10 +27,6 @@ look_up(struct arena *arena, const struct datum *variables, const struct datum_p
 		return &datum_unread;
 	if (d->kind != path->in->kind)
 		return NULL;
-	if (d->kind == DATUM_LEAF)
-		return d->chars != NULL && path->index < d->chars->size
-			   ? datum_changes_byte(arena, d->chars, path->index)
-			   : NULL;
 	if (d->kind == DATUM_LINKED)
 		return item_with(d, NULL, path->in->items[path->index].value->address);
 	if (path->key != NULL)
@@ -46,26 +40,23 @@ look_up(struct arena *arena, const struct datum *variables, const struct datum_p
 static bool
 is_plain(const struct datum_change *change)
 {
-	return change->aspect == ASPECT_TEXT ||
-	       (change->aspect == ASPECT_VALUE && (change->value == NULL || change->value->kind == DATUM_LEAF));
+	return change->aspect == ASPECT_VALUE && (change->value == NULL || change->value->text != NULL);
 }
 
 /* The same as look_up(). The line that only makes room for a struct has no part in it. */
 static const struct datum *
-part_in(struct arena *arena, const struct datum_change *change, const struct datum *variables)
+part_in(const struct datum_change *change, const struct datum *variables)
 {
-	const struct datum *d = look_up(arena, variables, change->path), *around;
+	const struct datum *d = look_up(variables, change->path), *around;
 
 	if (d == NULL || d->kind == DATUM_UNREAD)
 		return d;
 	if (d->is_reference && (change->value == NULL || !change->value->is_reference))
 		return &datum_unread;
-	if (change->aspect == ASPECT_TEXT && d->chars != NULL)
-		return datum_changes_string(arena, d->chars);
 	if (is_plain(change) || change->path->before == NULL)
 		return d;
-	around = look_up(arena, variables, change->path->before);
-	return d->is_unset || d->may_be_unset || d == around->zero ? NULL : d;
+	around = look_up(variables, change->path->before);
+	return d->is_unset || d == around->zero ? NULL : d;
 }
 
 /* ---- two readings -------------------------------------------------------------------- */
@@ -92,16 +83,6 @@ count_items(const struct datum *items, const struct datum *d)
 	return count;
 }
 
-static uint64_t
-order_of(const struct datum *d)
-{
-	uint64_t digest = 1;
-
-	for (size_t i = 0; d != NULL && i < d->count; i++)
-		digest = digest_number(digest, d->items[i].value->address);
-	return digest;
-}
-
 /* Either part may be NULL. */
 static bool
 is_made_between(
@@ -112,8 +93,8 @@ is_made_between(
 		return count_items(change->value, now) > count_items(change->value, old);
 	case ASPECT_LOSES:
 		return count_items(change->value, now) < count_items(change->value, old);
-	case ASPECT_ORDER:
-		return order_of(old) != order_of(now);
+	case ASPECT_HIDDEN:
+		return old != NULL && now != NULL && old->hidden != now->hidden;
 	default:
 		return old == NULL || now == NULL ? old != now : datum_changes_any(arena, old, now);
 	}
@@ -139,15 +120,16 @@ add_line(struct search *s, const struct code_line *line)
 }
 
 /* A part may be out of reach for some lines, as a struct is between two lists. Any of these may have changed it. */
-static void
-follow_part(struct arena *arena, struct search *s, const struct datum_change *change,
-    const struct line_reading *readings, size_t count)
+struct state_lines
+state_lines_find(
+    struct arena *arena, const struct datum_change *change, const struct line_reading *readings, size_t count)
 {
-	const struct datum *old = part_in(arena, change, readings[0].reading->variables);
+	const struct datum *old = part_in(change, readings[0].reading->variables);
+	struct search s = {0};
 	bool was_hidden = false;
 
 	for (size_t i = 1; i < count; i++) {
-		const struct datum *now = part_in(arena, change, readings[i].reading->variables);
+		const struct datum *now = part_in(change, readings[i].reading->variables);
 
 		if ((now != NULL && now->kind == DATUM_UNREAD) ||
 		    (now == NULL && old != NULL && change->value != NULL && i + 1 < count)) {
@@ -155,30 +137,16 @@ follow_part(struct arena *arena, struct search *s, const struct datum_change *ch
 			continue;
 		}
 		if (old != NULL && old->kind == DATUM_UNREAD) {
-			s->is_uncertain = true;
+			s.is_uncertain = true;
 		} else if (is_made_between(arena, change, old, now)) {
 			if (is_plain(change))
-				*s = (struct search){0};
-			add_line(s, was_hidden ? NULL : readings[i].line);
+				s = (struct search){0};
+			add_line(&s, was_hidden ? NULL : readings[i].line);
 		}
 		old = now;
 		was_hidden = false;
 	}
-	s->is_uncertain |= was_hidden;
-}
-
-struct state_lines
-state_lines_find(
-    struct arena *arena, const struct datum_change *change, const struct line_reading *readings, size_t count)
-{
-	struct search s = {0};
-
-	if (change->aspect != ASPECT_UNNAMED)
-		follow_part(arena, &s, change, readings, count);
-	for (size_t i = 1; change->aspect == ASPECT_UNNAMED && i < count; i++)
-		if (datum_changes_unnamed(arena, readings[i - 1].reading, readings[i].reading, change->name))
-			add_line(&s, readings[i].line);
-	if (s.is_uncertain)
+	if (s.is_uncertain || was_hidden)
 		s.lines.count = 0;
 	return s.lines;
 }

@@ -5,21 +5,19 @@
 #ifndef STATE_NOISE_H
 #define STATE_NOISE_H
 
-#include "harness/explain/explanation.h"
+#include "state_values.h"
 
 /* A variable is noise if it changes in most steps that change any, in at least so many, and to so many values. */
 #define STATE_NOISE_STEPS  6
 #define STATE_NOISE_VALUES 5
 
 /*
- * `steps` has the maps of source.json for the rows that are shown. Returns the names of those variables in the
- * explanation's arena, as a vector. Some other variable changes, too. None of them holds a value of the finding, but
- * for a counter that always adds 1.
+ * `steps` has the maps of source.json for the rows that are shown. Returns the names of those variables, as a vector.
+ * Some other variable changes, too. None of them ever has a value of the finding, but for a counter that always adds 1.
  */
-const struct value *state_noise_find(struct explanation *, const struct value *steps);
-/* Returns whether a change is one of these variables. That by which a counter gets a value of the finding is not. */
-bool state_noise_has(const struct value *noise, const struct finding *, const struct value *change);
-/* Returns whether a text has a value of the finding as a word. */
-bool state_noise_has_value(const struct finding *, const char *text);
+const struct value *state_noise_find(struct arena *, const struct state_values *, const struct value *steps);
+/* Returns whether a change is routine, or one of these variables. That by which it gets a value of the finding is not.
+ */
+bool state_noise_has(const struct value *noise, const struct state_values *, const struct value *change);
 
 #endif

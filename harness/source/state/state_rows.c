@@ -6,13 +6,14 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
+#include "datum_changes.h"
 #include "harness/value/bisect.h"
 #include "state_noise.h"
 
 #define COLUMNS      92 /* of a line with its place */
-#define STEP_LINES   3
-#define OTHER_ROWS   2 /* a step with more other inputs only counts them */
-#define REPEAT_STEPS 3 /* of a node for a row that is repeated: the first ones, and the last */
+#define STEP_LINES   3  /* and as many again for the values of the finding */
+#define OTHER_ROWS   2  /* a step with more other inputs only counts them */
+#define REPEAT_STEPS 3  /* of a node for a row that is repeated: the first ones, and the last */
 
 enum role {
 	ROLE_SENDS,   /* it has sent the row on a timer */
@@ -38,15 +39,18 @@ struct row_steps {
 struct line {
 	const char *who; /* NULL: it continues a step */
 	const char *text, *place;
+	bool is_detail;
 };
 
 /* Writes the lines under one row. */
 struct writer {
 	struct explanation *e;
 	struct arena *arena;
+	const struct state_values *values;
 	struct explanation_row *row;
-	size_t number;     /* that of the row; 0: it is a moment or a step */
-	bool has_one_file; /* all the code that has run is in it */
+	size_t number;       /* that of the row; 0: it is a moment or a step */
+	size_t last_witness; /* the number of its row */
+	bool has_one_file;   /* all the code that has run is in it */
 	struct line *lines;
 	size_t count, capacity;
 	size_t step, last_step; /* the first line of the step that is being written, and of the one before it */
@@ -160,21 +164,28 @@ add_step(struct explanation *e, struct row_steps *rows, const size_t *indices, c
 	return true;
 }
 
-/* A variable that holds the latest input or output only repeats the rows. */
+/* Leaves out the noise, and puts the heaviest changes first. What a restart has forgotten is never noise. */
 static void
-leave_out_noise(struct explanation *e, struct placed *p, const struct value *noise)
+choose_changes(const struct writer *w, struct placed *p, const struct value *noise)
 {
-	struct arena *arena = &e->arena;
-	struct value *kept = value_collection(arena, VALUE_VECTOR);
+	struct value *kept = value_collection(w->arena, VALUE_VECTOR);
 
-	for (size_t i = 0; i < evidence_length(p->changes); i++) {
-		const struct value *change = evidence_item(p->changes, i);
+	for (int weight = CHANGE_OVERWRITES; weight >= CHANGE_PLAIN; weight--) {
+		for (size_t i = 0; i < evidence_length(p->changes); i++) {
+			const struct value *change = evidence_item(p->changes, i);
 
-		if (value_get(change, "holds-message") == NULL &&
-		    (p->role == ROLE_RESTART || !state_noise_has(noise, &e->finding, change)))
-			value_push(arena, kept, change);
+			if (evidence_number(change, "weight") == weight &&
+			    !state_noise_has(p->role == ROLE_RESTART ? &value_nil : noise, w->values, change))
+				value_push(w->arena, kept, change);
+		}
 	}
 	p->changes = kept;
+}
+
+static int64_t
+weight_at(const struct value *changes, size_t index)
+{
+	return evidence_number(evidence_item(changes, index), "weight");
 }
 
 /* ---- lines -------------------------------------------------------------------------- */
@@ -184,7 +195,7 @@ static void
 add_line(struct writer *w, const char *text, const char *place)
 {
 	ARRAY_GROW(w->lines, w->count, w->capacity);
-	w->lines[w->count++] = (struct line){.text = text, .place = place};
+	w->lines[w->count++] = (struct line){.text = text, .place = place, .is_detail = !w->e->is_whole};
 }
 
 /* Returns whether the lines of the step that is being written are those of the step before it. */
@@ -234,7 +245,8 @@ finish_lines(const struct writer *w)
 
 		for (char *tab = text; (tab = strchr(tab, '\t')) != NULL;)
 			*tab = ' ';
-		*change = (struct explanation_change){text, *line->place != '\0' ? line->place : NULL, next};
+		*change =
+		    (struct explanation_change){text, *line->place != '\0' ? line->place : NULL, line->is_detail, next};
 		next = change;
 	}
 	return next;
@@ -333,6 +345,15 @@ add_packed(struct writer *w, size_t margin, const struct value *changes, size_t 
 		add_line(w, text, strlen(text) + strlen(places) <= room ? places : shortest(w, places));
 }
 
+/* Returns the weight with which a line of a step is no detail. From the last witness on, new items explain nothing. */
+static int64_t
+weight_to_stay(const struct writer *w, const struct placed *p, int line)
+{
+	if (line == 0 && explanation_is_witness(w->row))
+		return CHANGE_PLAIN;
+	return p->is_repeat || w->number >= w->last_witness ? CHANGE_HOLDS : CHANGE_ENTRY;
+}
+
 static void
 add_changes(struct writer *w, const struct placed *p, const struct value *changes)
 {
@@ -340,8 +361,14 @@ add_changes(struct writer *w, const struct placed *p, const struct value *change
 	const bool shows_all = w->e->is_whole || p->role == ROLE_RESTART;
 	size_t next = 0, more;
 
-	for (int line = 0; next < evidence_length(changes) && (line < STEP_LINES || shows_all); line++)
+	for (int line = 0; next < evidence_length(changes); line++) {
+		const int64_t weight = weight_at(changes, next);
+
+		if (line >= (weight >= CHANGE_HOLDS ? 2 * STEP_LINES : STEP_LINES) && !shows_all)
+			break;
 		add_packed(w, strlen(line == 0 ? who : "  "), changes, &next);
+		w->lines[w->count - 1].is_detail = !shows_all && weight < weight_to_stay(w, p, line);
+	}
 	more = evidence_length(changes) - next + (size_t)evidence_number(p->step, "more");
 	if (more > 0 && next > 0)
 		w->lines[w->count - 1].text =
@@ -351,7 +378,7 @@ add_changes(struct writer *w, const struct placed *p, const struct value *change
 
 /* ---- the steps of a row -------------------------------------------------------------- */
 
-/* Returns how many steps like this one have changes, before or behind it. */
+/* Returns how many steps like this one, before or behind it, have changes that may be left out. */
 static size_t
 count_alike(const struct row_steps *row, const struct placed *p, bool behind)
 {
@@ -359,7 +386,8 @@ count_alike(const struct row_steps *row, const struct placed *p, bool behind)
 
 	for (const struct placed *other = behind ? p + 1 : row->items; other < (behind ? row->items + row->count : p);
 	     other++)
-		count += is_alike(other, p) && evidence_length(other->changes) > 0;
+		count += is_alike(other, p) && evidence_length(other->changes) > 0 &&
+			 weight_at(other->changes, 0) < CHANGE_OVERWRITES;
 	return count;
 }
 
@@ -422,7 +450,7 @@ has_value_of_finding(const struct writer *w, const struct trace_message *m)
 			json_write(&fields, evidence_field(m->body, trace_field_name(m, i)->text));
 		buffer_append_char(&fields, ' ');
 	}
-	has_value = state_noise_has_value(&w->e->finding, buffer_string(&fields));
+	has_value = state_values_in_text(w->values, buffer_string(&fields));
 	buffer_free(&fields);
 	return has_value;
 }
@@ -495,7 +523,8 @@ write_row(struct writer *w, const struct row_steps *row)
 		behind = count_alike(row, p, true);
 		if (p->role == ROLE_TIMER && !w->e->is_whole)
 			add_changes(w, p, lasting_changes(w->arena, row, p));
-		else if (w->e->is_whole || p->role == ROLE_RESTART || before + 1 < REPEAT_STEPS || behind == 0)
+		else if (w->e->is_whole || p->role == ROLE_RESTART || before + 1 < REPEAT_STEPS || behind == 0 ||
+			 weight_at(p->changes, 0) == CHANGE_OVERWRITES)
 			add_changes(w, p, p->changes);
 		else if (before + 1 == REPEAT_STEPS)
 			add_omission(w, p, behind);
@@ -529,36 +558,69 @@ noise_words(struct arena *arena, const struct value *noise)
 }
 
 void
+state_rows_choose(struct explanation *e, const struct value *source)
+{
+	const struct value *steps = value_get(source, "changes");
+	bool *overwrites = arena_zero(&e->arena, e->transcript.count + 1), is_lacking = false;
+
+	for (size_t i = 0; i < evidence_length(steps) && e->slice.left_out > 0; i++) {
+		const struct value *step = evidence_item(steps, i), *changes = evidence_field(step, "changed");
+		const struct trace_message *m = message_with(e->transcript.trace, evidence_field(step, "after"));
+		size_t row;
+
+		if (m == NULL)
+			m = message_with(e->transcript.trace, evidence_item(evidence_field(step, "sent"), 0));
+		if (m == NULL || (row = transcript_entry(&e->transcript, m)->row) == 0)
+			continue;
+		for (size_t k = 0; k < evidence_length(changes); k++)
+			overwrites[row] |= weight_at(changes, k) == CHANGE_OVERWRITES;
+		is_lacking |= overwrites[row] && e->slice.shown_as[row] == 0;
+	}
+	if (is_lacking)
+		explanation_choose_rows(e, overwrites);
+}
+
+void
 state_rows_attach(struct explanation *e, const struct value *source)
 {
 	const struct value *steps = value_get(source, "changes"), *noise = &value_nil;
 	const bool is_one_file = has_one_file(value_get(source, "files"));
 	struct value *shown = value_collection(&e->arena, VALUE_VECTOR);
+	struct state_values values;
 	struct row_steps *rows;
-	size_t *indices;
+	size_t *indices, last_witness = SIZE_MAX;
 
 	e->state_note = words_join(
 	    &e->arena, evidence_text(source, "limit"), " ", e->is_whole ? evidence_text(source, "minor-limit") : NULL);
 	if (evidence_length(steps) == 0 || e->row_count == 0)
 		return;
+	values = state_values_of(&e->finding);
 	rows = memory_zero(e->row_count * sizeof(*rows));
 	indices = memory_zero((e->transcript.count + 1) * sizeof(*indices));
-	for (size_t i = 0; i < e->row_count; i++)
+	for (size_t i = 0; i < e->row_count; i++) {
 		if (e->rows[i].shown != NULL)
 			indices[e->rows[i].shown->number] = i + 1;
+		if (e->rows[i].shown != NULL && e->rows[i].shown->is_witness)
+			last_witness = e->rows[i].shown->number;
+	}
 	for (size_t i = 0; i < evidence_length(steps); i++)
 		if (add_step(e, rows, indices, evidence_item(steps, i)) &&
 		    value_get(evidence_item(steps, i), "restart") == NULL)
 			value_push(&e->arena, shown, evidence_item(steps, i));
 	if (!e->is_whole) {
-		noise = state_noise_find(e, shown);
+		noise = state_noise_find(&e->arena, &values, shown);
 		e->state_note = words_join(&e->arena, noise_words(&e->arena, noise), " ", e->state_note);
 	}
 	for (size_t i = 0; i < e->row_count; i++) {
-		struct writer writer = {.e = e, .arena = &e->arena, .row = &e->rows[i], .has_one_file = is_one_file};
+		struct writer writer = {.e = e,
+		    .arena = &e->arena,
+		    .values = &values,
+		    .row = &e->rows[i],
+		    .last_witness = last_witness,
+		    .has_one_file = is_one_file};
 
 		for (size_t k = 0; k < rows[i].count && !e->is_whole; k++)
-			leave_out_noise(e, &rows[i].items[k], noise);
+			choose_changes(&writer, &rows[i].items[k], noise);
 		if (rows[i].count > 0)
 			write_row(&writer, &rows[i]);
 		free(rows[i].items);

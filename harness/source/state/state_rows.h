@@ -9,6 +9,8 @@
 
 #include "harness/explain/explanation.h"
 
+/* Chooses the rows anew if they lack a step that overwrites a value of the finding. `source` is as below. */
+void state_rows_choose(struct explanation *, const struct value *source);
 /* Sets the `changes` of the rows and the `state_note` from the map of source.json, which may be NULL or damaged. */
 void state_rows_attach(struct explanation *, const struct value *source);
 

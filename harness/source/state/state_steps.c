@@ -26,11 +26,12 @@ struct node_states {
 	struct state_inputs inputs;
 	struct state_step *open;
 	struct state_step *unsettled; /* it has ended while the variables were unknown */
-	bool has_started;
+	bool has_started;             /* this incarnation has had a turn for its init */
 	struct state_reading *former; /* the last one of its previous incarnation; NULL: unknown */
 };
 
 struct state_log {
+	struct state_values values;
 	size_t numbers;
 	struct finished {
 		size_t number;
@@ -149,23 +150,13 @@ changes_value(
 		value_put_string(&x->arena, map, "text", value_string(&x->arena, change->text));
 		if (change->is_message)
 			value_put_string(&x->arena, map, "holds-message", &value_true);
+		if (change->weight != CHANGE_PLAIN)
+			value_put_int(&x->arena, map, "weight", change->weight);
 		if (!step->turn.is_start)
 			put_place(x, map, state_lines_find(scratch, change, step->readings, step->count));
 		value_push(&x->arena, list, map);
 	}
 	return list;
-}
-
-static bool
-has_same_unnamed(const struct state_reading *before, const struct state_reading *after)
-{
-	uint64_t sum = 0;
-
-	for (size_t i = 0; i < before->unnamed_count; i++)
-		sum += before->unnamed[i].digest;
-	for (size_t i = 0; i < after->unnamed_count; i++)
-		sum -= after->unnamed[i].digest;
-	return sum == 0;
 }
 
 /*
@@ -176,15 +167,15 @@ static const char *
 quiet_words(struct arena *arena, const struct trace_message *m, const struct state_reading *before,
     const struct state_reading *after)
 {
-	const bool is_partial = state_reading_is_partial(before) || state_reading_is_partial(after);
+	const bool is_partial = before->variables->is_partial || after->variables->is_partial || before->is_too_large ||
+				after->is_too_large;
 
-	if (before->digest != after->digest && after->extent == READING_PROBED)
-		return before->variables->digest == after->variables->digest && !is_partial
+	if (before->digest != after->digest && !is_partial && after->extent != READING_PROBED)
+		return "changed no value, only addresses";
+	if (before->digest != after->digest && !is_partial)
+		return before->variables->digest == after->variables->digest
 			   ? "changed no value, only the order of keys"
 			   : NULL;
-	if (before->digest != after->digest)
-		return has_same_unnamed(before, after) && !is_partial ? "changed no value, only addresses or padding"
-								      : "changed bytes that eddy cannot name";
 	if (is_partial)
 		return arena_printf(
 		    arena, "no change seen, but eddy cannot read all of %s", datum_unread_name(arena, after));
@@ -221,15 +212,17 @@ note_limits(struct execution *x, struct arena *scratch, const struct state_readi
 {
 	if (reading->is_too_large)
 		state_limits_note(x, LIMIT_TOO_LARGE, datum_unread_name(scratch, reading));
-	else if (reading->unbounded != NULL)
-		state_limits_note(x, LIMIT_UNBOUNDED, datum_name(scratch, reading->unbounded));
+	else if (reading->unfollowed != NULL)
+		state_limits_note(x, reading->has_record ? LIMIT_UNRECORDED : LIMIT_NO_RECORD,
+		    datum_name(scratch, reading->unfollowed));
 }
 
 static void
 record(struct execution *x, struct arena *scratch, const struct state_step *step, const struct state_reading *before)
 {
 	const struct state_reading *after = step->readings[step->count - 1].reading;
-	const struct datum_changes changes = datum_changes_find(scratch, before, after, step->turn.is_start);
+	const struct datum_changes changes =
+	    datum_changes_find(scratch, &log_of(x)->values, before, after, step->turn.is_start);
 	const struct trace_message *m = message_of(step);
 	struct state_log *log = log_of(x);
 	struct value *map;
@@ -289,21 +282,35 @@ state_steps_end(struct execution *x, int node)
 /* ---- readings ------------------------------------------------------------------------ */
 
 void
+state_steps_look_for(struct execution *x, const struct state_values *values)
+{
+	log_of(x)->values = *values;
+}
+
+void
+state_steps_kill(struct execution *x, int node)
+{
+	struct node_states *states = states_of(x, node);
+
+	if (states->has_started) {
+		state_reading_drop(states->former);
+		states->former = x->nodes[node].gaps == states->gaps ? state_reading_keep(states->now) : NULL;
+	}
+	states->has_started = false;
+	discard(&states->unsettled);
+	state_steps_lose(x, node);
+}
+
+void
 state_steps_begin(struct execution *x, int node, const struct state_inputs *inputs)
 {
 	struct node_states *states = states_of(x, node);
 	const struct code_turn *turn = &x->nodes[node].turn;
 
 	state_steps_end(x, node);
-	if (turn->is_start && states->has_started) {
-		state_reading_drop(states->former);
-		states->former = x->nodes[node].gaps == states->gaps ? state_reading_keep(states->now) : NULL;
-		discard(&states->unsettled);
-		state_steps_lose(x, node);
-	}
-	states->has_started = !turn->is_start;
+	states->has_started |= turn->is_start;
 	states->inputs = *inputs;
-	for (size_t i = 0; i < inputs->count && !inputs->goes_on; i++)
+	for (size_t i = 0; i < inputs->count && !inputs->goes_on && !inputs->has_waited; i++)
 		if (i + 1 < inputs->count || !turn->is_arrival)
 			number_map_add(&log_of(x)->shared, (uint64_t)inputs->messages[i]->id, 0);
 	state_steps_reopen(x, node);
@@ -320,6 +327,7 @@ state_steps_reopen(struct execution *x, int node)
 	    .node = node,
 	    .turn = x->nodes[node].turn,
 	    .inputs = states->inputs};
+	states->open->turn.is_start &= !states->inputs.has_waited;
 	add_reading(states->open, states->now, NULL);
 }
 

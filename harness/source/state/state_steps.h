@@ -9,11 +9,15 @@
 #ifndef STATE_STEPS_H
 #define STATE_STEPS_H
 
-#include "datum.h"
 #include "state_inputs.h"
+#include "state_values.h"
 
 #define STATE_STEPS_MAX 20000 /* later ones are left out */
 
+/* Sets the values by which changes are weighed. It borrows their words. */
+void state_steps_look_for(struct execution *, const struct state_values *);
+/* Notes that the node's incarnation has ended. The next one is compared with its last variables. */
+void state_steps_kill(struct execution *, int node);
 /* Begins a step in the node's turn, and ends the one before. */
 void state_steps_begin(struct execution *, int node, const struct state_inputs *);
 /* Lets the node's step begin at its latest reading, or at the next one if its variables are not known. */

@@ -1,9 +1,7 @@
 /* Reads types from DWARF. It resolves typedefs and qualifiers, so that eddy gets only the layouts. */
 #include "types.h"
 
-#include <err.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "attributes.h"
 
@@ -284,71 +282,6 @@ print_type(Dwarf *dwarf, Dwarf_Die *named)
 		print_part(&part);
 }
 
-/* ---- structs that begin with others ----------------------------------------------- */
-
-/* Each unit has entries of its own for the structs of a header. */
-struct holder {
-	const char *name; /* of the inner struct */
-	uint64_t line, size, own_size;
-	struct holder *next;
-};
-
-static struct holder
-describe_struct(Dwarf_Die *type)
-{
-	return (struct holder){
-	    .name = text_of(type, DW_AT_name), .line = number_of(type, DW_AT_decl_line), .size = size_of(type)};
-}
-
-static void
-add_holder(struct holder **all, Dwarf_Die *outer)
-{
-	Dwarf_Die inner = *outer, member;
-
-	for (int i = 0; i < NESTING_MAX && dwarf_child(&inner, &member) == 0 && type_of(&member, &inner) &&
-			dwarf_peel_type(&inner, &inner) == 0 && dwarf_tag(&inner) == DW_TAG_structure_type;
-	     i++) {
-		struct holder *holder = malloc(sizeof(*holder));
-
-		if (holder == NULL)
-			err(1, NULL);
-		*holder = describe_struct(&inner);
-		holder->own_size = size_of(outer);
-		holder->next = *all;
-		*all = holder;
-	}
-}
-
-static const struct holder *
-all_holders(Dwarf *dwarf)
-{
-	static struct holder *all;
-	static bool is_known;
-	Dwarf_Die unit, child;
-
-	for (Dwarf_CU *cursor = NULL; !is_known && next_unit(dwarf, &cursor, &unit);) {
-		EACH_CHILD (&child, &unit)
-			if (dwarf_tag(&child) == DW_TAG_structure_type)
-				add_holder(&all, &child);
-	}
-	is_known = true;
-	return all;
-}
-
-static void
-print_holders(Dwarf *dwarf, Dwarf_Die *named)
-{
-	struct holder wanted;
-	Dwarf_Die type;
-
-	if (dwarf_peel_type(named, &type) != 0)
-		return;
-	wanted = describe_struct(&type);
-	for (const struct holder *h = all_holders(dwarf); h != NULL; h = h->next)
-		if (h->line == wanted.line && h->size == wanted.size && strcmp(h->name, wanted.name) == 0)
-			printf("%" PRIu64 "\n", h->own_size);
-}
-
 void
 types_answer(Dwarf *dwarf, Dwarf_Addr bias, const char *question)
 {
@@ -366,6 +299,4 @@ types_answer(Dwarf *dwarf, Dwarf_Addr bias, const char *question)
 		print_types(&die);
 	else if (strcmp(verb, "type") == 0)
 		print_type(dwarf, &die);
-	else if (strcmp(verb, "holders") == 0)
-		print_holders(dwarf, &die);
 }

@@ -5,7 +5,6 @@
  *	pointers UNIT    for each local pointer: the TYPE that it points to, line, name, path
  *	types UNIT       for each type with a name: TYPE, size, name
  *	type TYPE        kind, size, the TYPE of its items, its target or its enum's integer, name, path. Then its parts
- *	holders TYPE     the size of each struct that begins with this one
  *
  * A kind is "signed", "unsigned", "char", "bool", "real", "enum", "pointer", "array", "struct", "union", "function", or
  * "unknown". The parts of an array are its lengths, and those of an enum have a value and a name. A member has a TYPE,

@@ -58,3 +58,23 @@ has_change() {
 		check "$name" has_text "$text"
 	done
 }
+
+# shapes FLAG...: simulates two nodes, and leaves all their changes in the file `changes`.
+shapes() {
+	about="state: $*: "
+	rm -rf store
+	check 'fails' expect 1 "$eddy" sim -w echo --node-count 2 --rate 30 --time-limit 2 --store store --transcript \
+		--minimise-budget 600 "$@"
+	list_changes >changes
+}
+
+tells_peers() {
+	has_change "a peer's message" '"count"}|n1: heard = 1, was 0'
+	has_change 'that changes nothing' '"ignore"}|n1: changed nothing'
+	has_change 'is not called so if a part is unreadable' \
+		"\"ignore again\"}|n1: no change seen, but eddy cannot read all of $1"
+	check "a client's request gets no such line" lacks '^echo.*(changed no|no change)' changes
+}
+
+# under LINES REGEX CHANGE: one of so many lines under such a row must begin with the change.
+under() { grep -A "$1" -E -e "$2" "$said" >under && has_line "^ {16,}$3" under; }

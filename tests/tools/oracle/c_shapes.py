@@ -1,7 +1,8 @@
 """The variables of the oracle's nodes in C. Each shape declares itself, and makes up writes that log themselves.
 
 A write is a list of lines. The line behind a statement logs it: LOG(name, format, value) for a value, GAINS and LOSES
-for an item of a container, and UNNAMED for memory whose type eddy cannot know. Names mislead on purpose.
+for an item of a container, FREES for a pointer that now dangles, and UNNAMED for memory whose type eddy cannot know.
+MAKES logs a new block, with the index from which on it is unwritten. Names mislead on purpose.
 """
 
 NOUNS = ["log", "votes", "items", "ring", "entries", "table", "peers", "acks", "queue", "seen", "last", "prev",
@@ -10,11 +11,15 @@ LENGTHS = ["count", "len", "n", "size", "used", "num", "length"]
 LINKS = ["next", "prev", "parent", "left", "right", "last", "link", "back"]
 INTEGERS = {"int": (-2**31, 2**31), "unsigned": (0, 2**32), "short": (-2**15, 2**15), "long": (-2**62, 2**62),
             "uint16_t": (0, 2**16), "uint8_t": (0, 256), "int8_t": (-128, 128), "size_t": (0, 2**63)}
-UNSET = (190, -66)  # AddressSanitizer fills a new block with this byte, so writing it there changes nothing
+# AddressSanitizer fills a new block with these bytes, so writing them there changes nothing.
+FILLING = -0x4141414141414142
+UNSET = (190, -66, 48830, -16706)
 
 
 class Shape:
     """`at` is the expression for the variable, and `name` is what eddy calls it."""
+
+    is_on_heap = False  # so only a build with a record of allocations shows it
 
     def __init__(self, program):
         self.program, self.random = program, program.random
@@ -60,7 +65,8 @@ class Number(Shape):
     def write(self):
         if self.random.random() < 0.2:
             return [f"{self.at} ^= 1;", f'LOG("{self.name}", "%lld", (long long){self.at});'] * 2  # it is set back
-        return self.assign(self.at, self.name, self.kind)
+        is_filling = self.kind != "size_t" and self.random.random() < 0.2
+        return self.assign(self.at, self.name, self.kind, FILLING if is_filling else None)
 
 
 class Small(Shape):
@@ -120,6 +126,8 @@ class Chars(Shape):
 class Block(Shape):
     """A block on the heap, beside a number whose name says that it is the length."""
 
+    is_on_heap = True
+
     def __init__(self, program):
         super().__init__(program)
         self.has_structs = self.random.random() < 0.5
@@ -129,14 +137,14 @@ class Block(Shape):
         self.types = [f"struct {self.tag} {{ {self.kind} term, value; }};"]
         self.declare(f"{f'struct {self.tag}' if self.has_structs else self.kind} *@")
         self.declare("int @", self.length)
-        self.room = self.random.choice([2, 3, 8, 64])
-        self.is_zeroed = not program.knows_blocks or self.random.random() < 0.5
-        self.is_there = not program.knows_blocks or self.random.random() < 0.5
-        self.start = self.allocation()[:1] if self.is_there else []
+        self.room = self.random.choice([2, 3, 8, 64, 3000])
+        self.is_zeroed = self.random.random() < 0.5
+        self.is_there = self.random.random() < 0.5
+        self.start = self.allocation() if self.is_there else []
 
     def allocation(self):
         call = f"calloc({self.room}, " if self.is_zeroed else f"malloc({self.room} * "
-        return [f"{self.at} = {call}sizeof(*{self.at}));", f'MAKES("{self.name}");']
+        return [f"{self.at} = {call}sizeof(*{self.at}));", f'MAKES("{self.name}", {self.room * self.is_zeroed});']
 
     def write(self):
         if not self.is_there:
@@ -145,9 +153,10 @@ class Block(Shape):
         choice = self.random.random()
         if choice < 0.3:
             return self.assign(*self.place(self.length), value=self.random.randrange(self.room))
-        if choice < 0.4 and self.program.knows_blocks and self.room < 100:
+        if choice < 0.4 and self.room < 100:
             self.room *= 2
-            return [f"{self.at} = realloc({self.at}, {self.room} * sizeof(*{self.at}));", f'MAKES("{self.name}");']
+            return [f"{self.at} = realloc({self.at}, {self.room} * sizeof(*{self.at}));",
+                    f'MAKES("{self.name}", {self.room});']
         item = f"[{self.random.randrange(self.room)}]"
         fields = self.random.choice([[".term"], [".value"], [".term", ".value"]]) if self.has_structs else [""]
         return [line for f in fields for line in self.assign(self.at + item + f, self.name + item + f, self.kind)]
@@ -155,6 +164,8 @@ class Block(Shape):
 
 class Pointers(Shape):
     """A block of pointers, each to a struct of its own."""
+
+    is_on_heap = True
 
     def __init__(self, program):
         super().__init__(program)
@@ -169,6 +180,8 @@ class Pointers(Shape):
 
 
 class Json(Shape):
+    is_on_heap = True
+
     def __init__(self, program):
         super().__init__(program)
         self.declare("json_t *@")
@@ -180,18 +193,78 @@ class Json(Shape):
                 f'LOG("{self.name}[\\"{key}\\"]", "%d", {value});']
 
 
-class Hidden(Shape):
-    """Memory behind a void pointer, around a link as in Linux's lists, or behind the struct that another begins with."""
+class Freed(Shape):
+    """Slots whose structs or JSON values are freed, and stay behind as dangling pointers."""
+
+    is_on_heap = True
 
     def __init__(self, program):
         super().__init__(program)
-        t, way = self.tag, self.random.choice(["void", "link", "first link", "base", "deep"])
-        inner = f"struct {t}_in {{ {'long kind, spare' if way == 'base' else f'struct {t}_in *next, *prev'}; }};"
+        self.is_json, self.live = self.random.random() < 0.5, []
+        self.types = [f"struct {self.tag} {{ long value, unwritten; }};"]
+        self.declare("json_t *@[2]" if self.is_json else f"struct {self.tag} *@[2]")
+
+    def write(self):
+        index, value = self.random.randrange(2), self.number()
+        at, name = f"{self.at}[{index}]", f"{self.name}[{index}]"
+        if index in self.live:
+            self.live = [other for other in self.live if other != index]
+            return [f"{'json_decref' if self.is_json else 'free'}({at});", f'FREES("{name}");']
+        self.live = [*self.live, index]
+        if self.is_json:
+            return [f"{at} = json_integer({value});", f'LOG("{name}", "%d", {value});']
+        return [f"{at} = malloc(sizeof(*{at}));", f'MAKES("{name}", 0);', f"{at}->value = {value};",
+                f'LOG("{name}.value", "%d", {value});']
+
+
+class Cursor(Shape):
+    """A pointer into an array or just behind it, which may be declared before that array."""
+
+    def __init__(self, program):
+        super().__init__(program)
+        self.is_on_heap = self.random.random() < 0.6
+        cursor = program.fresh(self.random.choice(NOUNS))
+        self.cursor_at, self.cursor = self.place(cursor)
+        parts = [("int *@" if self.is_on_heap else "int @[4]", self.member), ("int *@", cursor)]
+        for pattern, member in self.random.sample(parts, 2):
+            self.declare(pattern, member)
+        self.start = [f"{self.at} = calloc(4, sizeof(int));", f'HEAP("{self.cursor}");'] if self.is_on_heap else []
+
+    def write(self):
+        index = self.random.randrange(4)
+        if self.random.random() < 0.4:
+            return self.assign(f"{self.at}[{index}]", f"{self.name}[{index}]")
+        return [f"{self.cursor_at} = &{self.at}[{index}];", f'LOG("{self.cursor}", "%s", "&{self.name}[{index}]");']
+
+
+class Union(Shape):
+    def __init__(self, program):
+        super().__init__(program)
+        self.declare("union { long number; double real; char *text; short halves[4]; } @")
+
+    def write(self):
+        return [f"{self.at}.halves[{self.random.randrange(2)}] += {self.random.randrange(1, 99)};",
+                f'UNNAMED("{self.name}");']
+
+
+class Hidden(Shape):
+    """Memory whose type the variable does not tell. `way` says how the variable leads to `total`."""
+
+    is_on_heap = True
+
+    def __init__(self, program):
+        super().__init__(program)
+        t = self.tag
+        way = self.random.choice(["void", "link", "first link", "base", "deep", "low tag", "high tag", "integer"])
+        links = way.endswith("link")
+        inner = f"struct {t}_in {{ {f'struct {t}_in *next, *prev' if links else 'long kind, spare'}; }};"
         fields = f"long pad, total; struct {t}_in in" if way == "link" else f"struct {t}_in in; long pad, total"
         self.types = [inner, f"struct {t} {{ {fields}; }};"]
-        self.declare("void *@" if way in ("void", "deep") else f"struct {t}_in *@")
-        self.start = [f"{self.at} = &((struct {t} *)calloc(1, sizeof(struct {t})))->in;"]
-        self.total = f"((struct {t} *)((char *){self.at} - offsetof(struct {t}, in)))->total"
+        kind = {"void": "void *", "deep": "void *", "integer": "uintptr_t"}.get(way, f"struct {t}_in *")
+        tag = {"low tag": "1", "integer": "2", "high tag": "(5ULL << 56)"}.get(way, "0")
+        self.declare(f"{kind} @")
+        self.start = [f"{self.at} = ({kind})((uintptr_t)&((struct {t} *)calloc(1, sizeof(struct {t})))->in + {tag});"]
+        self.total = f"((struct {t} *)((uintptr_t){self.at} - {tag} - offsetof(struct {t}, in)))->total"
         if way == "deep":
             self.start.append(f"*(void **){self.at} = calloc(1, sizeof(struct {t}));")
             self.total = f"(*(struct {t} **){self.at})->total"
@@ -202,6 +275,8 @@ class Hidden(Shape):
 
 class Container(Shape):
     """Its items have a key and a value. `keys` has those that it holds, in its order."""
+
+    is_on_heap = True
 
     def __init__(self, program):
         super().__init__(program)
@@ -229,8 +304,7 @@ class Container(Shape):
                      f'GAINS("{self.name}", {key}, "{" ".join(map(str, self.keys))}");']
         elif choice < 0.75 and self.remove() is not None:
             key = self.keys.pop(self.random.randrange(len(self.keys)))
-            lines = [*self.find(key), self.remove(), f'LOSES("{self.name}", {key});']
-            lines += ["free(i);"] if self.program.knows_blocks else []
+            lines = [*self.find(key), self.remove(), f'LOSES("{self.name}", {key});', "free(i);"]
         else:
             key = self.random.choice(self.keys)
             lines = self.find(key) + self.assign("i->value", f"{self.name}[#{key}].value")
@@ -238,12 +312,12 @@ class Container(Shape):
 
 
 class Queue(Container):
-    """Its items also have the entry of a second list, which they are not on."""
+    """Its items may also have the entry of a second list, if that has links to its head."""
 
     def __init__(self, program):
         super().__init__(program)
         self.q = q = self.random.choice(["SLIST", "STAILQ", "LIST", "TAILQ"])
-        spare = f"{q}_ENTRY({self.tag}) spare; " if q != "SLIST" and self.random.random() < 0.5 else ""
+        spare = f"{q}_ENTRY({self.tag}) spare; " if q in ("LIST", "TAILQ") and self.random.random() < 0.5 else ""
         self.define(f"{spare}{q}_ENTRY({self.tag}) link;", f"{q}_HEAD(, {self.tag}) @")
         self.start = [f"{q}_INIT(&{self.at});"]
 
@@ -321,4 +395,5 @@ class OwnList(Container):
         return f"{self.item} **p = &{self.at}; while (*p != i) p = &(*p)->{self.next}; *p = i->{self.next};{back}"
 
 
-SHAPES = [Number, Small, Grid, Chars, Block, Block, Pointers, Json, Hidden, Queue, RedBlack, Hash, OwnList]
+SHAPES = [Number, Small, Grid, Chars, Block, Block, Pointers, Json, Freed, Cursor, Union, Hidden, Hidden, Queue,
+          RedBlack, Hash, OwnList]

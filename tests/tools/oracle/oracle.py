@@ -3,7 +3,7 @@
 
     source    eddy gets the file in C, as a user gives it. $CC is the compiler
     checked   eddy gets only its checked build, which takes a third of the time
-    binary    the program is built without eddy, with -O0 and glibc's heap. $EDDY_BUILD has eddy's library
+    binary    the program is built without eddy, with -O0 and no record of allocations. $EDDY_BUILD has the library
     python    a program in Python
 
 It prints each mistake, keeps the folder of that seed, and then exits with status 1.
@@ -34,7 +34,7 @@ def build(eddy, way, seed, folder):
         (folder / "made.py").write_text(programs.python_program(seed))
         (folder / "made.py").chmod(0o755)
         return ["--bin", "./made.py"]
-    program = programs.CProgram(seed, way != "binary")
+    program = programs.CProgram(seed)
     (folder / "made.c").write_text(program.text())
     if way == "source":
         return ["--bin", "./made.c"]
@@ -48,10 +48,10 @@ def build(eddy, way, seed, folder):
 
 
 def try_seed(eddy, way, seed, folder):
-    (folder / "scenario").write_text(programs.scenario())
+    (folder / "scenario").write_text(programs.scenario(way != "python"))
     flags = build(eddy, way, seed, folder)
     run(folder, 1, eddy, "sim", "scenario", *flags, "--transcript", "--store", "store", "--turn-limit", "600")
-    return judge.judge(folder / "store/latest")
+    return judge.judge(folder / "store/latest", way != "binary")
 
 
 def main(eddy, way, seeds):

@@ -1,13 +1,16 @@
 """Makes up small nodes from a seed, whose n1 writes to its variables and logs each write on stderr.
 
 n0 passes each echo on to n1, with the number of a step. On the runtime, n1 also has a timer, which takes a step at the
-very instant of each message. The last echo gets a wrong reply, so that eddy shows the run.
+very instant of each message. A node in C is restarted halfway. The last echo gets a wrong reply, so that eddy
+shows the run.
 """
+import copy
 import random
 
 import c_shapes
 
 STEPS = 10
+RESTART = 6  # so many messages come before it
 
 C_HEAD = r"""#include <bsd/sys/tree.h>
 #include <jansson.h>
@@ -21,7 +24,9 @@ C_HEAD = r"""#include <bsd/sys/tree.h>
 
 #define TELL(kind, name, format, ...) fprintf(stderr, kind "\t%d\t%s\t" format "\n", __LINE__ - 1, name, __VA_ARGS__)
 #define LOG(name, format, value) TELL("value", name, format, value)
-#define MAKES(name) TELL("makes", name, "%s", "")
+#define MAKES(name, zeroed) TELL("makes", name, "%d", zeroed)
+#define FREES(name) TELL("frees", name, "%s", "<freed>")
+#define HEAP(name) TELL("heap", name, "%s", "")
 #define UNNAMED(name) TELL("unnamed", name, "%s", "")
 #define GAINS(name, key, order) TELL("gains", name, "%d %s", key, order)
 #define LOSES(name, key) TELL("loses", name, "%d", key)
@@ -60,8 +65,8 @@ handle_pass(struct node *n, const struct message *m)
 	int step = (int)json_integer_value(json_object_get(m->body, "step"));
 
 	fprintf(stderr, "message\t%d\n", step);
-	if (step == 1)
-		node_after(n, 100, tick, (void *)2, NULL);
+	if (step == 1 || step == 2 * RESTART + 1)
+		node_after(n, 100, tick, (void *)(intptr_t)(step + 1), NULL);
 ODD_STEPS
 }
 static void
@@ -118,11 +123,8 @@ main(void)
 
 
 class CProgram:
-    """Without `knows_blocks` it is for glibc's heap, whose new blocks hold rubbish."""
-
-    def __init__(self, seed, knows_blocks):
+    def __init__(self, seed):
         self.random = random.Random(seed)
-        self.knows_blocks = knows_blocks
         self.has_runtime = self.random.random() < 0.7
         self.takes_globals = not self.has_runtime or self.random.random() < 0.3
         self.prefix = "" if self.has_runtime else "all."
@@ -135,19 +137,24 @@ class CProgram:
         self.names.add(name)
         return name
 
-    def step(self, number):
+    def step(self, number, first_shapes):
+        if number == 2 * RESTART + 1:
+            self.shapes = first_shapes
         writes = [self.random.choice(self.shapes).write() for _ in range(self.random.choice([0, 1, 1, 2, 3]))]
         return [f"\tcase {number}:", *("\t\t" + line for write in writes for line in write), "\t\tbreak;"]
 
     def text(self):
-        lines = [f"#define STEPS {STEPS}", C_HEAD, *(line for shape in self.shapes for line in shape.types)]
+        lines = [f"#define STEPS {STEPS}\n#define RESTART {RESTART}", C_HEAD]
+        lines += [line for shape in self.shapes for line in shape.types]
         lines += ["static " + member for shape in self.shapes if shape.is_global for member in shape.members]
         lines += ["struct state {", "\tint unused;"]
         lines += ["\t" + member for shape in self.shapes if not shape.is_global for member in shape.members]
-        lines += ["};", "static void", "begin(struct state *s)", "{"]
+        lines += ["};", "static void", "begin(struct state *s)", "{", '\tfputs("start\\t0\\n", stderr);']
+        lines += [f'\tHEAP("{shape.name}");' for shape in self.shapes if shape.is_on_heap]
         lines += ["\t" + line for shape in self.shapes for line in shape.start]
         rest = C_RUNTIME if self.has_runtime else C_MAIN
-        steps = {number: self.step(number) for number in range(1, 2 * STEPS, 1 if self.has_runtime else 2)}
+        first = copy.deepcopy(self.shapes, {id(self): self, id(self.random): self.random})
+        steps = {number: self.step(number, first) for number in range(1, 2 * STEPS, 1 if self.has_runtime else 2)}
         for word, parity in ("EVEN_STEPS", 0), ("ODD_STEPS", 1):
             cases = [line for number, step in steps.items() if number % 2 == parity for line in step]
             rest = rest.replace(word, "\n".join(["\tswitch (step) {", *cases, "\t}"]))
@@ -244,6 +251,7 @@ def python_program(seed):
     return "\n".join(lines) + "\n" + PYTHON_TAIL
 
 
-def scenario():
+def scenario(restarts):
     ops = [f'op {(i + 1) / 10} 0 echo "{2 * i + 1}"' for i in range(STEPS + 1)]
-    return "\n".join(["format 2", "run -w echo --node-count 2 --latency 0", *ops, ""])
+    faults = [f"fault {RESTART / 10 + 0.03:.2f} kill n1", f"fault {RESTART / 10 + 0.04:.2f} restart n1"]
+    return "\n".join(["format 2", "run -w echo --node-count 2 --latency 0", *ops, *faults * restarts, ""])

@@ -27,6 +27,4 @@ for compiler in gcc clang; do
 	done
 done
 agrees cc python
-check 'a number that looks like the size of a block' tests/tools/oracle/oracle.py "$build/bin/eddy" binary 5583..5583
-check 'a block of pointers with the name of a link' tests/tools/oracle/oracle.py "$build/bin/eddy" binary 59..59
 finish

@@ -29,14 +29,14 @@ check 'the node fails' fails steps --bin misleading.c --transcript
 has_change 'a tally is no length' '1}|n1: votes[4] = 1, was 0'
 has_change 'a log may begin at 1' '2}|n1: log[1] = {term: 1, value: 5005}'
 has_change 'a pointer may be called last' '3}|n1: last_entries[0]->value = 7, was 0'
-has_change 'the block around a link' '4}|n1: changed bytes behind jobs.next that eddy cannot name'
+has_change 'the block around a link' '4}|n1: memory behind jobs.next changed'
 has_change 'a tree that turns' '7}|n1: tree gains [{key: 7}]'
 has_change 'a table of uthash' '5}|n1: table = [{key: 5}], was NULL' '7}|n1: table gains [{key: 7}]'
 check 'no link is shown' lacks 'rbe_|tqe_|tqh_|hh\.|tbl' changes
 has_change 'small types' "marks[3] = 120 'x', was 0" 'role = NONE, was FOLLOWER' 'other = -5, was FOLLOWER'
 has_change 'a struct may be called like a lock' 'tally.count = 1, was 0'
 has_change 'an item that a cursor leaves' '10}|n1: queue[0].key = 10, was 9'
-has_change 'an equal value at a new address' '11}|n1: changed no value, only addresses or padding'
+has_change 'an equal value at a new address' '11}|n1: changed no value, only addresses'
 has_change 'no byte changes' '12}|n1: changed nothing'
 check 'a timer at the same instant has its own line' \
 	has_line "n1 on a timer.*ticks = 1, was 0\\|tick, misleading.c:$(line_of misleading.c TICKS)\$" changes
@@ -44,16 +44,61 @@ check 'and so has the message' has_line "5005}\\|handle_pass, misleading.c:$(lin
 check 'nothing is lacking' lacks . note
 check 'eddy why takes the row before the run' says 0 'in handle_echo' "$eddy" why --code 1 store/latest
 
-# Without the checks, the heap is glibc's.
+# Without the checks, there is no record of the heap.
 check 'the same fails when it is optimised' \
 	says 1 . env EDDY_CHECKED=off CFLAGS=-O2 "$eddy" sim steps --bin misleading.c --transcript
-check 'which eddy says' has_line '^eddy may miss changes of jobs.next|^The changes name no lines'
-check 'and it is not quiet about the link' has_line 'no change seen, but eddy cannot read all of jobs.next'
+check 'which eddy says' has_line '^This build hides what is behind votes\. The checked build shows more'
+check 'and it is not quiet about the link' has_line 'no change seen, but eddy cannot read all of votes'
 
 sed 's/sizeof(int)/4/; s/int \*count = node_state(n);/int *count; count = (void *)(node_state)(n);/' third.c >untyped.c
 check 'a state of an unknown type' says 1 '^eddy shows nothing of node_state' \
 	"$eddy" sim echo untyped.c --node-count 1 --rate 10 --time-limit 1
-check 'still changes' has_line 'n0: changed bytes behind node_state\(\) that eddy cannot name'
+check 'still changes' has_line 'n0: node_state\(\) changed'
+
+# ---- memory that is not what its types say ------------------------------------------
+
+{
+	printf 'format 2\nrun -w echo --node-count 1 --latency 0\n'
+	seq 19 | awk '{ printf "op %s 0 echo \"%d\"\n", $1 / 10, $1 }'
+} >steps
+
+check 'the layouts fail' fails steps --bin layouts.c --transcript
+has_change 'a payload behind its header' 'packet->kind = 1111, was 0' '"1"}|n0: memory behind packet changed'
+has_change 'two arrays in one block' 'counts[1] = 2222, was 0' '"3"}|n0: memory behind counts changed'
+has_change 'a tail before its head' 'tail = &head[2], was &head[1]' 'head gains [{value: 6666}]' 'head[1].value = 8888, was 5555'
+has_change 'a pool' 'free_cells = &pool[1], was &pool[0]' 'pool[0].value = 7777, was 0'
+has_change 'bits that were never written' 'flags = {written: 1111, ...}, was NULL' 'flags->other = 9999'
+has_change 'a tombstone' 'table[1] = <unreadable>, was NULL'
+has_change 'blocks that change places' 'front[0] = 0, was 1111' 'back[0] = 1111, was 0'
+has_change 'a length before a string' '"13"}|n0: memory behind name changed'
+has_change 'freed memory' 'counts = <freed>, was [5555, 2222]' 'shares = <freed>, was <pointer>'
+check 'a handle has a line only in a step without any other' test "$(grep -o '"[0-9]*"}|n0: timer.*d|' changes)" = '"14"}|n0: timer changed|'
+check 'each step has a line' test "$(cut -d '|' -f 1 changes | sort -u | wc -l)" -eq 18
+cut -d '|' -f 2 changes | sed -E 's/n0|\[[0-9]\]|([1-9])\1\1\1|was 0|= 0//g' >numbers
+check 'no number is printed that was not stored' lacks '[0-9]' numbers
+check 'mapped memory is named' has_line 'changes behind mapped' note
+
+# ---- restarts and claims --------------------------------------------------------------
+
+printf 'format 2\nrun -w g-counter --node crowns.c --node-count %d --latency 50\n' 2 >restarted
+printf '%s\n' 'op 0.1 1 add 7' 'op 0.5 0 add 1' 'fault 0.52 kill n1' 'fault 0.53 restart n1' conclude >>restarted
+printf 'format 2\nrun -w g-counter --node crowns.c --node-count %d --latency 50\n' 3 >claimed
+printf '%s\n' 'op 3 0 add 0' 'op 4 1 add 0' 'end 5' >>claimed
+
+# The checked build has a process for each node. Without it they are linked.
+for checks in on off; do
+	about="true state, checks $checks: "
+	[ $checks = on ] || export EDDY_CHECKED=off
+	check 'a message arrives before init' fails restarted
+	has_change 'the restart is compared with the last incarnation' 'n1: sum = 0, was 7'
+	has_change 'the message has its own change' 'pass {delta: 1}|n1: sum = 1, was 0'
+	check 'what start() sets is no change' lacks limit changes
+	check 'two answers come at the instant of a claim' fails claimed
+	check 'its row has the key' has_line 'n1 claims crown = n1' store/latest/screen.tsv
+	check 'its line is shown' has_line "$(line_of crowns.c CLAIMS) \\* .*makes (this|a) claim" store/latest/screen.tsv
+done
+unset EDDY_CHECKED
+about='true state: '
 
 # ---- steps with several inputs ------------------------------------------------------
 

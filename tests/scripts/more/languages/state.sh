@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# Under each row stands what its step has changed in the variables of a node, in C and in Python.
+# Under each row stands what its step has changed in the variables of a node, in C.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -8,39 +8,27 @@ cd "$(dirname "$0")/../../../.." || exit 1
 about='state: '
 . tests/programs/source/lib.sh
 
-# shapes FLAG...: simulates two nodes, and leaves all their changes in the file `changes`.
-shapes() {
-	about="state: $*: "
-	rm -rf store
-	check 'fails' expect 1 "$eddy" sim -w echo --node-count 2 --rate 30 --time-limit 2 --store store --transcript \
-		--minimise-budget 600 "$@"
-	list_changes >changes
-}
-
-tells_peers() {
-	has_change "a peer's message" '"count"}|n1: heard = 1, was 0'
-	has_change 'that changes nothing' '"ignore"}|n1: changed nothing'
-	has_change 'is not called so if a part is unreadable' \
-		"\"ignore again\"}|n1: no change seen, but eddy cannot read all of $1"
-	check "a client's request gets no such line" lacks '^echo.*(changed no|no change)' changes
-}
-
-shapes_in_c() {
+# All builds of eddy show these.
+shapes_in_variables() {
 	shapes "$@"
 	has_change 'numbers' 'role = LEADER, was FOLLOWER' 'tilt = -2, was 0' 'share = 0.1, was 0'
 	has_change 'text' 'name = "tab\x09\xff", was NULL'
 	has_change 'arrays' 'grid[1][2] = 7, was 0' 'fixed[2] = {term: 3, text: "abc"}'
-	check 'a new block' has_line 'log(\[0\] = | = \{\[0\]: )\{term: 4, text: "a"\}' changes
-	has_change 'an item of it' 'log[1] = {term: 5, text: "a"}'
-	has_change 'a second pointer' 'newest = &log[1], was NULL'
 	has_change 'JSON' 'table["k"] = [1, 2.5, "x", true, null]' 'table["other"] = {}' 'table["k"] is gone, was [9, 2.5...'
-	has_change 'a queue' 'jobs gains [{number: 1}, {number: 2}]' 'jobs loses [{number: 1}]'
-	has_change 'a cycle' 'ring = [{value: 0}, {value: 2}], was NULL' 'ring[1].value = 3, was 2'
 	has_change 'a wild pointer' 'n0: wild = <unreadable>, was NULL'
-	has_change 'a huge array' 'huge[1000] = 2, was 0' 'step = 22, was 21'
+	has_change 'the last step' 'step = 22, was 21'
 	check 'only what has changed' test "$(grep -c -E 'n0: (share|role|node|heard)' changes)" -eq 2
 	check 'nothing of the end' lacks 'timer|<freed>' changes
 	tells_peers wild
+}
+
+shapes_in_c() {
+	shapes_in_variables "$@"
+	has_change 'a new block' 'log[0] = {term: 4, text: "a"}' 'log[1] = {term: 5, text: "a"}'
+	has_change 'a second pointer' 'newest = &log[1], was NULL'
+	has_change 'a queue' 'jobs gains [{number: 1}, {number: 2}]' 'jobs loses [{number: 1}]'
+	has_change 'a cycle' 'ring = [{value: 0}, {value: 2}], was NULL' 'ring[1].value = 3, was 2'
+	has_change 'a huge array' 'huge[1000] = 2, was 0'
 }
 
 shapes_in_c --node shapes.c
@@ -50,28 +38,19 @@ echo '{"changes": [7, {"after": "x", "sent": [1, null], "changed": [{"text": 3}]
 	>"$(find store -name source.json | sort | tail -n 1)"
 check 'a damaged source.json does no harm' says 0 '^This is the whole run' "$eddy" why --transcript
 
-# Without the checks there is only the optimised build, and the heap is glibc's.
+# Without the checks there is only the optimised build, and eddy records only the blocks of JSON values.
 export EDDY_CHECKED=off
-shapes_in_c --node shapes.c
+shapes_in_variables --node shapes.c
+has_change 'no value behind a pointer' 'log = <pointer>, was NULL' 'ring = <pointer>, was NULL' 'jobs gains [<pointer>]'
+check 'nor any item' lacks 'log\[|ring\[|huge\[|number: ' changes
+check 'eddy names the build that shows more' has_line 'behind log\. The checked build shows more' \
+	"$(find store -name explanation.json | sort | tail -n 1)"
 check 'optimised code gets no lines' lacks 'shapes\.c' changes
 unset EDDY_CHECKED
 check 'a binary builds' "$eddy" build shapes.c -o built
 shapes_in_c --bin ./built
 
-shapes --bin ./shapes.py
-has_change 'attributes' 'replica.role = Role.LEADER, was Role.FOLLOWER' 'replica.log[0].term = 2, was 1'
-has_change 'a cycle' 'replica.log[0] = {owner: <replica>, term: 1}' "table[('k', 1)] = [1, <table>], was [1]"
-has_change 'sets' 'seen = {3}, was {}' 'seen gains {...' 'seen loses {3}'
-has_change 'a queue' "queue = ['job'], was []"
-has_change 'a huge list' "table['huge'] = [0, 1, 2..." 'step = 16, was 15'
-check 'a variable of main(), with its line' \
-	has_line "step = 4, was 3.*:[0-9, ]*$(line_of shapes.py COUNTS)" changes
-check 'but none that serves one message' lacks ': (line|message|body|echo)\b' changes
-tells_peers hidden
-
 # ---- screens of shrunk runs ---------------------------------------------------------
-
-under() { grep -A "$1" -E -e "$2" "$said" >under && has_line "^ {16,}$3" under; }
 
 about='state: '
 check 'a state that is no struct' echoes 1 --node third.c
@@ -94,8 +73,6 @@ check 'goes without' lacks '^ +n0: '
 sets() { "$eddy" sim g-set "$@" --node-count 2 --time-limit 3 --store store; }
 check 'a built-in node' says 1 . sets broken:g-set-overwrites
 check 'loses its element at this row' under 2 'n[01] -> n[01] +merge' 'n[01][^:]*: elements = \[\], was \[[0-9]+\]'
-check 'a reply that is dropped' says 1 . "$eddy" sim -w g-set --node-count 2 --time-limit 3 --bin ./spread.py -- drops
-check 'says so' under 2 'n0 -> n1 +pull +pull_ok \{values: \[[0-9]+\]\}' 'n0 at the reply: changed no global variable'
 
 sed 's/offset == next_offset(k, key)/true/' "$root/nodes/kafka-plain.c" >twice.c
 cat >twice <<'EOF'
@@ -132,19 +109,4 @@ check 'and none of its own' lacks '^ +n0: node\.'
 check 'a challenge' says 1 '^ +n0: count = 3, was 2' "$eddy" glomers 1 third.c
 "$eddy" lab start echo --lang c --out ann >/dev/null && sed s/third_program/node_program/ third.c >ann/node.c
 check 'a lab in C' says 1 '^ +n[0-9]: count = 3, was 2' sh -c "cd ann && '$eddy' lab"
-"$eddy" lab start echo --lang python --out bob >/dev/null && cat >bob/node.py <<'EOF'
-import helper
-
-texts = []
-
-
-def handle(src, body):
-    texts.append(len(texts))
-    helper.reply(src, body, {"type": "echo_ok", "echo": body["echo"] if len(texts) != 2 else None})
-
-
-helper.run({"echo": handle}, lambda records: None)
-EOF
-check 'a lab in Python' says 1 '^ +n[0-9]: texts = \[0, 1\], was \[0\]' sh -c "cd bob && '$eddy' lab"
-check 'has nothing of the helper' lacks 'helper\..*, was'
 finish
