@@ -1,29 +1,29 @@
 #!/bin/sh
 #
 # `eddy sim --bin` with a set in each language: ten runs must have one hash. So must DOCKER_RUNS (2) short
-# ones under Docker's restrictions.
+# ones under Docker's restrictions. TOOLS chooses the languages by their tools, and RUNS sets another number for ten.
 # shellcheck disable=SC2046,SC2086 # flags that are words
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
 . tests/scripts/lib.sh
 about='traced: '
-./run.sh --deps languages >/dev/null 2>&1
+[ -n "${TOOLS:-}" ] || ./run.sh --deps languages >/dev/null 2>&1
 . tests/programs/vtime/lib.sh
 needs_tracing
 
 # Debian has neither tsx nor .NET. They are fetched into the cache of the user, if the machine has the means.
 runtimes=${XDG_CACHE_HOME:-$HOME/.cache}/eddy/runtimes
 PATH=$PATH:$runtimes/node_modules/.bin:$runtimes/dotnet/lib/dotnet
-{
+[ -n "${TOOLS:-}" ] || {
 	command -v tsx ||
 		NODE_EXTRA_CA_CERTS=$NPM_CERTIFICATES npm install --prefix "$runtimes" --no-audit --no-fund --ignore-scripts tsx@4
 	command -v dotnet || micromamba create -y -p "$runtimes/dotnet" -c conda-forge dotnet-sdk=8
 } >/dev/null 2>&1
 
 brief='--node-count 1 --time-limit 1 --recovery 0.5'
-for tool in python3 ruby rustc go node javac escript tsx dotnet; do
-	runs=10 size=''
+for tool in ${TOOLS:-python3 ruby rustc go node javac escript tsx dotnet}; do
+	runs=${RUNS:-10} size=''
 	has $tool || continue
 	case $tool in escript | tsx | dotnet) size=$brief ;; esac # they take long to start
 	if [ $tool = go ] && shows_counter; then
