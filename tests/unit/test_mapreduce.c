@@ -2,6 +2,7 @@
 #include "check_help.h"
 #include "harness/explain/finding.h"
 #include "harness/run/workload/registry.h"
+#include "harness/value/value_pool.h"
 #include "mapreduce.h"
 #include "sentence_help.h"
 #include "workloads/mapreduce/word_count.h"
@@ -44,8 +45,14 @@ words_are_found_in_any_form(void **state)
 	struct arena arena = {0};
 	const char *text = "{\"cat\":[\"cat:2\",\"a cat\",\"cats\",\"bobcat\",\"cat1\",\"ca\"]}", *error;
 	const struct value *body = json_read(&arena, &text, text + strlen(text), &error);
+	struct value *numbers = value_collection(&arena, VALUE_VECTOR);
+	struct value_pool pool = {.arena = &arena};
 
 	(void)state;
+	while (numbers->count < 100) /* a trace keeps such a list in pieces */
+		value_push(&arena, numbers, value_int(&arena, 7));
+	assert_int_equal(word_mentions(value_pool_share(&pool, numbers), value_string(&arena, "cat")), 0);
+	value_pool_free(&pool);
 	assert_int_equal(word_mentions(body, value_string(&arena, "cat")), 3);
 	assert_int_equal(word_mentions(body, value_string(&arena, "")), 0);
 	arena_free(&arena);

@@ -77,7 +77,7 @@ has_text(const struct value *value, const struct value *text)
 	if (value->type != VALUE_MAP && !value_is_sequence(value))
 		return value_equal(value, text);
 	for (size_t i = 0; i < value->count; i++)
-		if (has_text(value->items[i], text))
+		if (has_text(value_at(value, i), text))
 			return true;
 	return false;
 }

@@ -125,6 +125,6 @@ word_mentions(const struct value *value, const struct value *word)
 	if (value->type == VALUE_STRING)
 		return string_has_word(value, word);
 	for (size_t i = 0; (value->type == VALUE_MAP || value_is_sequence(value)) && i < value->count; i++)
-		count += word_mentions(value->items[i], word);
+		count += word_mentions(value_at(value, i), word);
 	return count;
 }
