@@ -6,7 +6,8 @@ set -e
 
 # From version 24 on, Node.js reserves 512 MiB for compiled code, which a class's limit on memory refuses.
 node=node
-(node -e '' && :) >/dev/null 2>&1 || node='node --jitless'
+starts() { ("$@" -e '' && :) >/dev/null 2>&1; }
+starts node || ! starts node --jitless || node='node --jitless'
 
 $node --check "$1"
 $node -p '
