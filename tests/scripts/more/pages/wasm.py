@@ -91,7 +91,11 @@ class Tests:
     def compare_history(self, name: str, content: bytes, *flags: str) -> None:
         path = self.scratch / name
         path.write_bytes(content)
-        self.expect(name, self.wasm(path=str(path), name=name, flags=flags), self.native("check", *flags, name))
+        reply, native = self.wasm(path=str(path), name=name, flags=flags), self.native("check", *flags, name)
+        answer = json.loads(reply.pop("answer") or "{}")
+        self.expect(name, reply, native)
+        verdict = {0: "valid", 1: "invalid", 2: "unknown"}.get(native["status"])
+        self.expect(f"the page of {name}", (answer.get("verdict"), "page" in answer), (verdict, verdict == "invalid"))
 
     def right_nodes(self) -> None:
         (table,) = re.findall(r"--swarm\):\n((?:  .*\n)+)", self.native("list")["text"])
