@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +31,7 @@
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/safe_output.h"
+#include "harness/os/signals.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
@@ -317,9 +317,7 @@ main(int argc, char *argv[])
 	keep_standard_descriptors();
 	safe_output_open();
 	allow_descriptors();
-	/* Writing to a closed pipe, or to a file at its size limit, then returns an error and does not end eddy. */
-	signal(SIGPIPE, SIG_IGN);
-	signal(SIGXFSZ, SIG_IGN);
+	signals_open();
 	status_open();
 	interrupt_open();
 	closing_open();

@@ -54,7 +54,7 @@ build(struct arena *arena, char *const *words, enum node_product product, const 
 	if (output == NULL)
 		output = arena_printf(
 		    arena, "%.*s%s", (int)(strrchr(name, '.') - name), name, product == NODE_SIMULATOR ? "-sim" : "");
-	return node_source_build(source, product, output);
+	return node_source_build(source, product, output, false);
 }
 
 int

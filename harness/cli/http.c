@@ -1,8 +1,8 @@
 /* Reads a request, checks where it comes from, and passes it on. */
 #include "http.h"
+#include "harness/os/signals.h"
 
 #include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/time.h>
@@ -125,7 +125,7 @@ serve_client(int client, const struct serve_address *address, size_t body_max, h
 	struct connection c = {
 	    .in = fdopen(client, "r"), .exchange = {.out = fdopen(client, "w"), .is_interactive = body_max > 0}};
 
-	signal(SIGCHLD, SIG_DFL);
+	signals_open();            /* a server does not wait for its children, but this process does */
 	fcntl(client, F_SETFL, 0); /* on the BSDs it inherits O_NONBLOCK */
 	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	setsockopt(client, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));

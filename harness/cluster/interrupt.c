@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "harness/os/signals.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
@@ -19,9 +20,6 @@ static volatile sig_atomic_t own, *came = &own; /* shared with children after in
 static volatile sig_atomic_t catching, looping, spares_runs;
 static volatile double caught_at; /* by this process; 0: never */
 static int wake[2] = {-1, -1};
-
-static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
-#define SIGNAL_COUNT ((int)(sizeof(signals) / sizeof(signals[0])))
 
 static _Noreturn void
 give_up(int number)
@@ -54,26 +52,6 @@ on_wake(void *arg, short revents)
 		loop_stop(arg);
 }
 
-/* Returns whether eddy was started with this signal ignored, as by nohup(1). */
-static bool
-is_ignored(int number)
-{
-	struct sigaction action;
-
-	return sigaction(number, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
-}
-
-static void
-handle(int flags)
-{
-	struct sigaction action = {.sa_handler = on_signal, .sa_flags = flags};
-
-	sigemptyset(&action.sa_mask);
-	for (int i = 0; i < SIGNAL_COUNT; i++)
-		if (signals[i] != SIGHUP || !is_ignored(SIGHUP))
-			sigaction(signals[i], &action, NULL);
-}
-
 void
 interrupt_open(void)
 {
@@ -81,7 +59,7 @@ interrupt_open(void)
 
 	if (shared != MAP_FAILED)
 		came = shared;
-	handle(SA_RESTART);
+	signals_handle_ending(on_signal, SA_RESTART);
 }
 
 void
@@ -129,7 +107,7 @@ interrupt_begin(struct loop *loop)
 	caught_at = 0;
 	looping = 1;
 	loop_watch(loop, wake[0], POLLIN, on_wake, loop);
-	handle(0);
+	signals_handle_ending(on_signal, 0);
 }
 
 void

@@ -2,7 +2,6 @@
 #include "checked_options.h"
 
 #include <err.h>
-#include <signal.h>
 #include <string.h>
 
 #include "bare_word.h"
@@ -69,7 +68,6 @@ int
 checked_options_build(struct options *o)
 {
 	const struct node_options *node = &o->test.cluster.node;
-	int status;
 
 	if (node->cooperative && (c_program_facts(o->in_c) & C_READS_CLOCK) != 0)
 		warnx("warning: %s reads the system's clock, which only the tracer simulates. So the verdict may be "
@@ -77,10 +75,9 @@ checked_options_build(struct options *o)
 		    o->in_c);
 	if (node->checked)
 		return build_asked(o);
-	if (!checked_options_wanted(o->in_c) || is_only_run(o))
-		return 0;
-	status = bin_source_build(o->in_c, BIN_CHECKED, false);
-	return status == 128 + SIGINT ? status : 0;
+	if (checked_options_wanted(o->in_c) && !is_only_run(o))
+		bin_source_build(o->in_c, BIN_CHECKED, false);
+	return 0;
 }
 
 static bool

@@ -17,34 +17,19 @@
 
 #include "memory.h"
 #include "os.h"
+#include "signals.h"
 #include "status_line.h"
 #include "stopwatch.h"
 #include "trouble.h"
 
 #define NOT_STARTED 127 /* the exit status of a command, as in shells */
 
-static const int end_signals[] = {SIGINT, SIGTERM, SIGHUP, 0};
-
-static sigset_t
-taken_signals(const struct children *group)
-{
-	sigset_t set;
-
-	sigemptyset(&set);
-	for (const int *number = end_signals; group->takes_signals && *number != 0; number++)
-		sigaddset(&set, *number);
-	return set;
-}
-
 void
 children_take_signals(struct children *group, bool takes)
 {
-	sigset_t set;
-
 	group->takes_signals = takes;
-	set = taken_signals(group);
 	if (takes)
-		sigprocmask(SIG_BLOCK, &set, &group->before);
+		sigprocmask(SIG_BLOCK, signals_ending(), &group->before);
 	else
 		sigprocmask(SIG_SETMASK, &group->before, NULL);
 }
@@ -95,8 +80,7 @@ static _Noreturn void
 become(const struct child *child, const struct children *group)
 {
 	if (group != NULL && group->takes_signals) {
-		for (const int *number = end_signals; child->fn != NULL && *number != 0; number++)
-			signal(*number, SIG_IGN);
+		signals_handle_ending(child->fn != NULL ? SIG_IGN : SIG_DFL, 0);
 		sigprocmask(SIG_SETMASK, &group->before, NULL);
 	}
 	if (child->fn == NULL)
@@ -239,9 +223,11 @@ find_readable(struct children *group, const sigset_t *set, int timeout_ms)
 struct child *
 children_wait(struct children *group, int timeout_ms)
 {
-	sigset_t set = taken_signals(group), before;
+	sigset_t set = *signals_ending(), before;
 	struct child *child;
 
+	if (!group->takes_signals)
+		sigemptyset(&set);
 	sigaddset(&set, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &set, &before);
 	group->signal = 0;

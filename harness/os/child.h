@@ -51,7 +51,7 @@ struct children {
 };
 
 /*
- * Begins or ends a time in which SIGINT, SIGTERM and SIGHUP reach this process only from children_wait(). Functions
+ * Begins or ends a time in which signals_ending() reach this process only from children_wait(). Functions
  * that start during that time ignore them.
  */
 void children_take_signals(struct children *, bool);

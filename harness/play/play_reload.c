@@ -280,7 +280,6 @@ play_reload_run(play_work_fn *work, struct scenario *scenario, int port)
 		return EXIT_ARGUMENTS;
 	}
 	fcntl(site->listener, F_SETFL, O_NONBLOCK); /* for a tick, two processes may wait for one connection */
-	signal(SIGCHLD, SIG_DFL);                   /* if it were ignored, exit statuses would be lost */
 	if ((worker.pid = fork_worker()) == 0)
 		in_child_exit(work(scenario));
 	status_mute();

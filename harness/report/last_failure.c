@@ -37,6 +37,7 @@ last_failure_note(const char *folder)
 
 	if (!is_noted)
 		unlink(link);
+	build_cache_trim("shown", BUILD_CACHE_NOTES_BYTES);
 	arena_free(&arena);
 	return is_stored && is_noted;
 }

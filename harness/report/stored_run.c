@@ -10,11 +10,14 @@
 #include <unistd.h>
 
 #include "harness/cluster/compile/build_cache.h"
+#include "harness/explain/words.h"
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/store/store.h"
+#include "harness/shell/variables.h"
 #include "harness/source/source.h"
+#include "harness/value/digest.h"
 #include "harness/value/value_file.h"
 #include "memory.h"
 
@@ -161,7 +164,7 @@ stored_run_free(struct stored_run *run)
 	*run = (struct stored_run){0};
 }
 
-/* Returns where the cache has its copy of a folder's STORED_REPLAY, or NULL if the folder is not this user's. */
+/* Returns where the cache has its proof for a folder's STORED_REPLAY, or NULL if the folder is not this user's. */
 static const char *
 proof_path(struct arena *arena, const char *directory)
 {
@@ -172,20 +175,33 @@ proof_path(struct arena *arena, const char *directory)
 	return build_cache_path(arena, "runs", arena_printf(arena, "/%" PRIuMAX, (uintmax_t)status.st_ino));
 }
 
+/* Returns what the cache keeps of a replay: its texts without the values of variables, and a digest of the whole. */
+static const char *
+proof_of(struct arena *arena, const struct value *replay)
+{
+	struct buffer whole = {0}, proof = {0};
+
+	json_write(&whole, replay);
+	buffer_printf(&proof, "%016" PRIx64 "\n", digest_bytes(0, whole.bytes, whole.length));
+	buffer_free(&whole);
+	for (size_t i = 0; i < replay->count; i++)
+		if (replay->items[i]->type == VALUE_STRING)
+			buffer_printf(&proof, "%s\n", variables_hide(arena, replay->items[i]->text));
+	return words_take(arena, &proof);
+}
+
 void
 stored_run_note_own(const struct value *replay, const char *directory)
 {
 	struct arena arena = {0};
-	struct buffer text = {0};
 	const char *path = proof_path(&arena, directory);
 	FILE *out;
 
 	if (path != NULL && build_cache_make_parents(&arena, path) && (out = fopen(path, "we")) != NULL) {
-		json_write(&text, replay);
-		fputs(buffer_string(&text), out);
+		fputs(proof_of(&arena, replay), out);
 		fclose(out);
+		build_cache_trim("runs", BUILD_CACHE_NOTES_BYTES);
 	}
-	buffer_free(&text);
 	arena_free(&arena);
 }
 
@@ -193,16 +209,12 @@ bool
 stored_run_is_own(const struct stored_run *run, const char *directory)
 {
 	struct arena arena = {0};
-	struct buffer noted = {0}, found = {0};
+	struct buffer noted = {0};
 	const char *path = proof_path(&arena, directory);
-	bool is_own = false;
+	const bool is_own = run->replay != NULL && path != NULL && file_read(&noted, path, FILE_READ_ALL) &&
+			    strcmp(buffer_string(&noted), proof_of(&arena, run->replay)) == 0;
 
-	if (run->replay != NULL && path != NULL && file_read(&noted, path, FILE_READ_ALL)) {
-		json_write(&found, run->replay);
-		is_own = strcmp(buffer_string(&noted), buffer_string(&found)) == 0;
-	}
 	buffer_free(&noted);
-	buffer_free(&found);
 	arena_free(&arena);
 	return is_own;
 }

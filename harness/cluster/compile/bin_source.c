@@ -189,18 +189,22 @@ static int
 build(const struct recipe *recipe, struct recipe_job *job, const char *variable)
 {
 	const char *kind = job->is_checked ? "checked" : job->detects_races ? "race" : "plain";
-	const char *folder = build_cache_folder(job->arena, job->path, kind);
-	int lock = build_cache_lock(job->arena, folder), status;
+	const char *folder = build_cache_folder(job->arena, job->path, kind), *output;
+	int lock, status;
 
-	if (lock == -1)
+	if (folder == NULL)
 		return EXIT_CRASH;
-	job->output = arena_printf(job->arena, "%s/output", folder);
+	lock = build_cache_lock(job->arena, folder);
+	job->output = output = arena_printf(job->arena, "%s/output", folder);
+	unlink(output); /* Go would take it for up to date by a mark in its head */
 	if (watched_is_used() && recipe->watch != NULL)
 		watch(recipe, *job);
 	status = recipe->build(job);
 	if (status == 0 && setenv(variable, build_cache_keep(job->arena, folder, job->output), 1) == -1)
 		trouble_err("setenv");
+	unlink(output);
 	close(lock);
+	build_cache_trim("built", BUILD_CACHE_BYTES);
 	speed_up = status == 0 ? job->speed_up : NULL;
 	built_at = children_seconds();
 	return status;
@@ -252,7 +256,8 @@ bin_source_build(const char *bin, enum bin_variant variant, bool quiet)
 		return build_variant(recipe != NULL ? recipe : &recipe_c, bin, variant, quiet);
 	if (recipe == NULL) {
 		tell_namesake(bin);
-		return node_source_examine(bin);
+		node_source_examine(bin);
+		return 0;
 	}
 	if ((why = why_not_built(bin)) == NULL)
 		return build_variant(recipe, bin, variant, quiet);

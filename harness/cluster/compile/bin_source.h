@@ -20,7 +20,7 @@ enum bin_variant {
 
 /*
  * Builds `bin`, unless it is no source or this command has built it already. An executable file and a name in PATH are
- * no source. Returns an exit status: 0, 128 + SIGINT, or after a message EXIT_ARGUMENTS or EXIT_CRASH. With `quiet` it
+ * no source. Returns an exit status: 0, or after a message EXIT_ARGUMENTS or EXIT_CRASH. With `quiet` it
  * does not say why a compiler fails.
  */
 int bin_source_build(const char *bin, enum bin_variant, bool quiet);

@@ -9,11 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <toolchain.h>
-#include <unistd.h>
 
 #include "harness/exit.h"
 #include "harness/os/home.h"
-#include "harness/value/listing.h"
 
 /* These leave a debugger the variables and all callers' frames. */
 #define DEBUG "-Og -g -fno-optimize-sibling-calls"
@@ -37,32 +35,20 @@ quoted(const struct c_object *o, const char *path)
 }
 
 int
-c_object_begin(struct c_object *o, const struct c_program *p, bool quiet)
+c_object_begin(struct c_object *o, struct c_program *p, bool quiet)
 {
-	const char *tmp = getenv("TMPDIR"), *real;
-
 	*o = (struct c_object){.program = p, .tool = {.source = p->name, .missing = TOOL_CC_MISSING, .quiet = quiet}};
 	if (p->is_cxx)
 		o->tool.missing = "needs a compiler for C++: install g++ or clang, or set CXX";
-	if (tmp == NULL || tmp[0] == '\0')
-		tmp = "/tmp";
-	if ((real = c_program_real_name(p->arena, tmp)) == NULL ||
-	    (o->folder = mkdtemp(arena_printf(p->arena, "%s/eddy-build.XXXXXX", real))) == NULL)
-		return tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to another folder", tmp, strerror(errno));
-	return 0;
+	return (o->folder = tool_begin()) != NULL ? 0 : EXIT_CRASH;
 }
 
 void
-c_object_remove(const char *folder)
+c_object_end(struct c_object *o)
 {
-	struct arena arena = {0};
-
-	if (folder == NULL)
-		return;
-	for (char **path = listing_paths(&arena, folder, "/*"); *path != NULL; path++)
-		unlink(*path);
-	rmdir(folder);
-	arena_free(&arena);
+	if (o->folder != NULL)
+		tool_end();
+	o->folder = NULL;
 }
 
 /* ---- symbols --------------------------------------------------------------- */
@@ -73,11 +59,9 @@ read_symbols(struct c_object *o)
 {
 	struct arena *arena = o->program->arena;
 	char *lines;
-	const int status =
-	    c_cache_take(o->program, &(struct tool){.source = o->tool.source, .missing = "needs nm: install binutils"},
-		(struct c_step){.command = arena_printf(arena, NM "symbols -gP %s", quoted(o, o->path)),
-		    .problem = "has symbols that cannot be listed",
-		    .answer = &lines});
+	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs nm: install binutils"},
+	    arena_printf(arena, NM "symbols -gP %s", quoted(o, o->path)), "has symbols that cannot be listed", arena,
+	    &lines);
 
 	o->exports = o->imports = (struct c_list){0};
 	for (char *line; (line = strsep(&lines, "\n")) != NULL;) {
@@ -114,8 +98,8 @@ c_object_variables(const struct c_object *o, struct c_list *names)
 	       "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
 	    quoted(o, o->path));
 	char *lines;
-	const int status = c_cache_take(o->program, &(struct tool){.source = o->tool.source, .missing = "needs sed"},
-	    (struct c_step){.command = command, .problem = "has symbols that cannot be listed", .answer = &lines});
+	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs sed"}, command,
+	    "has symbols that cannot be listed", arena, &lines);
 
 	for (const char *name; (name = strsep(&lines, "\n")) != NULL;)
 		if (*name != '\0' && strcmp(name, o->entry) != 0)
@@ -148,11 +132,9 @@ add_programs(const struct c_object *o, const char *source, struct c_list *names)
 	regmatch_t match[3];
 	regex_t regex;
 	char *code;
-	const int status = c_cache_take(p, &o->tool,
-	    (struct c_step){
-		.command = c_program_command(p, "%s -E -P -w %s", c_object_compiler(p), c_program_input(p, source)),
-		.problem = "does not compile",
-		.answer = &code});
+	const int status =
+	    tool_ask(&o->tool, c_program_command(p, "%s -E -P -w %s", c_object_compiler(p), c_program_input(p, source)),
+		"does not compile", p->arena, &code);
 
 	if (status != 0 || regcomp(&regex, pattern, REG_EXTENDED) != 0)
 		return status;
@@ -192,41 +174,36 @@ find_program(struct c_object *o)
 	return 0;
 }
 
-/* Not every system has objcopy(1). */
-static int
+/* Returns whether the command has worked. Not every system has objcopy(1). */
+static bool
 change_quietly(const struct c_object *o, const char *command)
 {
-	return c_cache_take(
-	    o->program, &(struct tool){.source = o->tool.source, .quiet = true}, (struct c_step){.command = command});
+	return tool_run(&(struct tool){.source = o->tool.source, .quiet = true}, command, NULL) == 0;
 }
 
-int
+void
 c_object_hide(struct c_object *o)
 {
 	const char *entry = o->has_main ? o->entry : HIDDEN_ENTRY;
 	const char *command = arena_printf(o->program->arena,
 	    "objcopy --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s -G " SYMBOL_PREFIX "%s %s", o->entry, entry,
 	    entry, quoted(o, o->path));
-	const int status = change_quietly(o, command);
 
-	if (status == 0)
+	if (change_quietly(o, command))
 		o->entry = entry;
-	return status == EXIT_CRASH ? 0 : status;
 }
 
-int
+void
 c_object_redirect(const struct c_object *o, const char *const *functions, const char *prefix)
 {
 	struct arena *arena = o->program->arena;
 	const char *command = "objcopy";
-	int status;
 
 	for (; *functions != NULL; functions++)
 		if (c_list_has(&o->imports, *functions))
 			command = arena_printf(arena, "%s --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s%s",
 			    command, *functions, prefix, *functions);
-	status = change_quietly(o, arena_printf(arena, "%s %s", command, quoted(o, o->path)));
-	return status == EXIT_CRASH ? 0 : status;
+	change_quietly(o, arena_printf(arena, "%s %s", command, quoted(o, o->path)));
 }
 
 /* ---- compiling ------------------------------------------------------------- */
@@ -241,41 +218,29 @@ c_object_compiler(const struct c_program *p)
 	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
-/* With a cache the compiler writes into a file, so it cannot tell that its messages reach a terminal. */
-static const char *
-colour_flag(const struct c_program *p)
-{
-	const char *terminal = getenv("TERM");
-
-	if (p->cache == NULL || isatty(STDERR_FILENO) != 1 || terminal == NULL || strcmp(terminal, "dumb") == 0 ||
-	    getenv("NO_COLOR") != NULL || strstr(p->request.cflags, "color") != NULL)
-		return "";
-	return " -fdiagnostics-color=always";
-}
-
 static int
 compile_sources(struct c_object *o, const char *flags, const char *macro)
 {
-	const struct c_program *p = o->program;
-	const char *parts = "";
+	struct c_program *p = o->program;
+	const char *parts = "", *rules = arena_printf(p->arena, "%s/headers", o->folder);
 	int status = 0;
 
 	o->path = arena_printf(p->arena, "%s/0.o", o->folder);
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];
-		const char *command = c_program_command(p, "%s%s %s %s -c -o %s %s", c_object_compiler(p),
-		    colour_flag(p), flags, macro, part, c_program_input(p, source));
+		const char *command = c_program_command(p, "%s %s %s -MMD -MF %s -c -o %s %s", c_object_compiler(p),
+		    flags, macro, quoted(o, rules), part, c_program_input(p, source));
 
-		status = c_cache_take(p, &o->tool, (struct c_step){.command = command, .problem = "does not compile"});
+		status = tool_run(&o->tool, command, "does not compile");
+		c_program_add_headers(p, rules);
 		parts = arena_printf(p->arena, "%s %s", parts, part);
 	}
 	if (status == 0 && (p->sources.count > 1 || *p->objects != '\0')) {
 		o->path = arena_printf(p->arena, "%s/all.o", o->folder);
-		status = c_cache_take(p, &o->tool,
-		    (struct c_step){.command = c_program_command(
-					p, "$CC -r -nostdlib -o %s%s%s", quoted(o, o->path), parts, p->objects),
-			.problem = "does not link"});
+		status = tool_run(&o->tool,
+		    c_program_command(p, "$CC -r -nostdlib -o %s%s%s", quoted(o, o->path), parts, p->objects),
+		    "does not link");
 	}
 	return status != 0 ? status : read_symbols(o);
 }
@@ -334,11 +299,10 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 {
 	const struct c_program *p = o->program;
 	const char *glue = arena_printf(p->arena, "%s/glue.c", o->folder), *output = l->output, *command;
-	const char *text = arena_printf(p->arena, "%s", buffer_string(&l->glue));
 	FILE *out = fopen(glue, "w");
 
 	if (out != NULL)
-		fputs(text, out);
+		fputs(buffer_string(&l->glue), out);
 	buffer_free(&l->glue);
 	if (out == NULL || fclose(out) != 0)
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
@@ -348,9 +312,6 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 	    l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries, quoted(o, glue));
 	if (l->is_temporary)
 		command = tool_link_quickly(p->arena, command, l->has_harness);
-	return c_cache_take(p, &o->tool,
-	    (struct c_step){.command = c_program_command(p, "%s", command),
-		.problem = "does not link. " TOOL_CC_MORE_FILES ". Libraries go into LDFLAGS",
-		.input = text,
-		.output = output});
+	return tool_run(&o->tool, c_program_command(p, "%s", command),
+	    "does not link. " TOOL_CC_MORE_FILES ". Libraries go into LDFLAGS");
 }

@@ -2,10 +2,11 @@
 #ifndef C_OBJECT_H
 #define C_OBJECT_H
 
-#include "c_cache.h"
+#include "c_program.h"
+#include "tool.h"
 
 struct c_object {
-	const struct c_program *program;
+	struct c_program *program;
 	struct tool tool;
 	const char *folder; /* temporary, and absolute */
 
@@ -17,13 +18,16 @@ struct c_object {
 };
 
 /* All that return an int give an exit status, as tool_run() does. With `quiet`, none says why a compiler fails. */
-int c_object_begin(struct c_object *, const struct c_program *, bool quiet);
-/* Removes such a folder, unless it is NULL. */
-void c_object_remove(const char *folder);
+int c_object_begin(struct c_object *, struct c_program *, bool quiet);
+/* Removes its folder. It does nothing for a zeroed object, or after c_object_begin() has failed. */
+void c_object_end(struct c_object *);
 
 /* Returns the compiler with the flags that each build of the program has, for c_program_command(). */
 const char *c_object_compiler(const struct c_program *);
-/* Compiles, perhaps once more. `flags` come behind the user's. Files get their absolute paths if there are any. */
+/*
+ * Compiles, perhaps once more, and adds the headers to the program's files. `flags` come behind the user's. Files get
+ * their absolute paths if there are any.
+ */
 int c_object_compile(struct c_object *, const char *flags);
 /* Returns the first of these functions that the object imports, or NULL. The list ends with NULL. */
 const char *c_object_calls(const struct c_object *, const char *const *functions);
@@ -31,10 +35,10 @@ const char *c_object_calls(const struct c_object *, const char *const *functions
 int c_object_variables(const struct c_object *, struct c_list *names);
 
 /* Hides all names but the entry, since eddy or libc might have them, too. The entry may get another name. */
-int c_object_hide(struct c_object *);
+void c_object_hide(struct c_object *);
 
 /* Makes the object call PREFIX + name in place of each of these functions, if objcopy(1) is there. NULL ends them. */
-int c_object_redirect(const struct c_object *, const char *const *functions, const char *prefix);
+void c_object_redirect(const struct c_object *, const char *const *functions, const char *prefix);
 
 /* What is linked with an object. */
 struct c_linking {

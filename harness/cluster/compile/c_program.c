@@ -1,11 +1,10 @@
-/* Reads the word, the environment or a binary's origin, and asks the compiler which files the sources include. */
+/* Reads the word, the environment or a binary's origin, and learns from the compiler which files it includes. */
 #include "c_program.h"
 
 #include <errno.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <libgen.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
@@ -261,21 +260,22 @@ c_program_input(const struct c_program *p, const char *source)
 	    tool_quote(p->arena, source));
 }
 
-/* A missing header is watched where the compiler would look for it first. */
+const char *
+c_program_own_file(const struct c_program *p, const char *name)
+{
+	const char *path = real_path(p->arena, c_program_path(p, name));
+	const char *ours = arena_printf(p->arena, "%s/common/", home_path(HOME_HEADERS));
+
+	return file_is_regular(path) && strncmp(path, ours, strlen(ours)) != 0 ? path : NULL;
+}
+
 static void
 add_file(struct c_program *p, const char *name)
 {
-	const char *path = real_path(p->arena, c_program_path(p, name)), *home = home_path(HOME_HEADERS);
-	const bool is_in_home = path != NULL && strncmp(path, home, strlen(home)) == 0;
+	const char *path = c_program_own_file(p, name);
 
 	watched_file(c_program_path(p, name));
-	for (size_t i = 0; path == NULL && watched_is_used() && i < p->sources.count; i++)
-		watched_file(arena_printf(p->arena, "%s/%s",
-		    dirname(arena_printf(p->arena, "%s", c_program_path(p, p->sources.items[i]))), name));
-	if (!file_is_regular(path))
-		return;
-	p->uses_runtime |= fnmatch("*/node.h", path, 0) == 0 && c_program_mentions(path, "struct program {");
-	if (!is_in_home || fnmatch("/common/*", path + strlen(home), 0) != 0)
+	if (path != NULL)
 		c_list_add(p->arena, &p->files, path);
 }
 
@@ -321,29 +321,61 @@ read_word(const char *at, struct buffer *word)
 	return at + strspn(at, " \n");
 }
 
-/* The targets and backslashes of the rules pass for missing headers. */
-static int
-add_includes(struct c_program *p, const char *source)
+/* Visits each word of such rules. Their targets and backslashes pass for missing headers. */
+static void
+visit_rules(struct c_program *p, const char *rules, void (*visit)(struct c_program *, const char *name))
 {
-	const char *command =
-	    c_program_command(p, "$CC -MM -MG -v -H -w $CFLAGS %s %s", TOOLCHAIN_CFLAGS, c_program_input(p, source));
-	struct buffer said = {0};
-	char *rules;
-	const int status =
-	    tool_ask(&(struct tool){.source = p->name, .quiet = true, .said = &said}, command, NULL, p->arena, &rules);
-
-	if (p->preprocessing != NULL)
-		p->preprocessing =
-		    status == 0 ? arena_printf(p->arena, "%s%s", p->preprocessing, buffer_string(&said)) : NULL;
-	buffer_free(&said);
-	for (const char *at = rules; *at != '\0';) {
+	while (*rules != '\0') {
 		struct buffer word = {0};
 
-		at = read_word(at, &word);
-		add_file(p, buffer_string(&word));
+		rules = read_word(rules, &word);
+		visit(p, buffer_string(&word));
 		buffer_free(&word);
 	}
-	return status == 128 + SIGINT ? status : 0;
+}
+
+static void
+add_header(struct c_program *p, const char *name)
+{
+	if (file_is_regular(c_program_path(p, name)))
+		add_file(p, name);
+}
+
+void
+c_program_add_headers(struct c_program *p, const char *rules)
+{
+	struct buffer text = {0};
+
+	file_read(&text, rules, FILE_READ_ALL);
+	visit_rules(p, buffer_string(&text), add_header);
+	buffer_free(&text);
+}
+
+/* A missing header is watched where the compiler would look for it first. */
+static void
+foresee_header(struct c_program *p, const char *name)
+{
+	const char *path = real_path(p->arena, c_program_path(p, name));
+	const bool is_node_h = path != NULL && fnmatch("*/node.h", path, 0) == 0;
+
+	watched_file(c_program_path(p, name));
+	for (size_t i = 0; path == NULL && watched_is_used() && i < p->sources.count; i++)
+		watched_file(arena_printf(p->arena, "%s/%s",
+		    dirname(arena_printf(p->arena, "%s", c_program_path(p, p->sources.items[i]))), name));
+	p->uses_runtime |= is_node_h && c_program_mentions(path, "struct program {");
+	p->has_own_node_h |= is_node_h && c_program_own_file(p, name) != NULL;
+}
+
+/* Only a node on the runtime is compiled with eddy's headers. So this asks beforehand whether a source wants them. */
+static void
+foresee_headers(struct c_program *p, const char *source)
+{
+	char *rules;
+
+	tool_ask(&(struct tool){.source = p->name, .quiet = true},
+	    c_program_command(p, "$CC -MM -MG -w $CFLAGS %s %s", TOOLCHAIN_CFLAGS, c_program_input(p, source)), NULL,
+	    p->arena, &rules);
+	visit_rules(p, rules, foresee_header);
 }
 
 static int
@@ -354,7 +386,8 @@ add_source(struct c_program *p, const char *source)
 		return tool_fail(EXIT_ARGUMENTS, "%s: %s", source, strerror(errno));
 	if (!file_is_regular(c_program_path(p, source)))
 		return tool_fail(EXIT_ARGUMENTS, "%s: not a file", source);
-	return add_includes(p, source);
+	foresee_headers(p, source);
+	return 0;
 }
 
 int
@@ -363,7 +396,7 @@ c_program_open(struct c_program *p, struct arena *arena, const char *word)
 	struct c_origin origin;
 	int status = 0;
 
-	*p = (struct c_program){.arena = arena, .name = word, .objects = "", .libraries = "", .preprocessing = ""};
+	*p = (struct c_program){.arena = arena, .name = word, .objects = "", .libraries = ""};
 	if (c_program_is_source(word))
 		p->request = request_of_user(arena, word);
 	else if (c_origin_read(&origin, arena, word))

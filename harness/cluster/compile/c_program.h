@@ -9,8 +9,6 @@
 
 #include "harness/value/arena.h"
 
-struct c_cache;
-
 /* A list of words in an arena. It is empty if it is zeroed. */
 struct c_list {
 	const char **items;
@@ -35,12 +33,10 @@ struct c_program {
 	struct c_list sources; /* those of the request, and then the C files in LDFLAGS */
 	const char *objects;   /* the object files in LDFLAGS, quoted for the shell */
 	const char *libraries; /* the rest of LDFLAGS, likewise */
-	struct c_list files;   /* sources, objects and headers, by their real paths; none is eddy's or the system's */
+	struct c_list files;   /* its own, by their real paths: sources, objects, and the headers of compiled sources */
 	bool uses_runtime;     /* it includes eddy's node.h */
+	bool has_own_node_h;   /* that is a copy among its own files */
 	bool is_cxx;           /* a source is in C++, and so the request has that compiler and its flags */
-
-	const char *preprocessing; /* what the compiler says of itself and of all headers; NULL: it has failed */
-	struct c_cache *cache;     /* see c_cache.h; NULL: each step of a build runs */
 };
 
 /* Returns whether a word has the form of one C file or of several. */
@@ -62,9 +58,13 @@ bool c_program_has_entry(const char *word);
 
 /*
  * Finds out what a word names, and adds its files to watched.h. The sources need not compile. Returns an exit status:
- * 0, 128 + SIGINT, or EXIT_ARGUMENTS after a message.
+ * 0, or EXIT_ARGUMENTS after a message.
  */
 int c_program_open(struct c_program *, struct arena *, const char *word);
+/* Adds the headers that a compilation has read, from the file of its flag -MF. */
+void c_program_add_headers(struct c_program *, const char *rules);
+/* Returns the real path of a file that the compiler has named, or NULL if that is missing or is eddy's. */
+const char *c_program_own_file(const struct c_program *, const char *name);
 /* Returns a command that runs in the program's directory, with its $CC and $CFLAGS, and eddy's headers in $home. */
 const char *c_program_command(const struct c_program *, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Returns the last words of such a command that compiles a source. */

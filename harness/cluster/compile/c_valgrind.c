@@ -79,8 +79,10 @@ build(struct c_object *o)
 	    .output = arena_printf(arena, "%s/node", o->folder),
 	    .is_temporary = true};
 
-	if (c_object_compile(o, FLAGS) != 0 || (!o->has_main && c_object_hide(o) != 0))
+	if (c_object_compile(o, FLAGS) != 0)
 		return false;
+	if (!o->has_main)
+		c_object_hide(o);
 	c_linking_add_main(&linking, o);
 	return c_object_link(o, &linking) == 0;
 }
@@ -100,10 +102,7 @@ run(const struct c_object *o, const char *flags, const char *arguments, const ch
 	if (file == NULL)
 		return NULL;
 	fputs(input, file);
-	if (fclose(file) != 0 || c_cache_take(o->program, &o->tool,
-				     (struct c_step){.command = command, .input = input, .answer = &log}) != 0)
-		return NULL;
-	return log;
+	return fclose(file) == 0 && tool_ask(&o->tool, command, NULL, arena, &log) == 0 ? log : NULL;
 }
 
 const char *
@@ -115,9 +114,8 @@ c_valgrind_find(struct arena *arena, const char *word, const char *arguments, co
 
 	if (c_program_open(&program, arena, word) != 0 || c_object_begin(&object, &program, true) != 0)
 		return NULL;
-	c_cache_begin(&program, object.folder);
 	if (build(&object) && (log = run(&object, BRIEFLY, arguments, input)) != NULL && *log != '\0')
 		finding = read_log(&program, run(&object, THOROUGHLY, arguments, input));
-	c_object_remove(object.folder);
+	c_object_end(&object);
 	return finding;
 }

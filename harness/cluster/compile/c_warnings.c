@@ -2,7 +2,6 @@
 #include "c_warnings.h"
 
 #include <ctype.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -99,8 +98,7 @@ take_line(const struct c_program *p, char *line, struct c_list *places, struct c
 	if ((number = strrchr(line, ':')) == NULL)
 		return;
 	*number++ = '\0';
-	if ((path = c_program_real_name(p->arena, c_program_path(p, line))) == NULL || !c_list_has(&p->files, path) ||
-	    is_known_false(path, number, text))
+	if ((path = c_program_own_file(p, line)) == NULL || is_known_false(path, number, text))
 		return;
 	if ((end = strstr(text, " [CWE-")) != NULL || (end = strstr(text, " [-W")) != NULL)
 		*end = '\0';
@@ -110,21 +108,18 @@ take_line(const struct c_program *p, char *line, struct c_list *places, struct c
 	c_list_add(p->arena, places, place);
 }
 
-/* Returns NULL after an interrupt. */
 static char *
 messages_of(const struct c_program *p, const char *source)
 {
 	char *lines = NULL;
 	int status = -1;
 
-	for (const char *const *flags = attempts + p->is_cxx; *flags != NULL && status != 0 && status != 128 + SIGINT;
-	     flags++)
-		status = c_cache_take(p, &(struct tool){.source = p->name, .quiet = true},
-		    (struct c_step){.command = c_program_command(p,
-					"ulimit -t " SECONDS_MAX "; LC_ALL=C %s %s -S -o /dev/null %s 2>&1",
-					c_object_compiler(p), *flags, c_program_input(p, source)),
-			.answer = &lines});
-	return status != 128 + SIGINT ? lines : NULL;
+	for (const char *const *flags = attempts + p->is_cxx; *flags != NULL && status != 0; flags++)
+		status = tool_ask(&(struct tool){.source = p->name, .quiet = true},
+		    c_program_command(p, "ulimit -t " SECONDS_MAX "; LC_ALL=C %s %s -S -o /dev/null %s 2>&1",
+			c_object_compiler(p), *flags, c_program_input(p, source)),
+		    NULL, p->arena, &lines);
+	return lines;
 }
 
 struct c_list
@@ -132,13 +127,11 @@ c_warnings_find(struct arena *arena, const char *word)
 {
 	struct c_list places = {0}, warnings = {0};
 	struct c_program p;
-	char *lines;
 
 	if (c_program_open(&p, arena, word) != 0)
 		return warnings;
-	c_cache_begin(&p, NULL);
-	for (size_t i = 0; i < p.sources.count && (lines = messages_of(&p, p.sources.items[i])) != NULL; i++)
-		while (lines != NULL)
+	for (size_t i = 0; i < p.sources.count; i++)
+		for (char *lines = messages_of(&p, p.sources.items[i]); lines != NULL;)
 			take_line(&p, strsep(&lines, "\n"), &places, &warnings);
 	return warnings;
 }

@@ -2,7 +2,6 @@
 #include "checked_build.h"
 
 #include <err.h>
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -124,12 +123,13 @@ static int
 finish(struct c_object *o, const struct attempt *attempt, const char *output)
 {
 	const char *obstacle = o->has_main ? NULL : c_object_calls(o, beyond_hooks);
-	int status = o->program->is_cxx || attempt->keeps_names ? 0 : c_object_hide(o);
+	int status;
 
-	if (status == 0 && attempt->kind == CHECKED_KIND_SANITIZERS && c_list_has(&o->imports, "json_delete"))
-		status = c_object_redirect(o, guarded, GUARD_PREFIX);
-	if (status == 0)
-		status = link_program(o, attempt, output);
+	if (!o->program->is_cxx && !attempt->keeps_names)
+		c_object_hide(o);
+	if (attempt->kind == CHECKED_KIND_SANITIZERS && c_list_has(&o->imports, "json_delete"))
+		c_object_redirect(o, guarded, GUARD_PREFIX);
+	status = link_program(o, attempt, output);
 	if (status == 0 && attempt->sanitizers[0] != '\0')
 		status = try_start(o, output);
 	if (status == 0 && attempt->lacks != NULL)
@@ -152,12 +152,7 @@ give_up(const struct c_object *o, const char *reason)
 static bool
 has_own_runtime(struct c_object *o)
 {
-	const struct c_list *files = &o->program->files;
-
-	for (size_t i = 0; i < files->count; i++)
-		if (fnmatch("*/node.h", files->items[i], 0) == 0)
-			return c_object_compile(o, "-w") == 0 && o->has_main;
-	return false;
+	return o->program->has_own_node_h && c_object_compile(o, "-w") == 0 && o->has_main;
 }
 
 int

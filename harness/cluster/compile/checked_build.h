@@ -6,7 +6,7 @@
 
 /*
  * Builds the program with as many checks as the compiler and the source allow, and says on stderr which ones it lacks.
- * Returns an exit status: 0, 128 + SIGINT, or EXIT_CRASH after it has said why there is no such build.
+ * Returns an exit status: 0, or EXIT_CRASH after it has said why there is no such build.
  */
 int checked_build(struct c_object *, const char *output);
 

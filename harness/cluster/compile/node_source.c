@@ -7,8 +7,8 @@
 #include <err.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <libgen.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -21,6 +21,8 @@
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/os/version.h"
+#include "harness/os/workdir.h"
+#include "harness/value/path_digest.h"
 
 /* jansson counts references atomically, but the detector sees only the part of that which is in its header. */
 #define RACE_GLUE                                                 \
@@ -34,7 +36,6 @@ struct build {
 	const char *word;
 	const char *output; /* NULL: a temporary simulator */
 	bool quiet;
-	bool is_for_user; /* so it does without the cache */
 
 	struct c_program program;
 	struct c_object object;
@@ -56,8 +57,8 @@ node_source_begin(void)
 {
 	char *self = node_source_maker != NULL ? os_self() : NULL;
 
-	if (self != NULL && fnmatch("*/eddy-build.*/eddy", self, 0) == 0)
-		c_object_remove(dirname(self));
+	if (self != NULL && fnmatch("*/" TOOL_FOLDER "*/eddy", self, 0) == 0)
+		workdir_remove(dirname(self));
 	free(self);
 	home_set_program(node_source_maker);
 }
@@ -87,9 +88,7 @@ open_program(struct build *b)
 
 	if (status == 0 && (b->program.uses_runtime || c_program_mentions(b->word, "const struct program ")))
 		status = check_home(b);
-	if (status == 0 && (status = c_object_begin(&b->object, &b->program, b->quiet)) == 0 && !b->is_for_user)
-		c_cache_begin(&b->program, b->object.folder);
-	return status;
+	return status != 0 ? status : c_object_begin(&b->object, &b->program, b->quiet);
 }
 
 static int
@@ -110,7 +109,9 @@ set_facts(struct build *b)
 static int
 hide_names(struct build *b)
 {
-	return b->object.has_main ? 0 : c_object_hide(&b->object);
+	if (!b->object.has_main)
+		c_object_hide(&b->object);
+	return 0;
 }
 
 /* ---- binaries -------------------------------------------------------------- */
@@ -159,16 +160,13 @@ build_checked(struct build *b)
 
 /* ---- simulators ------------------------------------------------------------ */
 
-/* It is a step of the build, since only a build that runs its tools has an object file. */
-static int
-find_digest(struct build *b, char **digest)
+static const char *
+digest_of(struct build *b)
 {
-	const char *command = arena_printf(&b->arena, "cksum <%s && cksum <%s && cksum <%s",
-	    tool_quote(&b->arena, b->object.path), tool_quote(&b->arena, home_path(HOME_NODE_LIBRARY)),
-	    tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)));
+	const uint64_t libraries =
+	    path_digest(path_digest(0, home_path(HOME_NODE_LIBRARY)), home_path(HOME_HARNESS_LIBRARY));
 
-	return c_cache_take(&b->program, &(struct tool){.source = b->word, .missing = "needs cksum"},
-	    (struct c_step){.command = command, .problem = "has no checksum", .answer = digest});
+	return arena_printf(&b->arena, "%016" PRIx64, path_digest(libraries, b->object.path));
 }
 
 static const char *
@@ -192,18 +190,15 @@ link_simulator(struct build *b)
 	    .output = is_temporary ? arena_printf(&b->arena, "%s/eddy", b->object.folder) : b->output,
 	    .is_temporary = is_temporary,
 	    .has_harness = true};
-	char *digest;
 	int status;
 
-	if ((status = find_digest(b, &digest)) != 0)
-		return status;
 	buffer_printf(&linking.glue,
 	    "extern const struct program %s;\nconst struct program *const node_source_program = &%s;\n",
 	    b->object.entry, b->object.entry);
 	c_linking_define(&linking, "version_of_eddy", version_of_eddy);
 	c_linking_define(&linking, "node_source_path", b->word);
 	c_linking_define(&linking, "node_source_maker", is_temporary ? path_of_self(b) : NULL);
-	c_linking_define(&linking, "node_source_digest", digest);
+	c_linking_define(&linking, "node_source_digest", digest_of(b));
 	if ((status = c_object_link(&b->object, &linking)) != 0 || !is_temporary)
 		return status;
 	execv(linking.output, os_arguments);
@@ -234,7 +229,7 @@ doubt_linking(struct build *b)
 static int
 start_again(struct build *b)
 {
-	c_object_remove(b->object.folder);
+	c_object_end(&b->object);
 	execvp(path_of_self(b), os_arguments);
 	return tool_fail(EXIT_CRASH, "%s: %s", os_arguments[0], strerror(errno));
 }
@@ -304,7 +299,7 @@ take_steps(struct build *b, step_fn *const *step)
 
 	while (status == 0 && *step != NULL)
 		status = (*step++)(b);
-	c_object_remove(b->object.folder);
+	c_object_end(&b->object);
 	arena_free(&b->arena);
 	return status;
 }
@@ -321,8 +316,8 @@ compile_perhaps_again(struct build *b)
 	return status;
 }
 
-static int
-build_product(struct build *b, enum node_product product)
+int
+node_source_build(const char *word, enum node_product product, const char *output, bool quiet)
 {
 	static step_fn *const steps[][5] = {
 	    [NODE_PROGRAM] = {compile_perhaps_again, hide_names, link_program, set_facts},
@@ -331,26 +326,14 @@ build_product(struct build *b, enum node_product product)
 	    [NODE_SIMULATOR] = {compile, doubt_linking, hide_names, link_simulator},
 	};
 
-	return take_steps(b, steps[product]);
-}
-
-int
-node_source_build(const char *word, enum node_product product, const char *output)
-{
-	return build_product(&(struct build){.word = word, .output = output, .is_for_user = true}, product);
-}
-
-int
-node_source_build_cached(const char *word, enum node_product product, const char *output, bool quiet)
-{
-	return build_product(&(struct build){.word = word, .output = output, .quiet = quiet}, product);
+	return take_steps(&(struct build){.word = word, .output = output, .quiet = quiet}, steps[product]);
 }
 
 /*
  * Takes the steps for the sources of a binary, once in a command. If they fail, nothing is proven of the binary, so it
  * runs as it is.
  */
-static int
+static void
 follow_origin(const char *binary, step_fn *const *steps)
 {
 	struct arena arena = {0};
@@ -365,18 +348,17 @@ follow_origin(const char *binary, step_fn *const *steps)
 		warnx("warning: %s since %s was built. So eddy has only that binary, and cannot check it for errors in "
 		      "C. Build it again",
 		    change, binary);
-	else if (status != 0 && status != 128 + SIGINT)
+	else if (status != 0)
 		warnx("warning: %s is not checked for memory errors, since its sources do not compile here", binary);
 	if (change != NULL || status != 0)
 		c_program_set_facts(binary, UNPROVEN | (change != NULL ? C_IS_STALE : C_LACKS_BUILD));
 	arena_free(&arena);
-	return status == 128 + SIGINT ? status : 0;
 }
 
-int
+void
 node_source_examine(const char *binary)
 {
-	return follow_origin(binary, (step_fn *const[]){compile, set_facts, NULL});
+	follow_origin(binary, (step_fn *const[]){compile, set_facts, NULL});
 }
 
 /* This eddy has the node linked in, but may only use that copy if the binary's sources prove it safe. */
@@ -384,10 +366,10 @@ static int
 simulate_binary(const char *binary)
 {
 	static step_fn *const steps[] = {compile, set_facts, leave_unless_linked, leave_if_newer, NULL};
-	const int status = follow_origin(binary, steps);
 
-	if (status != 0 || (c_program_facts(binary) & C_IS_COMPILED) != 0)
-		return status;
+	follow_origin(binary, steps);
+	if ((c_program_facts(binary) & C_IS_COMPILED) != 0)
+		return 0;
 	warnx(
 	    "warning: without its sources, %s runs as a process for each node, and no node_claim() is checked", binary);
 	c_program_set_facts(binary, c_program_facts(binary) | UNPROVEN);

@@ -2,7 +2,7 @@
  * Builds a program in C (c_program.h), anywhere: into a binary, or into an eddy that can simulate it. The compiler is
  * $CC or cc; $CFLAGS and $LDFLAGS are added to its flags, and its messages go to stderr.
  *
- * The functions return an exit status: 0, 128 + SIGINT, or after a message on stderr EXIT_ARGUMENTS for a source that
+ * The functions return an exit status: 0, or after a message on stderr EXIT_ARGUMENTS for a source that
  * cannot be read, or EXIT_CRASH for one that does not build.
  */
 #ifndef NODE_SOURCE_H
@@ -23,12 +23,10 @@ enum node_product {
 #define NODE_SOURCE_CHECKED_VARIABLE "EDDY_CHECKED"
 bool node_source_is_checked(void);
 
-/* Builds the file `output` for the user, without the cache. */
-int node_source_build(const char *word, enum node_product, const char *output);
-/* The same for eddy's own use. A plain build sets the program's facts. With `quiet` the compiler says nothing. */
-int node_source_build_cached(const char *word, enum node_product, const char *output, bool quiet);
+/* Builds the file `output`. A plain build sets the program's facts. With `quiet` the compiler says nothing. */
+int node_source_build(const char *word, enum node_product, const char *output, bool quiet);
 /* Sets the facts of a binary that leads back to its sources, and says so if they are stale. It ignores other files. */
-int node_source_examine(const char *binary);
+void node_source_examine(const char *binary);
 
 /*
  * Prepares the simulation of a --node, and sets its facts. For a source, another eddy replaces this process and gets

@@ -9,7 +9,7 @@ build(struct recipe_job *job)
 
 	if (job->is_checked)
 		product = NODE_CHECKED;
-	return node_source_build_cached(job->tool.source, product, job->output, job->tool.quiet);
+	return node_source_build(job->tool.source, product, job->output, job->tool.quiet);
 }
 
 const struct recipe recipe_c = {.missing = TOOL_CC_MISSING, .build = build};

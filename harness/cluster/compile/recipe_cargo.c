@@ -131,9 +131,10 @@ compile(struct recipe_job *job, const char *workspace, const char *flags)
 {
 	const char *said = arena_printf(job->arena, "%s.said", job->output);
 	const char *shown = arena_printf(job->arena, "%s.warnings", job->output);
+	const char *target = build_cache_folder(job->arena, workspace, "cargo");
 	const char *cargo = arena_printf(job->arena,
 	    "cd %s && " DEBUG " cargo build --quiet --message-format json-render-diagnostics --target-dir %s %s",
-	    job->folder, tool_quote(job->arena, build_cache_folder(job->arena, workspace, "cargo")), flags);
+	    job->folder, tool_quote(job->arena, target), flags);
 	const char *command = arena_printf(job->arena, "(%s) 2>%s || (%s)", cargo, tool_quote(job->arena, said), cargo);
 	char *lines;
 	int status = tool_ask(&job->tool, command, "does not compile", job->arena, &lines);

@@ -2,24 +2,30 @@
 #include "tool.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "harness/exit.h"
+#include "harness/os/child.h"
 #include "harness/os/file_read.h"
 #include "harness/os/status_line.h"
-#include "harness/os/trouble.h"
+#include "harness/os/workdir.h"
 #include "harness/shell/shell_words.h"
 
-#define WAIT_MS   5   /* between two looks at a command */
 #define NOT_FOUND 127 /* the shell's exit status */
+
+/* The shell gets SIGTERM if eddy is killed, and passes it on to the compiler. */
+#define SCRIPT "trap 'trap \"\" TERM; kill 0' TERM; export TMPDIR=%s; exec %s >%s; (%s\n) & wait $!"
+
+/* The build that is going on. */
+static struct {
+	int depth; /* of tool_begin() */
+	char folder[PATH_MAX];
+	struct children shells;
+} build;
 
 int
 tool_fail(int status, const char *fmt, ...)
@@ -56,96 +62,83 @@ tool_link_quickly(struct arena *arena, const char *command, bool is_large)
 	    is_large ? lld : "", command, command);
 }
 
-/* tmpfile(3) ignores TMPDIR, which may be the only folder that a confined build can write to. */
-static FILE *
-scratch_file(void)
+const char *
+tool_begin(void)
 {
-	const char *folder = getenv("TMPDIR");
-	FILE *file = tmpfile();
-	char path[PATH_MAX];
-	int fd;
+	char pattern[PATH_MAX];
 
-	if (file != NULL)
-		return file;
-	snprintf(path, sizeof(path), "%s/eddy-answer.XXXXXX", folder != NULL ? folder : "/tmp");
-	if ((fd = mkstemp(path)) == -1 || unlink(path) == -1 || (file = fdopen(fd, "w+")) == NULL)
-		trouble_err("cannot make a temporary file");
-	return file;
+	if (build.depth++ > 0)
+		return build.folder;
+	children_take_signals(&build.shells, true);
+	snprintf(pattern, sizeof(pattern), "%s/" TOOL_FOLDER "XXXXXX", workdir_parent());
+	if (mkdtemp(pattern) != NULL && realpath(pattern, build.folder) != NULL)
+		return build.folder;
+	tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to another folder", workdir_parent(), strerror(errno));
+	children_take_signals(&build.shells, false);
+	build.depth = 0;
+	return NULL;
 }
 
-/* Appends all of such a file, and closes it. It ignores NULL. */
-static void
-take_file(struct buffer *text, FILE *file)
-{
-	if (file == NULL)
-		return;
-	if (fseek(file, 0, SEEK_SET) == -1 || !file_read_stream(text, file, FILE_READ_ALL))
-		trouble_err("cannot read a temporary file");
-	fclose(file);
-}
-
-/* The stream stderr would escape the compiler's colours. */
 void
-tool_repeat(const struct tool *tool, const struct buffer *said)
+tool_end(void)
 {
-	if (tool->quiet || said->length == 0)
+	if (--build.depth > 0)
 		return;
-	fflush(NULL);
-	status_erase();
-	for (ssize_t done = 0, length = 0; length >= 0 && (size_t)done < said->length; done += length)
-		length = write(STDERR_FILENO, said->bytes + done, said->length - (size_t)done);
+	workdir_remove(build.folder);
+	children_take_signals(&build.shells, false);
 }
 
-/* As system(3). Without a file of its own, stdout goes to stderr. */
-static int
-shell(const char *command, FILE *out, FILE *errors, bool quiet)
+/* eddy's usual handler gets the signal, so that it says what was going on. */
+static _Noreturn void
+break_off(struct child *shell, int signal)
 {
-	struct sigaction before;
-	pid_t pid, ended;
-	int status = 0;
+	child_stop(shell);
+	child_await(shell);
+	build.depth = 1;
+	tool_end();
+	raise(signal);
+	_exit(128 + signal);
+}
 
-	fflush(NULL);
-	signal(SIGCHLD, SIG_DFL); /* if it were ignored, exit statuses would be lost */
-	sigaction(SIGINT, &(struct sigaction){.sa_handler = SIG_IGN}, &before);
-	if ((ended = pid = fork()) == 0) {
-		signal(SIGINT, SIG_DFL);
-		if (errors != NULL || quiet)
-			dup2(errors != NULL ? fileno(errors) : open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
-		dup2(out != NULL ? fileno(out) : STDERR_FILENO, STDOUT_FILENO);
-		execl("/bin/sh", "sh", "-c", command, (char *)NULL);
-		_exit(NOT_FOUND);
-	}
-	while (pid != -1 && (ended = waitpid(pid, &status, WNOHANG)) == 0) {
+/* Returns the exit status. Without a file of its own, stdout goes to stderr. */
+static int
+run_shell(struct arena *arena, const char *command, const char *out, bool quiet)
+{
+	char name[] = "/bin/sh", flag[] = "-c";
+	char *script = arena_printf(arena, SCRIPT, tool_quote(arena, build.folder), quiet ? "2>/dev/null" : "",
+	    out != NULL ? tool_quote(arena, out) : "&2", command);
+	struct child shell = {.argv = (char *const[]){name, flag, script, NULL}};
+
+	child_start(&shell, &build.shells);
+	while (shell.pid != 0) {
+		children_wait(&build.shells, CHILD_TICK_MS);
+		if (build.shells.signal != 0)
+			break_off(&shell, build.shells.signal);
 		status_tick();
-		poll(NULL, 0, WAIT_MS);
 	}
-	sigaction(SIGINT, &before, NULL);
-	return ended == -1 ? -1 : status;
+	return shell.status;
 }
 
 static int
 run(const struct tool *tool, const char *command, const char *problem, struct buffer *answer)
 {
-	FILE *out = answer != NULL ? scratch_file() : NULL, *errors = tool->said != NULL ? scratch_file() : NULL;
-	int status, error;
+	struct arena arena = {0};
+	const char *out;
+	int status;
 
+	if (tool_begin() == NULL)
+		return EXIT_CRASH;
+	out = answer != NULL ? arena_printf(&arena, "%s/answer", build.folder) : NULL;
 	status_set(STATUS_STEP, "building %s", tool->source);
-	status = shell(command, out, errors, tool->quiet);
-	error = errno;
+	status = run_shell(&arena, command, out, tool->quiet);
 	status_clear(STATUS_STEP);
-	take_file(answer, out);
-	take_file(tool->said, errors);
-	if (tool->said != NULL)
-		tool_repeat(tool, tool->said);
-	if (status == 0)
-		return 0;
-	if (status == -1)
-		return tool_fail(EXIT_CRASH, "cannot start the compiler: %s", strerror(error));
-	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGINT)
-		return 128 + SIGINT;
-	if (WIFEXITED(status) && WEXITSTATUS(status) == NOT_FOUND)
-		problem = tool->missing;
-	return tool->quiet ? EXIT_CRASH : tool_fail(EXIT_CRASH, "%s %s", tool->source, problem);
+	if (answer != NULL)
+		file_read(answer, out, FILE_READ_ALL);
+	tool_end();
+	arena_free(&arena);
+	if (status == 0 || tool->quiet)
+		return status == 0 ? 0 : EXIT_CRASH;
+	return tool_fail(EXIT_CRASH, "%s %s", tool->source, status == NOT_FOUND ? tool->missing : problem);
 }
 
 int

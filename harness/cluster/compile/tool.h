@@ -22,19 +22,26 @@ struct tool {
 	const char *source;  /* what it works on; all messages begin with this */
 	const char *missing; /* how a message goes on if the shell does not find the tool */
 	bool quiet;          /* a command that fails prints nothing */
-	struct buffer *said; /* gets what a command prints for the user, also if that is not shown; may be NULL */
 };
 
+#define TOOL_FOLDER "eddy-build." /* the name of a build's temporary folder begins with this */
+
 /*
- * Runs a command, whose output goes to stderr. Returns an exit status: 0, 128 + SIGINT, or EXIT_CRASH after it has said
- * `problem` of the source.
+ * Begins a build, and returns its temporary folder, which is absolute. Calls can be nested, and then share the folder.
+ * Returns NULL after a message if there is none. A signal that ends eddy first stops the compiler and removes the
+ * folder. An eddy that replaces this one by exec(3) must remove the folder itself.
+ */
+const char *tool_begin(void);
+/* Ends that build, and removes the folder. */
+void tool_end(void);
+
+/*
+ * Runs a command, whose output goes to stderr. Returns an exit status: 0, or EXIT_CRASH after it has said `problem` of
+ * the source.
  */
 int tool_run(const struct tool *, const char *command, const char *problem);
 /* The same, but `answer` gets the command's stdout, in the arena. */
 int tool_ask(const struct tool *, const char *command, const char *problem, struct arena *, char **answer);
-
-/* Shows what a command has said, unless the tool is quiet. */
-void tool_repeat(const struct tool *, const struct buffer *said);
 
 /*
  * Returns a command that first tries a command of the C compiler with gold, which links in half the time. lld halves

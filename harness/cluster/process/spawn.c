@@ -119,8 +119,6 @@ prepare(void)
 	for (size_t i = 0; i < PROCESSES_MAX; i++) /* those of a process that this one was forked from */
 		groups[i] = 0;
 	owner = getpid();
-	signal(SIGPIPE, SIG_IGN);
-	signal(SIGCHLD, SIG_DFL); /* if it were ignored, exit statuses would be lost */
 	atexit(server_kill_all);
 }
 

@@ -396,9 +396,7 @@ prepare_search(const struct entrant *e, const struct challenge_test *test)
 		return true;
 	if (!bin_source_has_race_detector(e->bin))
 		return false;
-	if ((status = bin_source_build(e->bin, BIN_RACE_DETECTOR, !e->submission->verbose)) == 128 + SIGINT)
-		exit(status);
-	if (status != 0)
+	if ((status = bin_source_build(e->bin, BIN_RACE_DETECTOR, !e->submission->verbose)) != 0)
 		printf("  %s: skipped, since that build fails here; -v shows why\n", test->title);
 	return status == 0;
 }
@@ -781,8 +779,6 @@ build_checked(const struct entrant *e)
 	const int status = is_wanted ? bin_source_build(e->bin, BIN_CHECKED, false) : EXIT_CRASH;
 
 	buffer_free(&ignored);
-	if (status == 128 + SIGINT)
-		exit(status);
 	setenv(NODE_SOURCE_CHECKED_VARIABLE, "off", 1);
 	return status == 0;
 }

@@ -10,19 +10,17 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "harness/cluster/compile/build_cache.h"
+#include "harness/explain/words.h"
 #include "harness/options/start_date.h"
 #include "harness/os/os.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
 #include "harness/shell/shell_words.h"
-#include "harness/value/listing.h"
-
-#define DAY_S 86400
+#include "harness/shell/variables.h"
 
 /* ---- what is swept ------------------------------------------------------------------ */
 
@@ -57,10 +55,9 @@ flags_of(struct arena *arena, const struct options *o)
 		buffer_append(&relative, is_here ? "." : c, 1);
 		c += is_here ? length : 1;
 	}
-	flags = arena_printf(arena, "%s", buffer_string(&relative));
+	flags = words_take(arena, &relative);
 	buffer_free(&line);
-	buffer_free(&relative);
-	return flags;
+	return o->part_is_cached ? variables_hide(arena, flags) : flags;
 }
 
 /* The commands for two seeds differ only where they name it. */
@@ -119,18 +116,6 @@ cached_path(struct arena *arena)
 	path = build_cache_path(arena, "sweeps", buffer_string(&command));
 	buffer_free(&command);
 	return path;
-}
-
-/* Removes the parts of sweeps that were never repeated. */
-static void
-prune_cache(struct arena *arena, const char *part)
-{
-	const char *folder = arena_copy(arena, part, (size_t)(strrchr(part, '/') - part));
-	struct stat file;
-
-	for (char **path = listing_paths(arena, folder, "/*"); *path != NULL; path++)
-		if (stat(*path, &file) == 0 && difftime(time(NULL), file.st_mtime) > JOURNAL_CACHED_DAYS * DAY_S)
-			unlink(*path);
 }
 
 /*
@@ -268,24 +253,25 @@ journal_get(struct journal *journal, uint64_t seed, struct record *result)
 
 /* ---- new results -------------------------------------------------------------------- */
 
+/* A seed that has failed runs again, so the cache needs neither its report nor its screen, which name variables. */
 void
 journal_put(struct journal *journal, const struct record *result)
 {
-	if (journal->keeps && result->cut != CUT_TIME)
+	if (journal->keeps && result->cut != CUT_TIME && (result->status == 0 || !journal->options->part_is_cached))
 		record_json_put(&journal->unsaved, result);
 }
 
 void
 journal_put_screen(struct journal *journal, uint64_t seed, const struct buffer *screen)
 {
-	if (journal->keeps && screen->length > 0)
+	if (journal->keeps && screen->length > 0 && !journal->options->part_is_cached)
 		part_put_screen(&journal->unsaved, seed, screen);
 }
 
 static bool
 create_cached(struct journal *journal)
 {
-	prune_cache(&journal->arena, journal->options->part);
+	build_cache_trim("sweeps", JOURNAL_CACHED_BYTES);
 	return build_cache_make_parents(&journal->arena, journal->options->part) &&
 	       open_locked(journal, O_CREAT | O_EXCL) == NULL;
 }
@@ -304,6 +290,19 @@ append(struct journal *journal, const struct buffer *lines)
 	return true;
 }
 
+/* The cache gets no value of a variable. There the name of the file stands for the whole command line. */
+static void
+put_head(struct journal *journal, struct buffer *lines)
+{
+	struct part_head head = journal->head;
+
+	if (journal->options->part_is_cached) {
+		head.subject.before_seed = variables_hide(&journal->arena, head.subject.before_seed);
+		head.subject.after_seed = variables_hide(&journal->arena, head.subject.after_seed);
+	}
+	part_put_head(lines, &head);
+}
+
 /* The inputs come before the results that depend on them, so the file may end anywhere. */
 static bool
 write_news(struct journal *journal)
@@ -315,7 +314,7 @@ write_news(struct journal *journal)
 	bool written;
 
 	if (journal->part.length == 0)
-		part_put_head(&lines, &journal->head);
+		put_head(journal, &lines);
 	json_object_foreach (news, name, digest)
 		if (inputs_set(journal->part.inputs, name, json_string_value(digest)))
 			part_put_input(&lines, name, json_string_value(digest));

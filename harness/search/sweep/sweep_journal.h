@@ -9,8 +9,7 @@
 #include "sweep_part.h"
 
 #define JOURNAL_SAVE_S       1           /* results are written so often */
-#define JOURNAL_CACHED_BYTES (256 << 20) /* a part in the cache takes no further results beyond this size */
-#define JOURNAL_CACHED_DAYS  14          /* and may be removed at this age */
+#define JOURNAL_CACHED_BYTES (256 << 20) /* for a part in the cache, and for all earlier ones together */
 
 struct journal {
 	const struct options *options;

@@ -129,9 +129,6 @@ vtime_can_trace(struct buffer *error)
 
 	if (allowed)
 		return true;
-	/* If SIGCHLD were ignored, exit statuses would be lost. The kernel need not prepare one for each stop. */
-	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
-	signal(SIGPIPE, SIG_IGN);
 	if (launch_probe(error))
 		allowed = workdir_prepare(error);
 	else
