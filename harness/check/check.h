@@ -52,7 +52,7 @@ struct check_options {
 	int64_t total_amount;        /* the money in a bank; 0: what the first read shows */
 	int64_t group_size;          /* how many keys each read of long-fork asks for; 0: any number */
 	int64_t ordered_ids_ms;      /* ids this far apart must be in order; 0: in any order */
-	bool strict;                 /* --strict; only judging.h reads it */
+	bool strict;                 /* eddy's way; only judging.h reads it */
 	struct rank_choice choice;   /* which of these findings decide */
 	int64_t search_budget;       /* millions of steps for each search for a linearization; 0: the default */
 	const struct value *initial; /* what each register, key or counter holds at first; NULL: nothing */
@@ -170,7 +170,7 @@ const struct value *check_warn_of(struct arena *, const struct value *result, co
 /* The same for one with a kind that is graver than the others, and comes first. */
 const struct value *check_warn_first(struct arena *, const struct value *result, const char *kind, const char *warning);
 /*
- * For a wrong answer that Jepsen's checker overlooks: a copy of the result with a warning, or with --strict an invalid
+ * For a wrong answer that Jepsen's checker overlooks: a copy of the result with a warning, or in eddy's way an invalid
  * one that is explained by `what`. ranks.h has the kinds.
  */
 const struct value *check_overlooked(

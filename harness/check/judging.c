@@ -8,7 +8,7 @@
 bool
 judging_is_strict(const struct check_options *options)
 {
-	return options->strict || options->choice.fail_on != NULL || options->choice.graver_than != NULL;
+	return options->strict || options->choice.fail_on != NULL;
 }
 
 bool

@@ -1,9 +1,7 @@
 /*
  * A run is judged in one of two ways, which docs/reference/verdicts.md has as a table. In eddy's way, all that eddy
  * proves to be broken fails the run. In Maelstrom's way (test_options.as_maelstrom), only Jepsen's checkers do.
- *
- * The broken promises that those checkers overlook follow the way, unless --strict says otherwise. These functions
- * decide on them.
+ * There is no third way. These functions decide on the broken promises that those checkers overlook.
  */
 #ifndef JUDGING_H
 #define JUDGING_H
@@ -14,7 +12,7 @@
 
 struct check_options;
 
-/* Returns whether what Jepsen's checker overlooks decides the verdict. --fail-on and --graver-than imply that. */
+/* Returns whether what Jepsen's checker overlooks decides the verdict. So it does with --fail-on. */
 bool judging_is_strict(const struct check_options *);
 /* Returns whether such a finding of this kind (ranks.h) fails its run. */
 bool judging_fails(const struct check_options *, const char *kind);

@@ -18,6 +18,7 @@ static const struct kind {
     {"src", GRAVITY_CUT_OFF},
     {"dest", GRAVITY_CUT_OFF},
     {"late-reply", GRAVITY_CUT_OFF},
+    {"init-twice", GRAVITY_CUT_OFF},
     {"schema", GRAVITY_FAILURE},
     {"line-length", GRAVITY_FAILURE},
 

@@ -59,7 +59,7 @@ struct ranked {
 	enum gravity gravity;
 	bool fails;        /* it has made the run invalid */
 	bool is_violation; /* of the protocol */
-	bool is_warning;   /* not even --strict fails a run for it */
+	bool is_warning;   /* not even eddy's way fails a run for it */
 };
 
 #define RANKED_MAX 16

@@ -17,16 +17,16 @@
  *
  * What it cannot see: an element that no read had to return, because none began after it was known,
  * is only counted as never read. An element that is missing for a while is counted as stale, which
- * is not an error. An element that nobody added, or whose add failed, is a warning, and with --strict
+ * is not an error. An element that nobody added, or whose add failed, is a warning, and in eddy's way
  * an error.
  *
  * The final reads begin together, and only the last of them decides whether an element is lost.
  * So a node can lack it for good, and it only counts as stale. :eddy/left-behind lists the elements
- * that an earlier final read lacks. They are a warning, and with --strict an error.
+ * that an earlier final read lacks. They are a warning, and in eddy's way an error.
  *
  * Jepsen's own test for duplicates finds none. So there is an additional result:
  * :eddy/duplicated has the elements that a single read returned more than once. They are a warning,
- * and with --strict an error.
+ * and in eddy's way an error.
  */
 #include <stdlib.h>
 #include <string.h>

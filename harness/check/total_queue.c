@@ -12,7 +12,7 @@
  * 5 is lost.
  *
  * The method is that of jepsen.checker/total-queue: it counts for each value how often it was tried, acknowledged and
- * delivered. Jepsen accepts an item that is delivered too often; here that is a warning, and with --strict an error.
+ * delivered. Jepsen accepts an item that is delivered too often; here that is a warning, and in eddy's way an error.
  */
 #include <stdlib.h>
 #include <string.h>

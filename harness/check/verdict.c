@@ -147,8 +147,7 @@ check_warn_first(struct arena *arena, const struct value *result, const char *ki
 const struct value *
 check_warn_overlooked(struct arena *arena, const struct value *result, const char *kind, const char *what)
 {
-	return check_warn_of(
-	    arena, result, kind, arena_printf(arena, "%s. Jepsen ignores that; --strict does not", what));
+	return check_warn_of(arena, result, kind, arena_printf(arena, "%s. Jepsen ignores that", what));
 }
 
 const struct value *

@@ -6,6 +6,7 @@
 #include "harness/check/audit/audit.h"
 #include "harness/check/independent.h"
 #include "harness/run/judge/evasion.h"
+#include "harness/run/judge/proof.h"
 #include "harness/run/workload/guess.h"
 #include "harness/run/workload/workload.h"
 
@@ -155,21 +156,19 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 	    arena, history, &check, keyed ? check_independent : one.check, one.meanings);
 }
 
-/* Adds what a run would find. For other people's histories of Jepsen's workloads, only --strict changes the verdict. */
+/* Adds what a run would find. */
 static const struct value *
 with_evasions(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct test_options *test, const struct check_options *check)
+    const struct workload *workload, const struct check_options *check)
 {
-	struct test_options own = *test;
-	bool forbids = false;
+	const bool decides = judging_is_strict(check) || (workload != NULL && workload->maelstrom_lacks);
+	const bool is_run = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
 
-	if (workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history))) {
-		own.workload = workload;
-		forbids = test_forbids_evasion(&own);
-		results = evasion_judge_errors(arena, results, history, workload, check, forbids);
-	}
-	return evasion_judge_finals(
-	    arena, results, history, workload, SIZE_MAX, forbids || judging_is_strict(&test->check));
+	if (is_run)
+		results = evasion_judge_errors(arena, results, history, workload, check, decides);
+	results = evasion_judge_finals(arena, results, history, workload, SIZE_MAX, decides);
+	return workload != NULL && judging_is_strict(check) ? proof_judge(arena, results, history, workload, check)
+							    : results;
 }
 
 static const struct value *
@@ -185,7 +184,7 @@ with_rules(struct arena *arena, const struct value *results, const struct histor
 /* `plain` is the history without its keys; `pairs` is NULL if it has none. */
 static struct judgement
 judge_as(struct arena *arena, const struct keyed_history *histories, const struct subject *subject,
-    const struct test_options *test, const struct check_options *check)
+    const struct check_options *check)
 {
 	const struct history *plain = histories->plain;
 	const struct value *results;
@@ -197,11 +196,13 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 	assert(subject->histories != NULL);
 	if ((why = obstacle(arena, plain, subject, &check->reading)) != NULL)
 		return check_unjudged(arena, plain, why);
+	if (!keyed && judging_is_strict(check))
+		plain = proof_history(arena, plain, SIZE_MAX);
 	results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check);
 	if (!keyed)
 		results = with_rules(arena, results, plain, subject->workload, check);
 	return (struct judgement){
-	    .results = with_evasions(arena, results, plain, subject->workload, test, check),
+	    .results = with_evasions(arena, results, plain, subject->workload, check),
 	    .name = subject->name,
 	    .histories = subject->histories,
 	    .is_workload = subject->workload != NULL,
@@ -222,10 +223,21 @@ has_pairs(const struct history *history, const struct subject *subject, const st
 	return reading->pairs == PAIRS_KEYED || audit_pairs(history) == PAIRS_CERTAIN;
 }
 
+/* A history that eddy has recorded is judged in eddy's way, as its run was. */
+static struct check_options
+in_its_way(const struct history *history, const struct test_options *test, const struct check_options *asked)
+{
+	struct check_options check = *asked;
+
+	check.strict = judging_is_strict(asked) || (!test->as_maelstrom && is_of_eddy(history));
+	return check;
+}
+
 struct judgement
 check_judge(struct arena *arena, const struct history *history, const struct options *options,
-    const struct check_options *check)
+    const struct check_options *asked)
 {
+	const struct check_options own = in_its_way(history, &options->test, asked), *check = &own;
 	const struct workload *given = options->test.workload;
 	const struct reading *reading = &check->reading;
 	struct keyed_history histories;
@@ -237,7 +249,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 		return (struct judgement){
 		    .results = with_evasions(arena,
 			check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
-			history, given, &options->test, check),
+			history, given, check),
 		    .name = given->name,
 		    .history = history,
 		};
@@ -254,7 +266,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 			return check_unjudged(arena, history, histories.error);
 		subject = subject_of(arena, histories.plain, options, check);
 	}
-	judgement = judge_as(arena, &histories, &subject, &options->test, check);
+	judgement = judge_as(arena, &histories, &subject, check);
 	judgement.history = history;
 	judgement.keys = fields;
 	judgement.has_pairs = fields == NULL && histories.pairs != NULL;

@@ -9,6 +9,7 @@
 #include "harness/options/flags.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload/workload.h"
+#include "harness/scenario/scenario.h"
 #include "harness/shell/shell_words.h"
 #include "harness/swarm/swarm.h"
 #include "harness/value/history_reader.h"
@@ -141,6 +142,8 @@ split(struct shell_words *words, const char *command)
 {
 	*words = (struct shell_words){.arena = words->arena};
 	words->count = shell_words_split(words->arena, command, strlen(command), words->items, SHELL_WORDS_MAX / 2);
+	if (words->count >= 0)
+		scenario_upgrade_words(words->arena, words->items, &words->count);
 	return words->count >= 0;
 }
 
@@ -157,7 +160,6 @@ draw_swarm(struct shell_words *words)
 
 	if (drawn) {
 		swarm.options.swarm = false;
-		swarm.options.strict_given = true;
 		text.length = 0;
 		options_replay(&swarm.options, given.test.seed, &text);
 		drawn = split(words, buffer_string(&text));
@@ -210,6 +212,8 @@ take_flags(struct check_run *run, const struct shell_words *command, const struc
 	const char *taken;
 
 	add_flags(&words, (const char *const *)command->items, IN_RUN);
+	if (user->strict_given) /* the user's way takes the place of the run's */
+		shell_words_add(&words, "--as-maelstrom=false");
 	taken = joined(&run->arena, names_subject(user) ? NULL : workload, &words);
 	add_flags(&words, user->given, IN_CHECK);
 	shell_words_add(&words, "-");

@@ -124,8 +124,8 @@ stored_verdict(struct arena *arena, const char *directory, const struct value *r
 {
 	const struct value *crash = value_file_map(arena, directory, STORE_CRASH);
 
-	if (value_get(crash, "spins") != NULL)
-		return (struct screen_verdict){directory, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", ""};
+	if (value_get(crash, STORE_UNDECIDED) != NULL || value_get(crash, "spins") != NULL)
+		return (struct screen_verdict){directory, SCREEN_DOUBTFUL, "UNKNOWN", ""};
 	if (crash != NULL)
 		return (struct screen_verdict){directory, SCREEN_BAD, "CRASHED", ""};
 	if (results == NULL)

@@ -12,6 +12,7 @@ enum bad_address {
 	BAD_DEST,  /* the same */
 	BAD_SELF,  /* the src is a client, and the dest is the node itself */
 	BAD_LATE,  /* the receiver is a client that has been closed */
+	BAD_TWICE, /* it is the client of init, which has had its reply */
 	BAD_EARLY, /* it is a node that has not started yet; this is only a warning */
 };
 

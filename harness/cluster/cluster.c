@@ -23,9 +23,8 @@ struct member {
 	int index;
 	struct server *server;
 	struct client *client;
-	const char *awaited; /* the type of its request of the set-up; NULL: none is open */
-	struct disk *disk;   /* of a simulated node; NULL in real time */
-	FILE *log;           /* stderr of a simulated node; may be NULL */
+	struct disk *disk; /* of a simulated node; NULL in real time */
+	FILE *log;         /* stderr of a simulated node; may be NULL */
 	bool dead, paused;
 	bool stalled;         /* it has been paused since it was last started */
 	bool stopped;         /* it has ever been killed or paused by a fault */
@@ -105,7 +104,6 @@ setup_answered(void *arg, enum answer answer, const struct value *body)
 	struct ending ending =
 	    cluster_setup_ending(cluster->arena, cluster->setup.rpc->request, answer != ANSWER_TIMEOUT);
 
-	member->awaited = NULL;
 	if (answer == ANSWER_TIMEOUT) {
 		buffer_printf(&why, "did not answer %s within %d ms", cluster->setup.rpc->request, CLIENT_TIMEOUT_MS);
 	} else if (answer == ANSWER_ERROR || !rpc_fits(cluster->setup.rpc, body, &misfit)) {
@@ -132,26 +130,11 @@ set_up_workload(struct cluster *cluster)
 	for (int i = 0; i < o->node_count; i++)
 		cluster->members[i].client = client_open(cluster->clients);
 	cluster->pending = o->node_count;
-	for (int i = 0; body != NULL && i < o->node_count; i++) {
-		cluster->members[i].awaited = cluster->setup.rpc->request;
+	for (int i = 0; body != NULL && i < o->node_count; i++)
 		client_request(cluster->members[i].client, o->nodes[i], cluster->arena, body, CLIENT_TIMEOUT_MS,
 		    setup_answered, &cluster->members[i]);
-	}
 	if (body == NULL)
 		cluster->events.ready(cluster->events.arg);
-}
-
-void
-cluster_give_up_on(struct cluster *cluster, const char *node)
-{
-	for (struct member *m = cluster->members; m < cluster->members + cluster->options->node_count; m++) {
-		struct buffer why = {0};
-
-		if (m->awaited == NULL || strcmp(cluster->options->nodes[m->index], node) != 0)
-			continue;
-		buffer_printf(&why, "did not answer %s", m->awaited);
-		fail(m, cluster_setup_ending(cluster->arena, m->awaited, false), &why);
-	}
 }
 
 /* ---- init ------------------------------------------------------------------------- */
@@ -192,7 +175,6 @@ init_answered(void *arg, enum answer answer, const struct value *body)
 	struct member *member = arg;
 	struct cluster *cluster = member->cluster;
 
-	member->awaited = NULL;
 	close_client(member);
 	if (!is_init_ok(member, answer, body) || cluster->failed)
 		return;
@@ -289,7 +271,6 @@ start_member(void *arg)
 	}
 	buffer_free(&error);
 	member->client = client_open(cluster->clients);
-	member->awaited = "init";
 	client_request(member->client, id, cluster->arena, init_body(cluster, id), init_timeout_ms(cluster),
 	    init_answered, member);
 }

@@ -69,8 +69,6 @@ struct cluster *cluster_start(struct clients *, const struct cluster_options *, 
     uint64_t seed, struct arena *, const struct cluster_events *);
 /* Only within failed(): returns how the node has failed. */
 struct ending cluster_ending(const struct cluster *);
-/* Calls failed() at once if the set-up still waits for an answer of this node. */
-void cluster_give_up_on(struct cluster *, const char *node);
 /* Returns a node by its index, or NULL if it has not been started yet. It belongs to the cluster. */
 struct server *cluster_server(const struct cluster *, int node);
 

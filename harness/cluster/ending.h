@@ -5,14 +5,17 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#define ENDING_ENDLESS_CALLS "it-made-system-calls-for-seconds-without-waiting" /* a signature */
+
 enum ending_kind {
 	ENDING_NONE,
 	ENDING_EXITED,       /* by itself, with the status `number` */
 	ENDING_SIGNALLED,    /* by the signal `number` */
 	ENDING_RACE,         /* its race detector has reported a data race */
-	ENDING_HUNG,         /* a turn of a simulated process did not end; `number`: see below */
-	ENDING_SPINS,        /* the same, but it has threads: in real time another one might have ended the loop */
-	ENDING_STOPPED,      /* eddy has stopped it, since it exceeded a limit or broke a rule of its turns */
+	ENDING_HUNG,         /* a turn of a simulated process did not end, and would not in real time */
+	ENDING_SPINS,        /* the same, but in real time a thread, a message or the clock might end the loop */
+	ENDING_STOPPED,      /* eddy has stopped it, since it broke a rule of its turns, or its pipe broke */
+	ENDING_AT_LIMIT,     /* eddy has stopped it at one of eddy's own limits */
 	ENDING_UNSUPPORTED,  /* it did something that cannot be simulated */
 	ENDING_NOT_STARTED,  /* it could not be started */
 	ENDING_NO_ANSWER,    /* to `request` */
@@ -26,6 +29,13 @@ static inline bool
 ending_is_endless_turn(enum ending_kind kind)
 {
 	return kind == ENDING_HUNG || kind == ENDING_SPINS;
+}
+
+/* Returns whether this ending is due to eddy, and so proves nothing. The verdict is unknown then. */
+static inline bool
+ending_is_undecided(enum ending_kind kind)
+{
+	return kind == ENDING_SPINS || kind == ENDING_AT_LIMIT || kind == ENDING_UNSUPPORTED;
 }
 
 /* Its strings are borrowed. */
@@ -45,7 +55,7 @@ struct ending {
 static inline bool
 ending_is_flood(const struct ending *ending)
 {
-	return ending->kind == ENDING_HUNG && ending->number > 0;
+	return ending->kind == ENDING_SPINS && ending->number > 0;
 }
 
 /* What a node has left that may explain its end. No string is NULL. */

@@ -60,6 +60,7 @@ interrupt_open(void)
 	if (shared != MAP_FAILED)
 		came = shared;
 	signals_handle_ending(on_signal, SA_RESTART);
+	sigprocmask(SIG_UNBLOCK, signals_ending(), NULL); /* the eddy that has built this one had blocked them */
 }
 
 void

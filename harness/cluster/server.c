@@ -321,7 +321,7 @@ flooded(struct server *server)
 	encode_string(&server->cause, server->parsed.dest.bytes, server->parsed.dest.length);
 	buffer_append_string(&server->cause, ") and was killed");
 	server->kind->kill(server);
-	server_died(server, (struct ending){.kind = ENDING_STOPPED, .signature = "flooded-the-network"},
+	server_died(server, (struct ending){.kind = ENDING_AT_LIMIT, .signature = "flooded-the-network"},
 	    buffer_string(&server->cause));
 }
 
@@ -356,10 +356,41 @@ check_source(struct server *server, const char *line, size_t length)
 	return false;
 }
 
+/* Returns whether the message that is being sent is a further init_ok to the client of init. */
+static bool
+answers_init_again(struct server *server)
+{
+	const struct parsed_envelope *parsed = &server->parsed;
+	const bool has_answered = server->greeted.length > 0 && server->greeted_in == server->incarnation;
+
+	if (!is_client(parsed->dest.bytes) ||
+	    (has_answered && strcmp(parsed->dest.bytes, server->greeted.bytes) != 0) ||
+	    memmem(parsed->body, parsed->length, "\"init_ok\"", strlen("\"init_ok\"")) == NULL)
+		return false;
+	server->greeted.length = 0;
+	buffer_append(&server->greeted, parsed->dest.bytes, parsed->dest.length + 1);
+	server->greeted_in = server->incarnation;
+	return has_answered;
+}
+
+/* Whether the client is closed by then is a race, so the mistake is the same in both cases. */
+static void
+refuse_second_init(struct server *server, const char *line, size_t length, bool is_closed)
+{
+	struct breach bad =
+	    bad_line_address(&server->cause, BAD_TWICE, server->parsed.dest.bytes, server->parsed.dest.length);
+
+	bad.line = line;
+	bad.length = length;
+	bad.cuts_off = is_closed;
+	server->events.breach(server->events.arg, server, &bad);
+}
+
 void
 server_output(struct server *server, const char *line, size_t length)
 {
 	struct parsed_envelope *parsed = &server->parsed;
+	enum net_fault fault;
 	const char *cause;
 
 	tail_add(&server->out, line, length);
@@ -374,7 +405,12 @@ server_output(struct server *server, const char *line, size_t length)
 		return;
 	if (server->events.reply != NULL && is_client(parsed->dest.bytes))
 		server->events.reply(server->events.arg, parsed->dest.bytes, parsed->body, parsed->length);
-	switch (net_send(server->net, parsed->src.bytes, parsed->dest.bytes, parsed->body, parsed->length)) {
+	fault = net_send(server->net, parsed->src.bytes, parsed->dest.bytes, parsed->body, parsed->length);
+	if ((fault == NET_OK || fault == NET_CLOSED_CLIENT) && answers_init_again(server)) {
+		refuse_second_init(server, line, length, fault == NET_CLOSED_CLIENT);
+		return;
+	}
+	switch (fault) {
 	case NET_OK:
 		return;
 	case NET_UNKNOWN_SRC:
@@ -435,6 +471,7 @@ server_end(struct server *server)
 	assert(server->entered == 0 && server_stopped(server));
 	envelope_free(&server->parsed);
 	buffer_free(&server->cause);
+	buffer_free(&server->greeted);
 	buffer_free(&server->claims);
 	buffer_free(&server->report.text);
 	buffer_free(&server->report.panic);

@@ -133,8 +133,8 @@ struct server_events {
 	void (*reply)(void *arg, const char *client, const char *body, size_t length);
 	/* That client has been closed in the meantime. Returns whether a fault excuses the node. NULL: none does. */
 	bool (*late)(void *arg);
-	/* Returns how many messages the whole simulation may have by now. NULL: there is no limit. */
-	uint64_t (*message_limit)(void *arg);
+	/* Returns how often one turn may repeat its messages, in place of the usual number. NULL: there is no limit. */
+	uint64_t (*repeat_limit)(void *arg, uint64_t usual);
 	/* A simulated node ended because its disk failed, which a fault made it do; treat it as killed. May be NULL. */
 	loop_fn *disk_failed;
 	void *disk_arg;

@@ -74,6 +74,8 @@ struct server {
 	struct server_events events;
 	struct parsed_envelope parsed;
 	struct buffer cause;
+	struct buffer greeted; /* the client to which it has sent init_ok, with a NUL */
+	int64_t greeted_in;    /* the incarnation that has done so */
 	struct tail out, err;
 	size_t delivered; /* messages that its processes have been given */
 	struct crash_report report;

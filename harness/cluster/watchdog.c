@@ -198,6 +198,14 @@ set_timer(int64_t tick_ms)
 
 /* ---- the end of the process -------------------------------------------------------------- */
 
+static void (*after_crash)(void);
+
+void
+watchdog_on_crash(void (*fn)(void))
+{
+	after_crash = fn;
+}
+
 /*
  * The signal is raised again for its default action, which follows when the handler has returned. SA_RESETHAND would
  * not do: macOS ignores it for SIGILL and SIGTRAP.
@@ -210,6 +218,8 @@ on_crash(int number)
 	else if (watched != NULL)
 		tell(" crashed (signal ", number);
 	watched = NULL;
+	if (after_crash != NULL)
+		after_crash();
 	signal(number, SIG_DFL);
 	raise(number);
 }
@@ -230,6 +240,8 @@ on_report(void)
 	if (watched != NULL)
 		tell(" caused the report above,", 0);
 	watched = NULL;
+	if (after_crash != NULL)
+		after_crash();
 }
 #endif
 

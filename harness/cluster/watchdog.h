@@ -38,6 +38,8 @@ void watchdog_report_to(volatile enum watchdog_finding *finding);
  */
 void watchdog_begin(const struct loop *, int64_t limit_ms, const struct watchdog_advice *);
 void watchdog_end(void);
+/* Has this function called from the handler of a crash, also after watchdog_end(). */
+void watchdog_on_crash(void (*)(void));
 
 /*
  * To be called when a node begins to handle a message, or, if `message` is NULL, to do what `doing` says ("a timer").

@@ -195,7 +195,7 @@ tell_unwritten(
 	return false;
 }
 
-/* Elle has no anomaly for a value that nobody wrote, but --strict rejects it. */
+/* Elle has no anomaly for a value that nobody wrote, but eddy's way rejects it. */
 static bool
 find_unwritten(struct finding *finding, const struct evidence *evidence)
 {

@@ -344,6 +344,8 @@ add_line(struct trace *trace, const struct value *line)
 		    queued != NULL && queued->type == VALUE_INT ? queued->integer : 0);
 	else if (value_is_string(type, "drop"))
 		trace_add_end(trace, id->integer, time->integer, keep_text(trace, why, "loss"));
+	else if (value_is_string(type, "gap"))
+		trace->has_gaps = true;
 	return NULL;
 }
 

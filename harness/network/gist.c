@@ -104,24 +104,6 @@ gist_of(struct body_text body)
 }
 
 bool
-gist_is_passed_on(struct body_text before, struct body_text after)
-{
-	struct scanner a = scanner_of(before), b = scanner_of(after);
-	bool counted = false;
-
-	while (next(&a)) {
-		if (!next(&b))
-			return false;
-		if (is_same(a.word, b.word))
-			continue;
-		if (counted || count_of(a.word) < 0 || count_of(b.word) != count_of(a.word) + 1)
-			return false;
-		counted = true;
-	}
-	return !next(&b);
-}
-
-bool
 gist_quotes(struct body_text request, struct body_text body)
 {
 	for (struct scanner r = scanner_of(request); next(&r);)

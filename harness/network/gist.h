@@ -30,8 +30,6 @@ struct gist {
 };
 
 struct gist gist_of(struct body_text);
-/* Returns whether two bodies say the same, except that one number may have grown by 1, as a count of hops does. */
-bool gist_is_passed_on(struct body_text before, struct body_text after);
 /* Returns whether a body has the type of a request, or one of its numbers. */
 bool gist_quotes(struct body_text request, struct body_text body);
 

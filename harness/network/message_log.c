@@ -64,6 +64,19 @@ write_line(struct message_log *log, const struct line *line, const char *text)
 	fwrite_unlocked(out->bytes, 1, out->length, log->file);
 }
 
+/* Returns whether the file takes a further line. */
+static bool
+goes_on(struct message_log *log, int64_t time_ns, const struct envelope *envelope)
+{
+	if (log->ends_at_flood && !log->is_ended && log->begun && log->bytes + log->beside >= MESSAGE_LOG_FLOOD_BYTES &&
+	    log->sent > MESSAGE_LOG_FLOOD_FACTOR * log->requests) {
+		fprintf(log->file, "{\"type\":\"gap\",\"time\":%" PRId64 ",\"id\":%" PRId64 "}\n",
+		    time_ns - log->origin, envelope->id);
+		log->is_ended = true;
+	}
+	return !log->is_ended;
+}
+
 static void
 record(struct message_log *log, const char *type, const char *why, int64_t time_ns, const struct envelope *envelope)
 {
@@ -75,6 +88,8 @@ record(struct message_log *log, const char *type, const char *why, int64_t time_
 	    .trigger = strcmp(type, "send") == 0 && !envelope->untrue ? log->trigger : (struct net_trigger){0},
 	    .queued_ns = strcmp(type, "recv") == 0 ? log->queued_ns : 0};
 
+	if (!goes_on(log, time_ns, envelope))
+		return;
 	log->lines++;
 	if (log->begun) {
 		write_line(log, &line, envelope->text);
@@ -122,6 +137,8 @@ tell(struct message_log *log, bool showing, const char *type, int64_t time_ns, c
 void
 message_log_sent(struct message_log *log, int64_t time_ns, const struct envelope *envelope)
 {
+	log->sent++;
+	log->requests += envelope->src[0] == 'c';
 	tell(log, log->show_sent, "send", time_ns, envelope);
 }
 
@@ -160,7 +177,9 @@ message_log_printed(struct message_log *log, int64_t time_ns, const char *node, 
 	struct buffer *out = &log->line;
 	struct step_line step;
 
-	if (log->file == NULL || !log->begun || log->steps == STEPS_MAX || !step_line_parse(&step, line, length))
+	log->beside += length + 1;
+	if (log->file == NULL || !log->begun || log->is_ended || log->steps == STEPS_MAX ||
+	    !step_line_parse(&step, line, length))
 		return;
 	log->steps++;
 	out->length = 0;

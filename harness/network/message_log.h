@@ -8,6 +8,8 @@
  *
  * Once the file has MESSAGE_LOG_FULL_BYTES, a "recv" no longer repeats the "message" of its "send".
  *
+ * The log of a flood ends with {"type":"gap","time":NS,"id":N}, in place of the line of that message.
+ *
  * "why":"lie" marks the drop of a message that a liar has withheld or altered, and the sending and receiving of one
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.
  * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
@@ -36,6 +38,10 @@
 
 #define MESSAGE_LOG_FULL_BYTES ((size_t)16 << 20)
 
+/* It is a flood once so much has been stored, and there have been so many messages for each one of a client. */
+#define MESSAGE_LOG_FLOOD_BYTES  ((size_t)36 << 20)
+#define MESSAGE_LOG_FLOOD_FACTOR 20
+
 /* Zero-initialise before use, then set what is wanted. */
 struct message_log {
 	FILE *file; /* borrowed; NULL: no file is written */
@@ -50,6 +56,10 @@ struct message_log {
 	size_t lines; /* in the file and in `early` */
 	size_t bytes; /* of those in the file */
 	size_t steps;
+
+	bool ends_at_flood, is_ended;
+	size_t beside;         /* bytes that are stored in other files of the run */
+	size_t sent, requests; /* all messages, and those of clients */
 
 	/* Until it is known when operations begin, lines wait in `early`. */
 	bool begun;

@@ -94,6 +94,10 @@ int64_t net_latency_mean_ms(const struct net *);
  * it. The file is borrowed, and its owner checks ferror(3).
  */
 void net_message_log(struct net *, FILE *);
+/* Lets that log end if the nodes flood it (message_log.h). */
+void net_end_log_at_flood(struct net *);
+/* Counts bytes that are stored beside the log. Returns false once it has ended, and then the other files end, too. */
+bool net_stores(struct net *, size_t bytes);
 /* Operations can begin at that time of the loop: times in the log count from there (message_log.h). */
 void net_message_log_begin(struct net *, int64_t time_ns);
 /* Gives the log a line of a node's stderr, which it keeps if that is a step (step_line.h). */

@@ -282,6 +282,19 @@ net_message_log(struct net *net, FILE *file)
 }
 
 void
+net_end_log_at_flood(struct net *net)
+{
+	net->message_log.ends_at_flood = true;
+}
+
+bool
+net_stores(struct net *net, size_t bytes)
+{
+	net->message_log.beside += bytes;
+	return !net->message_log.is_ended;
+}
+
+void
 net_message_log_begin(struct net *net, int64_t time_ns)
 {
 	message_log_begin(&net->message_log, time_ns);

@@ -72,7 +72,8 @@ packet_new(struct packet_pool *pool, const struct beginning *src, const struct b
 	struct packet *packet = take_memory(pool, head + length + 1);
 
 	packet->cascade = NULL;
-	packet->repeats = 0;
+	packet->repeats = packet->key = packet->steps = packet->mark = 0;
+	packet->has_come_back = false;
 	packet->body = (uint32_t)head;
 	packet->cargo = 0;
 	packet->length = head + length + 1;
@@ -102,7 +103,8 @@ packet_copy(struct packet_pool *pool, const struct packet *packet)
 
 	memcpy(copy, packet, sizeof(*packet) + packet->length + packet->cargo);
 	copy->cascade = NULL;
-	copy->repeats = 0;
+	copy->repeats = copy->key = copy->steps = copy->mark = 0;
+	copy->has_come_back = false;
 	return copy;
 }
 

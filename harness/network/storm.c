@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "causes.h"
 #include "gist.h"
 #include "harness/value/digest.h"
 #include "memory.h"
 #include "net_internal.h"
 
-#define SMALL     32   /* the first messages of a cascade are not looked at: most cascades have no more */
-#define SEEN_SIZE 8192 /* a gist that is forgotten counts as new */
+#define SMALL      32   /* the first messages of a cascade are not looked at: most cascades have no more */
+#define FIRST_MARK 4    /* steps of a chain after which its first mark is replaced */
+#define SEEN_SIZE  8192 /* a gist that is forgotten counts as new */
 
 /* Repeats of repeats that are under way at once, if they multiply: in one cascade of n nodes, or in all. */
 #define WIDE(n)  (2000 + 4 * (n) * (n))
@@ -33,7 +33,6 @@ struct cascade {
 	struct cascade *next; /* while it is spare */
 	uint64_t sent, under_way;
 	uint64_t echoes;         /* repeats of repeats that are under way */
-	uint64_t remembered;     /* messages that were delivered, but may still cause others */
 	int64_t root_id;         /* of its first message */
 	struct endpoint *client; /* that has sent this message as an operation; NULL: none has */
 	int64_t endless_since;
@@ -60,8 +59,6 @@ struct storm_watch {
 	uint64_t ended;      /* seemed endless, but died out */
 	uint64_t excess;     /* repeats beyond LONG() in a row */
 	struct seen *seen;
-	struct causes *causes; /* NULL: no node reacts late */
-	struct packet *cause;  /* of the message that is being sent */
 	struct cascade *spare;
 };
 
@@ -78,11 +75,17 @@ keep(struct storm_message *kept, const struct packet *packet, const struct endpo
 	kept->body[length] = '\0';
 }
 
-/* Returns how often the gist has gone this way within the scope, for the caller to count. */
-static uint32_t *
-times_seen(struct storm_watch *w, int64_t scope, uint64_t gist, const struct endpoint *src, const struct endpoint *dest)
+static uint64_t
+key_of(uint64_t gist, const struct endpoint *src, const struct endpoint *dest)
 {
-	uint64_t key = digest_number(digest_number(digest_number(gist, (uint64_t)scope), src->hash), dest->hash);
+	return digest_number(digest_number(gist, src->hash), dest->hash);
+}
+
+/* Returns how often a message with this key was sent within the scope, for the caller to count. */
+static uint32_t *
+times_seen(struct storm_watch *w, int64_t scope, uint64_t message)
+{
+	const uint64_t key = digest_number(message, (uint64_t)scope);
 	struct seen *seen;
 
 	if (w->seen == NULL)
@@ -181,10 +184,10 @@ announce(struct storm_watch *w, const struct packet *packet, const struct endpoi
 	    .root = c->root,
 	    .first = c->first,
 	    .sent = c->sent,
-	    .under_way = c->under_way - (dest->net->cause != NULL && dest->net->cause->cascade == c),
+	    .under_way = c->under_way - 1,
 	    .cascades = c->is_endless ? w->endless[c->client != NULL] : 0};
 
-	keep(&storm.cause, w->cause, packet->src);
+	keep(&storm.cause, dest->net->cause, packet->src);
 	keep(&storm.latest, packet, dest);
 	name_servers(dest->net, c->involved, &storm);
 	w->found = true;
@@ -216,7 +219,7 @@ begin_cascade(struct storm_watch *w, struct packet *root, const struct endpoint 
 static void
 count_repeat(struct storm_watch *w, struct packet *packet, const struct endpoint *dest, bool is_reply)
 {
-	const struct packet *cause = w->cause;
+	const struct packet *cause = dest->net->cause;
 	struct cascade *c = packet->cascade;
 	const bool after_reply = gist_of(body_of(cause)).is_reply;
 
@@ -237,19 +240,36 @@ count_repeat(struct storm_watch *w, struct packet *packet, const struct endpoint
 	}
 	w->excess += packet->repeats > LONG(w->node_count);
 	/* An acknowledgement on the side would not show what circles. */
-	if (is_reply != (kind_of(c) == STORM_ANSWERS) || packet->id < w->first_id)
+	if (is_reply != (kind_of(c) == STORM_ANSWERS) || packet->id < w->first_id || !packet->has_come_back)
 		return;
 	if (multiplies(w, c) ||
 	    (packet->repeats >= LONG(w->node_count) && never_ends(w, c, packet, loop_now(dest->net->loop))))
 		announce(w, packet, dest);
 }
 
+/*
+ * A step is a message together with its cause. Each chain of causes remembers one of its steps, for ever longer times,
+ * and so meets it again if it runs in a circle (Brent 1980).
+ */
 static void
-follow(struct storm_watch *w, struct packet *packet, const struct endpoint *dest)
+take_step(struct packet *packet, const struct packet *cause, uint64_t key)
 {
-	struct packet *cause = w->cause;
+	const uint32_t step = (uint32_t)(digest_number(key, cause->key) >> 32);
+	const bool is_due =
+	    cause->steps == 0 || (cause->steps >= FIRST_MARK && (cause->steps & (cause->steps - 1)) == 0);
+
+	packet->key = (uint32_t)key;
+	packet->steps = cause->steps + 1;
+	packet->mark = is_due ? step : cause->mark;
+	packet->has_come_back = cause->has_come_back || (cause->steps > 0 && step == cause->mark);
+}
+
+static void
+follow(struct storm_watch *w, struct packet *packet, struct packet *cause, const struct endpoint *dest)
+{
 	struct cascade *c;
 	struct gist gist;
+	uint64_t key;
 
 	if (cause->cascade == NULL)
 		begin_cascade(w, cause, packet->src);
@@ -260,13 +280,14 @@ follow(struct storm_watch *w, struct packet *packet, const struct endpoint *dest
 	if (c->sent <= SMALL)
 		return;
 	gist = gist_of(body_of(packet));
-	if (gist_is_passed_on(body_of(packet), body_of(cause)) && gist.hash != gist_of(body_of(cause)).hash)
-		return; /* it counts down, so it will end */
-	if ((*times_seen(w, c->root_id, gist.hash, packet->src, dest))++ > 0 ||
-	    gist_is_passed_on(body_of(cause), body_of(packet)))
+	key = key_of(gist.hash, packet->src, dest);
+	take_step(packet, cause, key);
+	if ((*times_seen(w, c->root_id, key))++ > 0) {
 		count_repeat(w, packet, dest, gist.is_reply);
-	else
+	} else {
+		packet->has_come_back = false;
 		c->has_news |= c->is_endless;
+	}
 }
 
 void
@@ -280,25 +301,11 @@ storm_sent(struct packet *packet, struct endpoint *dest)
 		return;
 	if (!loop_is_virtual(net->loop)) {
 		if (storm_is_possible(net))
-			++*times_seen(w, 0, gist_of(body_of(packet)).hash, packet->src, dest);
+			++*times_seen(w, 0, key_of(gist_of(body_of(packet)).hash, packet->src, dest));
 		return;
 	}
-	w->cause = w->causes != NULL && packet->src->is_node ? causes_find(w->causes, packet, dest) : NULL;
-	if (w->cause == NULL && net->handler == packet->src)
-		w->cause = net->cause;
-	if (w->cause != NULL)
-		follow(w, packet, dest);
-}
-
-static void
-end_if_over(struct storm_watch *w, struct cascade *c)
-{
-	if (c->under_way > 0 || c->remembered > 0)
-		return;
-	w->endless[c->client != NULL] -= c->is_endless;
-	w->ended += c->is_endless && !w->found && w->events.calm_for(w->events.arg) > 0;
-	c->next = w->spare;
-	w->spare = c;
+	if (net->cause != NULL && net->handler == packet->src)
+		follow(w, packet, net->cause, dest);
 }
 
 void
@@ -309,41 +316,16 @@ storm_forget(struct net *net, const struct packet *packet)
 
 	c->echoes -= packet->repeats >= 2;
 	w->echoes -= packet->repeats >= 2;
-	c->under_way--;
-	end_if_over(w, c);
-}
-
-static void
-forget_cause(struct net *net, struct packet *copy)
-{
-	copy->cascade->remembered--;
-	end_if_over(net->storms, copy->cascade);
-	packet_free(&net->pool, copy);
-}
-
-void
-storm_reacts_late(struct net *net)
-{
-	struct storm_watch *w = net->storms;
-	struct packet *copy;
-
-	if (w == NULL || w->found || net->cause == NULL)
+	if (--c->under_way > 0)
 		return;
-	if (w->causes == NULL) {
-		w->causes = memory_zero(sizeof(*w->causes));
-		w->causes->forget = forget_cause;
-	}
-	if (net->cause->cascade == NULL)
-		begin_cascade(w, net->cause, net->handler);
-	copy = packet_copy(&net->pool, net->cause);
-	copy->cascade = net->cause->cascade;
-	copy->repeats = net->cause->repeats;
-	copy->cascade->remembered++;
-	causes_add(w->causes, copy, net->handler);
+	w->endless[c->client != NULL] -= c->is_endless;
+	w->ended += c->is_endless && !w->found && w->events.calm_for(w->events.arg) > 0;
+	c->next = w->spare;
+	w->spare = c;
 }
 
 void
-storm_timer_is_due(struct net *net)
+storm_has_other_cause(struct net *net)
 {
 	net->cause = NULL;
 }
@@ -367,11 +349,8 @@ storm_begin(struct net *net)
 void
 storm_end(struct net *net)
 {
-	if (net->storms == NULL)
-		return;
-	net->storms->found = true;
-	if (net->storms->causes != NULL)
-		causes_clear(net->storms->causes, net);
+	if (net->storms != NULL)
+		net->storms->found = true;
 }
 
 void
@@ -386,7 +365,6 @@ storm_free(struct storm_watch *w)
 		free(c);
 	}
 	free(w->seen);
-	free(w->causes);
 	free(w);
 }
 
@@ -415,7 +393,7 @@ storm_is_waiting(struct net *net, uint64_t least, struct storm *storm)
 		for (size_t i = 0; i < e->queue.count && !e->is_client; i++) {
 			const struct packet *packet = e->queue.heap[i].packet;
 			const struct gist gist = gist_of(body_of(packet));
-			const uint32_t times = *times_seen(net->storms, 0, gist.hash, packet->src, e);
+			const uint32_t times = *times_seen(net->storms, 0, key_of(gist.hash, packet->src, e));
 
 			/* Acknowledgements all look the same, so they only count if there is nothing else. */
 			if (shows_reply && !gist.is_reply) {

@@ -3,10 +3,12 @@
  *
  * In a simulation a server handles one message at a time, so what it sends meanwhile is caused by that message. All
  * that follows from one request of a client, or from one message that a timer has sent, is a cascade. A message is a
- * repeat if its cascade has already sent the same gist (gist.h) from this sender to this receiver, or if it only passes
- * on its cause. Heartbeats, gossip and retries after a pause come from timers, so each begins a new cascade. A token
- * that circles by design is one endless cascade. In a storm the repeats multiply, or ever more cascades are endless.
- * docs/reference/simulation.md says which storms the thresholds miss.
+ * repeat if its cascade has already sent the same gist (gist.h) from this sender to this receiver. Heartbeats, gossip
+ * and retries after a pause come from timers, so each begins a new cascade.
+ *
+ * A storm needs a proof: in one chain of causes, a message has come back unchanged, and has caused the same again. A
+ * token that circles by design does that too, in one endless cascade. In a storm the repeats multiply, or ever more
+ * cascades are endless. Any other flood only reaches the limit on messages.
  */
 #ifndef STORM_H
 #define STORM_H
@@ -59,10 +61,9 @@ void storm_watch(struct net *, int node_count, const struct storm_events *);
 void storm_begin(struct net *);
 /* Ends the watch: no more events are called. */
 void storm_end(struct net *);
-/* Says that the message which a node is handling is not the only cause of what it sends: a timer is due, too. */
-void storm_timer_is_due(struct net *);
-/* Says that the node which has got a message may react only in a later turn (causes.h). */
-void storm_reacts_late(struct net *);
+/* Says that the message which a node is handling is not the only cause of what it sends: a timer is due, for example.
+ */
+void storm_has_other_cause(struct net *);
 
 /* ---- in real time, where causes are unknown: see harness/run/judge/storm_probe.h ---------------- */
 

@@ -133,6 +133,17 @@ checked_options_program(const struct options *o)
 }
 
 bool
+checked_options_lack_checks(const struct options *o)
+{
+	const char *program = checked_options_program(o);
+
+	if (program != NULL)
+		return !checked_build_has_sanitizer(program);
+	return !o->test.cluster.node.checked && o->in_c != NULL && checked_options_wanted(o->in_c) && !is_only_run(o) &&
+	       !(o->race_detector && bin_source_has_race_detector(o->in_c));
+}
+
+bool
 checked_options_leave(struct options *o)
 {
 	struct node_options *node = &o->test.cluster.node;

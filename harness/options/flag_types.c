@@ -646,15 +646,16 @@ write_writeback(const struct options *o, const struct flag *flag, struct buffer 
 
 const struct flag_type flag_writeback = {.parse = parse_writeback, .write = write_writeback};
 
-/* Its default depends on --as-maelstrom. */
-static void
-write_strict(const struct options *o, const struct flag *flag, struct buffer *line)
+static bool
+parse_strict(struct parsing *p, const struct flag *flag, const char *value)
 {
-	if (o->strict_given || o->test.check.strict == o->test.as_maelstrom)
-		buffer_printf(line, " --%s%s", flag->name, o->test.check.strict ? "" : "=false");
+	if (value != NULL && strcmp(value, "false") == 0)
+		return flag_bad(
+		    p, "--strict=false: there are only two ways to judge. For Maelstrom's, give --as-maelstrom");
+	return parse_switch(p, flag, value);
 }
 
-const struct flag_type flag_strict = {.parse = parse_switch, .write = write_strict};
+const struct flag_type flag_strict = {.parse = parse_strict};
 
 static void
 write_machine_model(const struct options *o, const struct flag *flag, struct buffer *line)

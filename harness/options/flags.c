@@ -180,16 +180,15 @@ const struct flag flags[] = {
 	.initial = "strict-serializable", .maelstrom = MAELSTROM_HAS, .summary = {IN_ALL, "for transactions"},
 	.help = "consistency models for transactions, or a workload's own, such as eventual, at-least-once or "
 		"monotonic-reads"},
-    {"strict", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_strict, .offset = AT(test.check.strict), .given = AT(strict_given),
-	.otherwise = "on, except with --as-maelstrom and for a history that eddy did not record",
+    {"strict", IN_ALL, GROUP_CHECKS, ROLE_HANDLING, &flag_strict, .offset = AT(strict_given),
 	.summary = {IN_CHECK, "fail on wrong answers that Jepsen overlooks"},
-	.help = "fail on the broken promises that Jepsen's checker overlooks; with =false they are warnings"},
+	.help = "judge in eddy's way, which is the default except for a history that eddy did not record"},
     {"fail-on", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_finding, .metavar = "KIND",
 	.offset = AT(test.check.choice.fail_on),
-	.help = "of the findings beyond Jepsen, fail only on this kind, and so explain it; implies --strict"},
+	.help = "of the findings beyond Jepsen, fail only on this kind, and so explain it"},
     {"graver-than", IN_RUN, GROUP_CHECKS, ROLE_RUN, &flag_finding, .metavar = "KIND",
 	.offset = AT(test.check.choice.graver_than),
-	.help = "ignore findings beyond Jepsen up to the severity of this kind; implies --strict"},
+	.help = "ignore findings beyond Jepsen up to the severity of this kind"},
     {"sequential-keys", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.check.sequential_keys),
 	.help = "assume that each single register is sequentially consistent, to find more anomalies"},
     {"linearizable-keys", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_switch, .offset = AT(test.check.linearizable_keys),
@@ -356,10 +355,6 @@ const struct flag flags[] = {
     {"help", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .letter = 'h', .maelstrom = MAELSTROM_HAS,
 	.help = "print the flags that most people need"},
     {"help-all", IN_ALL, GROUP_OUTPUT, ROLE_HANDLING, &flag_ignored, .help = "print all flags"},
-
-    /* Scenarios of format 2 have these. There is only one disk, and one rule for linking. */
-    {"disk-model", IN_SIM, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .metavar = "MODEL"},
-    {"linking", IN_SIM, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .metavar = "RULE"},
 
     /* elle-cli's flags for forms that eddy recognises by itself, and for plots and time-outs that it does not have. */
     {"format", IN_CHECK, GROUP_HIDDEN, ROLE_HANDLING, &flag_ignored, .letter = 'f', .metavar = "FORMAT"},

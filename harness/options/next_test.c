@@ -49,7 +49,7 @@ options_swarm_command(const struct options *o, struct buffer *line)
 static bool
 suits_eddys_way(const struct flag *flag)
 {
-	return defines_run(flag) && flag->type != &flag_strict && strcmp(flag->name, "as-maelstrom") != 0;
+	return defines_run(flag) && strcmp(flag->name, "as-maelstrom") != 0;
 }
 
 void

@@ -20,6 +20,7 @@
 #include "harness/vtime/vtime.h"
 #include "short_form.h"
 #include "start_date.h"
+#include "stray_words.h"
 
 #define ADDED_MAX (SHELL_WORDS_MAX + 6) /* the words of a promise, and of -w, the program and --date */
 
@@ -369,12 +370,25 @@ finish_workload(struct parsing *p)
 	return o->test.workload != NULL;
 }
 
+/* --fail-on may go with either way, since it only chooses what is explained. */
+static bool
+finish_way(struct parsing *p)
+{
+	const struct options *o = p->options;
+
+	if (!o->test.as_maelstrom || (!o->strict_given && o->test.check.choice.graver_than == NULL))
+		return true;
+	return flag_bad(p,
+	    "%s is for eddy's way of judging, and --as-maelstrom chooses Maelstrom's: leave out one of them",
+	    o->strict_given ? "--strict" : "--graver-than");
+}
+
 static bool
 finish(struct parsing *p)
 {
 	struct options *o = p->options;
 
-	if (!short_form_take(p))
+	if (!short_form_take(p) || !stray_words_refuse(p) || !finish_way(p))
 		return false;
 	if (o->replay != NULL)
 		return true; /* the scenario has all other options */
@@ -414,8 +428,7 @@ parse(struct options *o, enum command command, int argc, char *argv[], struct bu
 	models = o->test.check.consistency_models;
 	if (!take_words(&p, argc, argv) && p.help == HELP_NONE)
 		return PARSE_BAD;
-	if (!o->strict_given)
-		o->test.check.strict = command != COMMAND_CHECK && !o->test.as_maelstrom;
+	o->test.check.strict = command == COMMAND_CHECK ? o->strict_given : !o->test.as_maelstrom;
 	if (p.help != HELP_NONE) {
 		text->length = 0;
 		flags_help(command, p.help, text);

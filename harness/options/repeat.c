@@ -115,26 +115,11 @@ put_sanitized_eddy(const struct options *o, struct buffer *command)
 	options_replay(o, o->test.seed, command);
 }
 
-/* A stored command without this flag is from a release in which it was off. */
-static void
-name_way(struct options *o, struct shell_words *given)
-{
-	if (o->strict_given)
-		return;
-	for (const char *const *word = o->given; word != NULL && *word != NULL; word++)
-		shell_words_add(given, *word);
-	shell_words_add(given, o->test.check.strict ? "--strict" : "--strict=false");
-	o->given = (const char *const *)given->items;
-	o->strict_given = true;
-}
-
 bool
 options_repeat(
     const struct options *parsed, const struct test_options *test, enum repeat_form form, struct buffer *command)
 {
 	struct options o = *parsed;
-	struct arena arena = {0};
-	struct shell_words given = {.arena = &arena};
 	struct buffer line = {0};
 	size_t before = command->length;
 
@@ -143,8 +128,6 @@ options_repeat(
 		(o.command == COMMAND_TEST ? put_sanitized_node : put_sanitized_eddy)(&o, command);
 		return command->length > before;
 	}
-	if (form == REPEAT_STORED)
-		name_way(&o, &given);
 	if (o.command == COMMAND_TEST)
 		put_test(&o, options_bin(&o), &line);
 	else
@@ -156,6 +139,5 @@ options_repeat(
 	else
 		buffer_append_string(command, buffer_string(&line));
 	buffer_free(&line);
-	arena_free(&arena);
 	return true;
 }

@@ -38,12 +38,8 @@ signals_handle_ending(void (*handler)(int), int flags)
 void
 signals_open(void)
 {
-	sigset_t none;
-
 	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
 	signals_ending();
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
 }

@@ -5,8 +5,8 @@
 #include <signal.h>
 
 /*
- * Call it at the start. The exit statuses of children then arrive even if SIGCHLD was ignored. Writing to a closed
- * pipe, or to a file at its size limit, returns an error and does not end eddy.
+ * Call it before any child starts; further calls do no harm. The exit statuses of children then arrive even if SIGCHLD
+ * was ignored. Writing to a closed pipe, or to a file at its size limit, returns an error and does not end eddy.
  */
 void signals_open(void);
 /* Returns the signals that end a command: SIGINT, SIGTERM, and SIGHUP unless eddy was started as by nohup(1). */

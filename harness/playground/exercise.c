@@ -8,6 +8,7 @@
 #include "harness/lab/glomers/glomers.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/run/judge/proof.h"
 #include "harness/search/series/series.h"
 #include "harness/shrink/cause/experiment.h"
 #include "script.h"
@@ -236,7 +237,8 @@ fails_at_a_glance(struct answer_writer *a, const struct test_case *test, const c
 	bool fails;
 
 	run_test(&run, &options->test);
-	if ((fails = glomers_is_beyond_repair(run.results))) {
+	if ((fails = run.results != NULL && proof_is_early(&run.history, options->test.workload, &options->test.check,
+						options->test.schedule.time_limit_s * S_NS))) {
 		add_result(a, "failed", arena_printf(&a->arena, "it fails in its first %s s", seconds));
 		add_failure(a, &run, options);
 	}

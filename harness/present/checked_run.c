@@ -15,6 +15,7 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
 #include "harness/options/checked_options.h"
+#include "harness/os/shortcuts.h"
 #include "harness/os/status_line.h"
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
@@ -54,6 +55,7 @@ enum trial {
 static struct tally {
 	_Atomic unsigned long whole, partly; /* the runs that have passed them */
 	_Atomic unsigned long not_started, broken_off;
+	_Atomic unsigned long excused; /* memory errors in Maelstrom's way */
 	uint64_t runs;
 } * tally;
 
@@ -144,7 +146,8 @@ checked_run_fails_early(const struct options *o, const char *failure, uint64_t m
 	struct beginning b = {.failure = failure};
 	int trial = TRIAL_PASSED;
 
-	if (messages <= BRIEF_EVENTS || *failure == '\0' || o->test.schedule.operations != NULL)
+	if (!shortcuts_are_allowed() || messages <= BRIEF_EVENTS || *failure == '\0' ||
+	    o->test.schedule.operations != NULL)
 		return false;
 	if (checked_options_program(o) != NULL)
 		checked_options_use(&checked);
@@ -164,27 +167,33 @@ checked_run_fails_early(const struct options *o, const char *failure, uint64_t m
 static enum checked_outcome
 count_trial(enum trial trial)
 {
-	if (tally == NULL || trial == TRIAL_LATE)
-		return trial == TRIAL_CUT ? CHECKED_PARTLY : CHECKED_PASSES;
-	if (trial == TRIAL_PASSED || trial == TRIAL_INVALID)
-		tally->whole++;
-	else if (trial == TRIAL_CUT)
-		tally->partly++;
-	else if (trial == TRIAL_NOT_STARTED)
-		tally->not_started++;
-	else
-		tally->broken_off++;
-	return trial == TRIAL_CUT ? CHECKED_PARTLY : CHECKED_PASSES;
+	const bool has_run = trial == TRIAL_PASSED || trial == TRIAL_INVALID;
+
+	if (tally != NULL && trial != TRIAL_LATE)
+		++*(has_run                      ? &tally->whole
+		    : trial == TRIAL_CUT         ? &tally->partly
+		    : trial == TRIAL_NOT_STARTED ? &tally->not_started
+						 : &tally->broken_off);
+	if (has_run || trial == TRIAL_LATE)
+		return CHECKED_PASSES;
+	return trial == TRIAL_CUT ? CHECKED_PARTLY : CHECKED_CANNOT;
 }
 
-bool
-checked_run_has_error(const struct options *o, enum checked_extent extent)
+/* Maelstrom would only see a memory error that makes the program crash. */
+static enum checked_outcome
+excuse_error(void)
+{
+	if (tally != NULL)
+		tally->excused++;
+	return count_trial(TRIAL_PASSED);
+}
+
+enum checked_outcome
+checked_run_try(const struct options *o, enum checked_extent extent)
 {
 	const enum trial trial = try_run(o, extent);
 
-	if (trial != TRIAL_ERROR_IN_C)
-		count_trial(trial);
-	return trial == TRIAL_ERROR_IN_C;
+	return trial == TRIAL_ERROR_IN_C ? CHECKED_FAILS : count_trial(trial);
 }
 
 bool
@@ -201,9 +210,13 @@ checked_run_adds_finding(struct run *checked, const struct run *plain)
 {
 	const enum trial trial = trial_of(checked);
 
-	if (trial == TRIAL_ERROR_IN_C || (trial == TRIAL_STACK_IS_FULL && plain->crashed))
+	if ((trial == TRIAL_ERROR_IN_C && !plain->protocol.lenient) ||
+	    ((trial == TRIAL_ERROR_IN_C || trial == TRIAL_STACK_IS_FULL) && plain->crashed))
 		return true;
-	count_trial(trial);
+	if (trial == TRIAL_ERROR_IN_C)
+		excuse_error();
+	else
+		count_trial(trial);
 	return false;
 }
 
@@ -257,21 +270,35 @@ compare_with_process(struct comparison *c, enum checked_extent extent)
 	return count_trial(trial);
 }
 
+static enum checked_outcome
+compare(struct comparison *c, enum checked_extent extent)
+{
+	const struct test_options *test = &c->plain->test;
+	enum checked_outcome outcome;
+
+	checked_options_use(&c->checked);
+	outcome = (test->cluster.node.program != NULL ? compare_with_linked : compare_with_process)(c, extent);
+	if (outcome == CHECKED_FAILS && test->as_maelstrom &&
+	    (try_plain(c) == TRIAL_PASSED || try_plain(c) == TRIAL_INVALID))
+		return excuse_error();
+	return outcome;
+}
+
 enum checked_outcome
 checked_run_choose(struct options *o, enum checked_extent extent)
 {
 	struct comparison c = {.plain = o, .checked = *o};
-	enum checked_outcome outcome;
+	enum checked_outcome outcome = CHECKED_PASSES;
 
-	if (checked_options_program(o) == NULL)
-		return CHECKED_PASSES;
-	if (extent == CHECK_NOTHING)
+	if (checked_options_program(o) != NULL && extent == CHECK_NOTHING)
 		return CHECKED_PARTLY;
-	checked_options_use(&c.checked);
-	outcome = (o->test.cluster.node.program != NULL ? compare_with_linked : compare_with_process)(&c, extent);
+	if (checked_options_program(o) != NULL)
+		outcome = compare(&c, extent);
 	if (outcome == CHECKED_FAILS) {
 		checked_options_use(o);
 		o->test.cluster.node.turn_limit_s = c.checked.test.cluster.node.turn_limit_s;
+	} else if (outcome == CHECKED_CANNOT || checked_options_lack_checks(o)) {
+		o->test.unchecked = CHECKED_OPTIONS_CANNOT;
 	}
 	return outcome;
 }
@@ -281,6 +308,8 @@ checked_run_extent(const struct options *sweep, uint64_t seed)
 {
 	const uint64_t count = server_is_traced(&sweep->test.cluster.node) ? FIRST_TRACED_SEEDS : FIRST_SEEDS;
 
+	if (!shortcuts_are_allowed())
+		return CHECK_ALL;
 	return seed - sweep->test.seed < count ? CHECK_BRIEFLY : CHECK_NOTHING;
 }
 
@@ -326,6 +355,11 @@ checked_run_warnings(struct arena *arena, const char *prefix, const char *word, 
 		text = arena_printf(arena,
 		    "%s%sthe checked build %s, unlike the plain one, so memory errors may be missed\n", text, prefix,
 		    tally->not_started > 0 ? "died at its start" : "broke off");
+	if (tally->excused > 0)
+		text = arena_printf(arena,
+		    "%s%sthe checked build finds a memory error, which Maelstrom would not see. Leave out "
+		    "--as-maelstrom to see it\n",
+		    text, prefix);
 	in_child_free(tally, sizeof(*tally));
 	tally = NULL;
 	return text;

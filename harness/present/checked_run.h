@@ -18,6 +18,7 @@ enum checked_outcome {
 	CHECKED_PASSES, /* or there is no checked build */
 	CHECKED_PARTLY, /* it has passed as far as it was tried */
 	CHECKED_FAILS,
+	CHECKED_CANNOT, /* it did not start, or broke off without a report */
 };
 
 /* Returns how much of a seed in a sweep is checked before it has failed. */
@@ -30,11 +31,14 @@ enum checked_extent checked_run_extent(const struct options *sweep, uint64_t see
  */
 bool checked_run_fails_early(const struct options *, const char *failure, uint64_t messages);
 
-/* After CHECKED_FAILS the options are those of the checked run, and must stay in their place. */
+/*
+ * After CHECKED_FAILS the options are those of the checked run, and must stay in their place. If the checks cannot run,
+ * this sets `unchecked` in their test.
+ */
 enum checked_outcome checked_run_choose(struct options *, enum checked_extent);
 
-/* Returns whether a run of options that have a checked build already ends with an error in C. */
-bool checked_run_has_error(const struct options *, enum checked_extent);
+/* Tries a run of options that have a checked build already. It fails only with an error in C. */
+enum checked_outcome checked_run_try(const struct options *, enum checked_extent);
 
 /* Returns whether a run with --checked has died at its start. Only then the options are of use: they are plain. */
 bool checked_run_give_up(struct options *, const struct run *);

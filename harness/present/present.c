@@ -26,8 +26,6 @@ verdict_of_heading(struct shown_run *shown)
 
 	if (heading->status == verdict_exit_status(VERDICT_UNKNOWN))
 		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "UNKNOWN", heading->remark};
-	if (heading->spins)
-		return (struct screen_verdict){subject, SCREEN_DOUBTFUL, "CANNOT BE SIMULATED", heading->remark};
 	return (struct screen_verdict){
 	    subject, SCREEN_BAD, heading->status == EXIT_CRASH ? "CRASHED" : "INVALID", heading->remark};
 }

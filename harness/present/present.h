@@ -76,7 +76,6 @@ struct shown_run {
 	const char *store;    /* where its pages are */
 	struct heading {
 		int status;      /* the exit status of the run that it explains */
-		bool spins;      /* that has ended with ENDING_SPINS */
 		char remark[96]; /* the words after the verdict, if Maelstrom judges otherwise; or empty */
 	} heading;
 };

@@ -36,8 +36,7 @@ present_set_heading(struct shown_run *shown, const struct run *run)
 {
 	const char *overlooked = results_overlooked(&shown->arena, (shown->has_run ? &shown->run : run)->results);
 
-	shown->heading =
-	    (struct heading){.status = run_exit_status(run), .spins = run->mishap.ending.kind == ENDING_SPINS};
+	shown->heading = (struct heading){.status = run_exit_status(run)};
 	if (overlooked != NULL)
 		snprintf(shown->heading.remark, sizeof(shown->heading.remark), " (%.*s, but this promise is broken)",
 		    (int)strcspn(overlooked, ","), overlooked);

@@ -55,6 +55,8 @@ shown_run_check(struct shown_run *shown, enum checked_extent extent)
 	if ((outcome = checked_run_choose(&shown->checked, extent)) == CHECKED_FAILS) {
 		shown->options = &shown->checked;
 		shown->ends_process = false;
+	} else if (shown->checked.test.unchecked != NULL) {
+		shown->options = &shown->checked;
 	}
 	return outcome;
 }
@@ -123,6 +125,11 @@ shown_run_do_checked(struct shown_run *shown, enum checked_extent extent)
 	enum checked_outcome outcome;
 
 	if (named->command == COMMAND_TEST) {
+		if (checked_options_lack_checks(named)) {
+			shown->checked = *named;
+			shown->checked.test.unchecked = CHECKED_OPTIONS_CANNOT;
+			shown->options = &shown->checked;
+		}
 		shown_run_do(shown);
 		check_in_real_time(shown);
 		return;

@@ -43,7 +43,7 @@ what_it_did(struct arena *arena, const struct ending *ending)
 	case ENDING_HUNG:
 		return "hung";
 	case ENDING_SPINS:
-		return "began to spin";
+		return ending_is_flood(ending) ? "began a flood of messages" : "began to spin";
 	case ENDING_UNSUPPORTED:
 		return "did something that eddy cannot simulate";
 	default:

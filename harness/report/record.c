@@ -59,6 +59,7 @@ record_of_run(struct record *record, const struct run *run, const struct test_op
 	record->status = run_exit_status(run);
 	record->results = run->results;
 	record->late = run->late > 0;
+	record->is_unchecked = run->undecided != NULL && run->undecided == test->unchecked;
 	record->messages = run->net.all.received;
 	record->tried = tried_of_run(run, test);
 	take_findings(record, &record->arena);

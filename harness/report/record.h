@@ -22,6 +22,7 @@ struct record {
 	enum run_cut cut;     /* the budget that has ended the run without a verdict */
 	bool workload_failed; /* as in struct run */
 	const char *reason;   /* one line on either of these two; otherwise NULL */
+	bool is_unchecked;    /* it would be valid if all its checks could have run; a series goes on after it */
 	bool timed_out;       /* the command that did the run was ended, so it has no results */
 
 	/* What was found. */

@@ -28,6 +28,7 @@ static const struct member {
     {"workload_failed", TRUTH, AT(workload_failed)},
     {"late", TRUTH, AT(late)},
     {"silent", TRUTH, AT(silent)},
+    {"unchecked", TRUTH, AT(is_unchecked)},
     {"plain", TRUTH, AT(is_plain)},
     {"warning", TEXT, AT(reason)},
     {"signature", TEXT, AT(signature)},
@@ -117,8 +118,9 @@ put_lists(json_t *line, const struct record *record)
 	while (kinds > 0 && tried->kinds[kinds - 1].operations == 0)
 		kinds--;
 	for (const struct tried_kind *kind = tried->kinds; kind < tried->kinds + kinds; kind++)
-		add_item_new(
-		    line, "kinds", json_pack("[I,I]", (json_int_t)kind->operations, (json_int_t)kind->successes));
+		add_item_new(line, "kinds",
+		    json_pack(
+			"[I,I,I]", (json_int_t)kind->operations, (json_int_t)kind->successes, (json_int_t)kind->blame));
 	for (const struct place *p = tried->places.items; p < tried->places.items + tried->places.count; p++)
 		add_item_new(line, "places",
 		    json_pack("[o,I,I]", record_json_text(p->name), (json_int_t)p->times, (json_int_t)p->runs));
@@ -223,7 +225,8 @@ get_tried(const json_t *line, struct arena *arena, struct tried *tried)
 		return false;
 	json_array_foreach (kinds, i, item)
 		if (!get_count(json_array_get(item, 0), &tried->kinds[i].operations) ||
-		    !get_count(json_array_get(item, 1), &tried->kinds[i].successes))
+		    !get_count(json_array_get(item, 1), &tried->kinds[i].successes) ||
+		    (json_array_size(item) > 2 && !get_count(json_array_get(item, 2), &tried->kinds[i].blame)))
 			return false;
 	json_array_foreach (places, i, item) {
 		struct place *place = &tried->places.items[tried->places.count++];

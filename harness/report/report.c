@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "harness/exit.h"
 #include "harness/explain/words.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/store/jepsen_log.h"
@@ -299,10 +300,10 @@ report_verdict(struct arena *arena, const struct run *run)
 		return "Interrupted: there is no verdict.";
 	if (run->workload_failed)
 		return "The workload failed, not a node: there is no verdict.";
-	if (run->mishap.ending.kind == ENDING_SPINS)
-		return "A thread that spins cannot be simulated: there is no verdict.";
-	if (run->crashed)
+	if (run->crashed && run_exit_status(run) == EXIT_CRASH)
 		return "Crashed: there is no verdict.";
+	if (run->crashed)
+		return arena_printf(arena, "Unknown: %s.", run->undecided);
 	switch (run->verdict) {
 	case VERDICT_VALID:
 		if (both != NULL)

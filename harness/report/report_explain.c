@@ -86,7 +86,7 @@ run_again(struct run *again, const struct run *run, const struct test_options *o
 	test_silence(&test, TEST_NEEDS_VERDICT);
 	if (is_partial)
 		test.schedule.message_limit = MIN(run->net.all.received, wanted);
-	if (run->mishap.ending.kind == ENDING_SPINS && !options->transcript)
+	if (run->mishap.ending.kind == ENDING_SPINS && !ending_is_flood(&run->mishap.ending) && !options->transcript)
 		test.cluster.node.turn_limit_s = MIN(test.cluster.node.turn_limit_s, SPIN_LIMIT_S);
 	run_test(again, &test);
 	/* How far a node gets in its last turn before it counts as hung depends on the machine. */

@@ -221,7 +221,9 @@ read_run(struct arena *arena, const char *directory, const char *path, bool is_s
 	run.outcome = run.verdict = arena_printf(arena, "%s", evidence_text(entry, "verdict"));
 	run.findings = arena_printf(arena, "%s", *warnings != '\0' ? warnings : evidence_text(entry, "failure"));
 	if (access(arena_printf(&scratch, "%s/" STORE_CRASH, directory), F_OK) == 0)
-		run.outcome = "crashed";
+		run.outcome = value_get(value_file_map(&scratch, directory, STORE_CRASH), STORE_UNDECIDED) != NULL
+				  ? "unknown"
+				  : "crashed";
 	else if (*run.verdict == '\0') /* a linked node may take eddy's process with it */
 		run.outcome = "crashed, or not finished";
 	else if (*warnings != '\0' && strcmp(run.verdict, verdict_name(VERDICT_VALID)) == 0)

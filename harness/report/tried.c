@@ -7,6 +7,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "harness/run/judge/judge.h"
+#include "harness/run/judge/proof.h"
 #include "harness/run/workload/workload.h"
 
 #define SUCCESSES_FEW    100
@@ -111,6 +113,19 @@ tried_count_test(struct tried *tried, const struct history *history, const struc
 	tried->overlapping = count_overlapping(history->ops, MIN(final_from, end));
 }
 
+/* A subkind has no name in the history. So the failures of all operations count for it. */
+static void
+count_blame(struct tried *tried, const struct run *run, const struct test_options *o)
+{
+	struct check_options options = judge_options(o);
+
+	options.harmless_ns = run->first_fault_ns;
+	for (int i = 0; kind_at(o->workload, i).name != NULL; i++)
+		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0)
+			tried->kinds[i].blame = proof_blame(&run->history, o->workload, &options,
+			    kind_at(o->workload, i).includes == NULL ? kind_at(o->workload, i).name : NULL);
+}
+
 struct tried
 tried_of_run(const struct run *run, const struct test_options *o)
 {
@@ -124,6 +139,7 @@ tried_of_run(const struct run *run, const struct test_options *o)
 	    .places = run->claims.places};
 
 	count_operations(&tried, &run->history, o->workload, run->history.count);
+	count_blame(&tried, run, o);
 	for (size_t i = 0; i < run->fault_count; i++)
 		tried.faults += fault_event_hits(&run->faults[i]);
 	return tried;
@@ -145,6 +161,7 @@ tried_add(struct tried *sum, const struct tried *more)
 	for (int kind = 0; kind < TRIED_KINDS_MAX; kind++) {
 		sum->kinds[kind].operations += more->kinds[kind].operations;
 		sum->kinds[kind].successes += more->kinds[kind].successes;
+		sum->kinds[kind].blame += more->kinds[kind].blame;
 	}
 }
 
@@ -267,4 +284,13 @@ tried_in_vain(const struct tried *tried, const struct workload *workload, const 
 			buffer_printf(text, "no %s succeeded in %s, of %" PRIu64 " that were tried\n",
 			    kind_at(workload, i).name, where, tried->kinds[i].operations);
 	return text->length > before;
+}
+
+bool
+tried_proves_failure(const struct tried *tried)
+{
+	for (int i = 0; i < TRIED_KINDS_MAX; i++)
+		if (tried->kinds[i].successes == 0 && tried->kinds[i].blame >= PROOF_BLAME)
+			return true;
+	return false;
 }

@@ -17,6 +17,7 @@ struct tried {
 	bool uses_services;     /* some node has sent a message to one */
 	struct tried_kind {
 		uint64_t operations, successes;
+		uint64_t blame;   /* see proof_blame(); only runs without a success count */
 	} kinds[TRIED_KINDS_MAX]; /* those that should succeed: the workload's liveness.kinds and subkinds */
 	struct places places;
 };
@@ -43,5 +44,7 @@ void tried_print_gaps(const struct tried *, const struct test_options *);
  * whether there is one.
  */
 bool tried_in_vain(const struct tried *, const struct workload *, const char *where, struct buffer *);
+/* Returns whether the failures of such a kind prove a bug. Otherwise the runs were only too short. */
+bool tried_proves_failure(const struct tried *);
 
 #endif

@@ -138,9 +138,11 @@ budget_message_limit(const struct test_options *test, uint64_t operations, int64
 }
 
 uint64_t
-budget_turn_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
+budget_repeat_limit(const struct test_options *test, uint64_t usual, uint64_t operations, int64_t time_ns)
 {
-	return MAX(default_limit(test, operations, time_ns), test->schedule.message_limit);
+	const uint64_t of_run = default_limit(test, operations, time_ns);
+
+	return test->schedule.message_limit > of_run ? test->schedule.message_limit : MIN(usual, of_run);
 }
 
 double
@@ -153,4 +155,10 @@ budget_work(const struct test_options *test, uint64_t events, size_t starts)
 	const struct weights *us = node->simulator == NULL ? &linked : node->cooperative ? &cooperative : &traced;
 
 	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
+}
+
+uint64_t
+budget_messages_for(const struct test_options *test, double work)
+{
+	return (uint64_t)(work / (budget_work(test, 1, 0) - budget_work(test, 0, 0)));
 }

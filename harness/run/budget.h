@@ -41,13 +41,18 @@ void budget_guard_end(void);
  */
 uint64_t budget_message_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
 
-/* The same for a single turn. A replay with a limit of its own, or of a scenario, gets the same number as its run. */
-uint64_t budget_turn_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
+/*
+ * Returns how often a single turn may repeat its messages: the usual number, unless --message-limit has raised the
+ * limit of the run. A replay with a lower limit of its own, or of a scenario, gets the same number as its run.
+ */
+uint64_t budget_repeat_limit(const struct test_options *, uint64_t usual, uint64_t operations, int64_t time_ns);
 
 /*
  * Returns the work of a simulation with so many events and starts of nodes: the seconds of processor time that it
  * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
  */
 double budget_work(const struct test_options *, uint64_t events, size_t starts);
+/* Returns how many messages cost about so much of that work. */
+uint64_t budget_messages_for(const struct test_options *, double work);
 
 #endif

@@ -6,6 +6,7 @@
 #include "run.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/exit.h"
+#include "harness/os/shortcuts.h"
 #include "harness/run/judge/judge.h"
 
 #include <errno.h>
@@ -31,6 +32,8 @@
 #include "harness/run/generator/generator.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/judge/inspection.h"
+#include "harness/run/judge/no_reply.h"
+#include "harness/run/judge/proof.h"
 #include "harness/run/judge/reminders.h"
 #include "harness/run/judge/storm_probe.h"
 #include "harness/run/judge/storm_result.h"
@@ -49,6 +52,10 @@
 #define ANNOUNCED_MAX 3
 /* After an early violation for which Maelstrom cuts a node off, it has so long to answer after all, or to exit. */
 #define LAST_CHANCE_NS S_NS
+/* In Maelstrom's way a run goes on after a storm has been proved, but only for so many messages. */
+#define STORM_MESSAGES 20000
+/* A stall of the machine may explain a lack of progress if it is as long as the shortest time-out of a client. */
+#define EXCUSING_STALL_MS 1000
 
 struct test {
 	struct run *run;
@@ -72,6 +79,7 @@ struct test {
 	const char *why_cut;   /* how a budget has cut it short */
 	const char *warning;   /* of a storm in real time, or a crash off the record; NULL: there is none */
 	const char *full_disk; /* see find_full_disk(); it is looked for before the files of the nodes are removed */
+	uint64_t storm_limit;  /* the messages at which a storm cuts the run short; 0: there is no storm */
 	bool ended;            /* early: by a crash, a broken claim, a storm, a budget or a signal */
 	bool is_refuted;       /* give_up_on_operations() has ended the run */
 	bool probing;          /* the history is complete, and storm_probe() is at work */
@@ -250,22 +258,29 @@ note_lack_of_room(const struct test *test)
 static void
 note_stalls(struct run *run, const struct test_options *options)
 {
+	struct arena *arena = &run->history.arena;
+
 	if (run->stalls.count == 0)
 		return;
 	run->stalls.only_progress = failure_is_of_progress(run) && !judge_has_wrong_answer(run, options);
 	if (run_exit_status(run) == 0 && ranks_warning(value_get(run->results, "workload"), RANKS_UNANSWERED) != NULL)
-		buffer_printf(&run->report, "%s\n", machine_stalls_words(&run->history.arena, run->stalls));
+		buffer_printf(&run->report, "%s\n", machine_stalls_words(arena, run->stalls));
+	if (run->stalls.only_progress && run->stalls.longest_ms >= EXCUSING_STALL_MS && !options->as_maelstrom &&
+	    (run->crashed || run->verdict == VERDICT_INVALID))
+		judge_doubt(run, "the nodes were too slow, but the machine stalled. Repeat the run, or simulate it");
 }
 
+/* A run that eddy had to end, or could not check, has proved nothing. */
 static void
-give_up_on_set_up(void *arg)
+note_limits(struct run *run, const struct test_options *options)
 {
-	struct test *test = arg;
-	const struct protocol *protocol = &test->run->protocol;
+	const char *other_way = server_is_simulated(&options->cluster.node) ? ". `eddy test` runs it in real time" : "";
 
-	for (size_t i = 0; i < protocol->entry_count && test->generator == NULL; i++)
-		if (protocol->entries[i].cuts_off)
-			cluster_give_up_on(test->cluster, protocol->entries[i].node);
+	if (run->crashed && run->leak == NULL && ending_is_undecided(run->mishap.ending.kind))
+		judge_doubt(run, arena_printf(&run->history.arena, "eddy had to stop %s, which proves no bug%s",
+				     run->mishap.node, other_way));
+	else if (options->unchecked != NULL && run_exit_status(run) == 0 && !options->as_maelstrom)
+		judge_doubt(run, options->unchecked);
 }
 
 /* The verdict is known, no finding can be more severe, and nothing works that the rest of the run could test. */
@@ -281,17 +296,12 @@ give_up_on_operations(void *arg)
 	end_early(test);
 }
 
-/* Other text on stdout may be the greeting of a program that starts slowly. */
 static void
 consider_giving_up(struct test *test, const struct protocol_entry *entry)
 {
-	const struct test_options *o = test->options;
-
-	if (!entry->cuts_off || strcmp(entry->rule, "late-reply") == 0 || o->spectator != NULL)
-		return;
-	if (test->generator == NULL && (o->as_maelstrom || strcmp(entry->rule, "stdout") != 0))
-		loop_after(test->loop, LAST_CHANCE_NS, give_up_on_set_up, test);
-	else if (test->generator != NULL && !entry->warning && generator_progress(test->generator)->ok == 0)
+	if (entry->cuts_off && !entry->warning && strcmp(entry->rule, "late-reply") != 0 &&
+	    test->options->spectator == NULL && test->generator != NULL &&
+	    generator_progress(test->generator)->ok == 0 && shortcuts_are_allowed())
 		loop_after(test->loop, LAST_CHANCE_NS, give_up_on_operations, test);
 }
 
@@ -438,9 +448,11 @@ static void
 on_state(void *arg, struct server *server, const char *json, size_t length)
 {
 	struct test *test = arg;
+	const size_t before = test->states.bytes;
 
 	keep_remark(test, REMARK_STATE, server, json, length);
 	state_log_state(&test->states, now_at(test, server), json, length);
+	test->states.is_cut = !net_stores(test->net, test->states.bytes - before);
 }
 
 static void
@@ -517,6 +529,7 @@ calm_for(void *arg)
 	return test->generator != NULL ? nemesis_calm_for(generator_nemesis(test->generator), elapsed(test)) : 0;
 }
 
+/* Jepsen knows no storms. But a simulation cannot follow one that multiplies. */
 static void
 on_storm(void *arg, const struct storm *storm)
 {
@@ -525,7 +538,9 @@ on_storm(void *arg, const struct storm *storm)
 	if (test->ended)
 		return;
 	test->run->storm = storm_result(&test->run->history.arena, storm, generator_progress(test->generator)->started);
-	end_early(test);
+	test->storm_limit = net_stats(test->net)->all.received + (storm->multiplies ? 0 : STORM_MESSAGES);
+	if (!test->options->as_maelstrom)
+		end_early(test);
 }
 
 /* What happens after the last operation is no part of the test, and is not counted or logged. */
@@ -567,15 +582,18 @@ operations_so_far(const struct test *test)
 static uint64_t
 message_limit(const struct test *test)
 {
-	return budget_message_limit(test->options, operations_so_far(test), loop_now(test->loop));
+	const uint64_t limit = budget_message_limit(test->options, operations_so_far(test), loop_now(test->loop));
+
+	return test->storm_limit > 0 && test->options->schedule.message_limit == 0 ? MIN(limit, test->storm_limit)
+										   : limit;
 }
 
 static uint64_t
-turn_limit(void *arg)
+repeat_limit(void *arg, uint64_t usual)
 {
 	const struct test *test = arg;
 
-	return budget_turn_limit(test->options, operations_so_far(test), loop_now(test->loop));
+	return budget_repeat_limit(test->options, usual, operations_so_far(test), loop_now(test->loop));
 }
 
 static void
@@ -591,6 +609,8 @@ cut_short(struct test *test, enum run_cut cut)
 		buffer_printf(&text, "the limit of %" PRIu64 " messages (--message-limit) cut the run short ",
 		    message_limit(test));
 	progress_describe(test->progress, &text);
+	if (cut == CUT_MESSAGES)
+		buffer_append_string(&text, ". `eddy test` has no such limit");
 	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
 	test->run->cut = cut;
 	buffer_free(&text);
@@ -787,12 +807,14 @@ await_replies(struct test *test)
 	struct run *run = test->run;
 
 	if (!judging_is_strict(&test->options->check) || test->generator == NULL || test->ended || test->abandoned ||
-	    interrupt_of_run() != 0 || first_fault(test) != INT64_MAX || !silence_has_timeouts(&run->history))
+	    interrupt_of_run() != 0 || !silence_has_timeouts(&run->history) ||
+	    !no_reply_may_prove(test->options, &run->history, first_fault(test)))
 		return;
-	run->net = *net_stats(test->net);
+	if (run->results == NULL)
+		run->net = *net_stats(test->net);
 	check_test(test);
 	if ((!judge_has_failure(run) || test->options->check.choice.fail_on != NULL) &&
-	    reminders_begin(&test->reminders, &test->clients, &run->history, test->options, run->remarks.origin))
+	    reminders_begin(&test->reminders, &test->clients, test->generator, run, test->options))
 		run_loop(test);
 }
 
@@ -929,7 +951,7 @@ run_phases(struct test *test)
 		.died = on_died,
 		.arg = test,
 		.late = o->as_maelstrom ? NULL : on_late,
-		.message_limit = turn_limit,
+		.repeat_limit = repeat_limit,
 		.reply = on_reply,
 		.state = takes_remarks(test) ? on_state : NULL,
 		.skips_states = o->spectator != NULL ? &o->spectator->looks_away : NULL,
@@ -1027,12 +1049,13 @@ judge(struct test *test)
 	if (run->claims.broken != NULL) {
 		run->storm = NULL;
 		judge_claims(run);
-	} else if (run->storm != NULL) {
+	} else if (run->storm != NULL && !test->options->as_maelstrom) {
 		judge_ended(run, "storm", run->storm);
 	} else if (test->is_refuted) {
 		judge_ended(run, NULL, NULL);
 	} else if (run->cut != CUT_NONE) {
 		judge_ended(run, "budget", result_of_cut(test));
+		judge_note_storm(run);
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		check_test(test);
@@ -1041,6 +1064,10 @@ judge(struct test *test)
 			judge_warn(run, test->warning);
 		if (run->in_flight != NULL)
 			judge_warn(run, run->in_flight);
+		if (!net_stores(test->net, 0))
+			judge_warn(run, "the nodes sent a flood of messages, so eddy stored only the first messages, "
+					"logs and states");
+		judge_note_storm(run);
 	}
 }
 
@@ -1069,6 +1096,7 @@ open_store(struct test *test)
 	} else {
 		buffer_append_string(&test->run->store_path, store_path(test->store));
 		net_message_log(test->net, store_messages(test->store));
+		net_end_log_at_flood(test->net);
 		test->states.file = store_states(test->store);
 		test->states.simulated = loop_is_virtual(test->loop);
 		test->log = jepsen_log_start(test->loop, test->options, &test->run->history,
@@ -1093,6 +1121,8 @@ finish_store(struct test *test)
 		test->store = store_open(test->options, &error);
 	if (test->store == NULL || !store_finish(test->store, test->run, &error))
 		lose_store(test, buffer_string(&error));
+	else if (test->options->cluster.node.program != NULL && run_exit_status(test->run) == 0)
+		store_distrust(test->store);
 	buffer_free(&error);
 	store_close(test->store);
 }
@@ -1137,6 +1167,7 @@ run_test(struct run *run, const struct test_options *options)
 		note_leak(run);
 		note_lack_of_room(&test);
 		note_stalls(run, options);
+		note_limits(run, options);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"
@@ -1182,5 +1213,5 @@ run_exit_status(const struct run *run)
 {
 	if (run->signal != 0)
 		return 128 + run->signal;
-	return run->crashed ? EXIT_CRASH : verdict_exit_status(run->verdict);
+	return run->crashed && run->undecided == NULL ? EXIT_CRASH : verdict_exit_status(run->verdict);
 }

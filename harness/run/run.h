@@ -41,18 +41,21 @@ struct run {
 	enum verdict verdict;
 	bool crashed;         /* Maelstrom would exit with status 255 here, without results */
 	bool workload_failed; /* it has crashed since the workload broke down: no node is to blame */
-	const char *leak;     /* one line on data that an earlier run has left to this one; NULL: there is none */
-	int signal;           /* the signal that interrupted the run; 0: none */
-	struct buffer report; /* text for people: why the run crashed, and which nodes never answered */
+	const char
+	    *undecided;   /* why eddy's own rules leave the verdict unknown, even after a crash; NULL: they do not */
+	const char *leak; /* one line on data that an earlier run has left to this one; NULL: there is none */
+	int signal;       /* the signal that interrupted the run; 0: none */
+	struct buffer report;           /* text for people: why the run crashed, and which nodes never answered */
 	struct node_warnings warnings;  /* in the history's arena */
 	struct first_error first_error; /* on the stderr of any node */
 	struct mishap mishap;           /* in the history's arena */
 	struct protocol protocol;       /* the nodes' violations of the protocol */
 	struct claims claims;           /* a broken one has ended the run: the results have nothing else */
-	const struct value *storm;      /* a message storm has ended the run: the same holds; NULL: none has */
-	enum run_cut cut;               /* the same again, and the verdict is unknown */
-	uint64_t late;                  /* replies to closed clients that were excused, since faults may stall nodes */
-	const char *in_flight;          /* a warning that a request to a service was in flight at the end, or NULL */
+	const struct value
+	    *storm;            /* NULL, or a message storm. In eddy's way it has ended the run, and the same holds */
+	enum run_cut cut;      /* the same again, and the verdict is unknown */
+	uint64_t late;         /* replies to closed clients that were excused, since faults may stall nodes */
+	const char *in_flight; /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	int64_t first_fault_ns; /* when a fault first had an effect, on the history's clock; INT64_MAX: none had */

@@ -63,10 +63,11 @@ struct test_options {
 	bool keeps_messages;          /* for nodes that are down, as Maelstrom does: see net_keep_for_down_nodes() */
 	struct nemesis_plan nemesis;
 	struct check_options check;
-	bool as_maelstrom; /* --as-maelstrom; judging.h says what follows from it */
-	bool is_short;     /* it is a scenario, or one of many runs */
-	bool only_decides; /* nothing happens off the record; test_silence() sets it */
-	double work_limit; /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
+	bool as_maelstrom;     /* --as-maelstrom; judging.h says what follows from it */
+	bool is_short;         /* it is a scenario, or one of many runs */
+	bool only_decides;     /* nothing happens off the record; test_silence() sets it */
+	const char *unchecked; /* why a check cannot run, so that a pass would prove too little; NULL: all can */
+	double work_limit;     /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
 
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;

@@ -37,6 +37,8 @@
  * inspect	with the word `all`, which is the default: the rules of the workload apply
  *	(harness/run/workload/rules.h), and the run ends with their inspection. With
  *	`none` they do not.
+ * demand	with the word `successes`: each kind of operation must succeed, as in a single run
+ *	that draws them. Otherwise the scenario is judged like a run of a sweep.
  * fault	an event of the nemesis. A start has its kind, how its nodes were
  *	chosen (- if unknown), and a map: from each node to a vector of the fault's
  *	parameters, or, for a partition, to the set of nodes that it does not hear.
@@ -59,6 +61,7 @@
 struct screen;
 
 #define SCENARIO_FORMAT 3 /* the number that is written */
+#define SCENARIO_DEMAND "demand successes\n"
 
 /* Larger scenarios are refused. */
 #define SCENARIO_SIZE_MAX   ((size_t)64 << 20) /* bytes */
@@ -76,6 +79,7 @@ struct scenario {
 	char **words;
 	const char *comment; /* on the first line, where the minimiser records the failure; NULL: there is none */
 	int format;          /* 0: it does not say */
+	bool demands_successes;
 	bool had_other_disk; /* it may have been recorded with the disk of an early release, which is gone */
 };
 
@@ -88,6 +92,12 @@ struct scenario {
 bool scenario_parse(struct scenario *, const char *text, size_t length, char *const *extra, struct buffer *error);
 bool scenario_read(struct scenario *, const char *path, char *const *extra, struct buffer *error);
 void scenario_free(struct scenario *);
+
+/*
+ * Upgrades a stored command line, or the flags of a scenario, in place: it leaves out the flags that are gone, and
+ * renews the paths of the project's files. The words end with NULL. Returns whether they named the model of a disk.
+ */
+bool scenario_upgrade_words(struct arena *, char **words, int *count);
 
 /* Appends the text of a scenario. */
 void scenario_write(struct buffer *, const struct scenario *);

@@ -39,8 +39,6 @@ bool line_is_at_end(struct scenario_reader *);
 
 /* ---- scenario_upgrade.c -------------------------------------------------------- */
 
-/* Replaces each word that names a file which has moved since an earlier release. The words end with NULL. */
-void scenario_upgrade_paths(struct arena *, char **words);
 /*
  * Call it for format 1 or 2, once the `run` line is parsed. It gives the defaults of these formats to all that the
  * flags leave open. If --bin replaces a linked node, the scenario has no machine that it could keep for that program.

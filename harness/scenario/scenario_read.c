@@ -86,8 +86,8 @@ read_run(struct scenario_reader *r)
 	if (count < 0)
 		return line_bad(r, "an unclosed quote, or more than %d words", SHELL_WORDS_MAX);
 	r->cursor = r->end;
-	if (r->format < SCENARIO_FORMAT)
-		scenario_upgrade_paths(&scenario->arena, scenario->words);
+	scenario->had_other_disk =
+	    !scenario_upgrade_words(&scenario->arena, scenario->words, &count) && r->format < SCENARIO_FORMAT;
 	names_bin = flag_is_among("bin", (const char *const *)scenario->words, IN_SIM);
 	if (!add_extra(r, &count) || !parse_words(r, count))
 		return false;
@@ -235,11 +235,16 @@ read_line(struct scenario_reader *r)
 		return (r->scenario->operations.continues = true) && line_is_at_end(r);
 	if (strcmp(word, "inspect") == 0)
 		return read_inspect(r);
+	if (strcmp(word, "demand") == 0)
+		return (r->scenario->demands_successes = take_word(r, "successes"))
+			   ? line_is_at_end(r)
+			   : line_bad(r, "expected 'demand successes'");
 	if (strcmp(word, "fault") == 0)
 		return scenario_read_fault(r) && line_is_at_end(r);
 	if (strcmp(word, "choice") == 0)
 		return read_choice(r);
-	return line_bad(r, "'%s' is not one of format, run, end, op, final, conclude, inspect, fault, choice", word);
+	return line_bad(
+	    r, "'%s' is not one of format, run, end, op, final, conclude, inspect, demand, fault, choice", word);
 }
 
 /* Adds to the error if its line has a character that looks like another one. */
@@ -289,7 +294,7 @@ has_final(const struct scenario *scenario)
 	return false;
 }
 
-/* Makes the options refer to what was read. As in a sweep the verdict ignores :stats. */
+/* Makes the options refer to what was read. As in a sweep, the verdict usually ignores :stats. */
 static void
 finish(struct scenario *scenario)
 {
@@ -306,7 +311,7 @@ finish(struct scenario *scenario)
 	options->test.schedule.operations = &scenario->operations;
 	options->test.nemesis.list = &scenario->faults;
 	options->test.schedule.inspects = scenario->inspects;
-	options->test.is_short = true;
+	options->test.is_short = !scenario->demands_successes;
 	if (scenario->choices.count == 0)
 		return;
 	scenario->scheduler = (struct controlled_scheduler){choices_follow, &scenario->choices};

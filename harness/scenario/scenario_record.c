@@ -37,6 +37,8 @@ scenario_record_open(const char *path, const struct options *options)
 	if ((file = fopen(path, "we")) == NULL)
 		err(EXIT_ARGUMENTS, "--record: %s", path);
 	scenario_write_run(&head, options);
+	if (!options->test.is_short)
+		buffer_append_string(&head, SCENARIO_DEMAND);
 	scenario_record_first_end(&head, &options->test);
 	fputs(buffer_string(&head), file);
 	buffer_free(&head);

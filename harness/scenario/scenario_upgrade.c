@@ -1,4 +1,5 @@
-/* Formats 1 and 2 had defaults of their own. An upgraded scenario names them as flags when it is written again. */
+/* Earlier releases had further flags, and formats 1 and 2 had defaults of their own. An upgraded scenario names them as
+ * flags when it is written again. */
 #include <fnmatch.h>
 #include <string.h>
 #include <unistd.h>
@@ -31,12 +32,37 @@ present_path(struct arena *arena, const char *path)
 	return NULL;
 }
 
-void
-scenario_upgrade_paths(struct arena *arena, char **words)
+/* Returns how many words a flag has that is gone, or 0 for any other word. */
+static int
+count_gone(char *const *word, bool as_maelstrom)
 {
-	for (const char *path; *words != NULL; words++)
-		if ((path = present_path(arena, *words)) != NULL)
-			*words = arena_printf(arena, "%s", path);
+	const size_t length = strcspn(*word, "=");
+
+	if (fnmatch("--disk-model*", *word, 0) == 0 || fnmatch("--linking*", *word, 0) == 0)
+		return (*word)[length] == '\0' && word[1] != NULL ? 2 : 1;
+	if (as_maelstrom && strcmp(*word, "--graver-than") == 0)
+		return word[1] != NULL ? 2 : 1;
+	return length == strlen("--strict") && strncmp(*word, "--strict", length) == 0;
+}
+
+bool
+scenario_upgrade_words(struct arena *arena, char **words, int *count)
+{
+	const bool as_maelstrom = flag_is_among("as-maelstrom", (const char *const *)words, IN_SIM);
+	bool names_disk = false, is_flag = true;
+	int kept = 0;
+
+	for (char **word = words; *word != NULL;) {
+		const int gone = (is_flag &= strcmp(*word, "--") != 0) ? count_gone(word, as_maelstrom) : 0;
+		const char *path = present_path(arena, *word);
+
+		names_disk |= gone > 0 && fnmatch("--disk-model*", *word, 0) == 0;
+		if (gone == 0)
+			words[kept++] = path != NULL ? arena_printf(arena, "%s", path) : *word;
+		word += gone > 0 ? gone : 1;
+	}
+	words[ *count = kept] = NULL;
+	return names_disk;
 }
 
 static bool
@@ -53,7 +79,6 @@ scenario_upgrade(struct scenario *scenario, bool replaces_linked_node)
 	char *const *words = scenario->words;
 
 	scenario->inspects = INSPECTS_NOTHING;
-	test->check.strict &= scenario->options.strict_given;
 	if (!names(words, "date"))
 		node->date_s = SERVER_EPOCH_MS / 1000;
 	if (!names(words, "transit"))
@@ -66,5 +91,4 @@ scenario_upgrade(struct scenario *scenario, bool replaces_linked_node)
 		node->machine_model = MACHINE_LEGACY;
 	if (scenario->format < 2) /* its choices rely on the order in which its nodes started */
 		test->cluster.strict_start = true;
-	scenario->had_other_disk = !names(words, "disk-model");
 }

@@ -174,6 +174,8 @@ scenario_write(struct buffer *text, const struct scenario *scenario)
 	const struct op_list *operations = &scenario->operations;
 
 	scenario_write_run(text, &scenario->options);
+	if (scenario->demands_successes)
+		buffer_append_string(text, SCENARIO_DEMAND);
 	if (operations->end >= 0)
 		scenario_write_end(text, operations->end, operations->is_exact);
 	for (size_t i = 0; i < operations->count; i++)

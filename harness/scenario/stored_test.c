@@ -79,9 +79,10 @@ static bool
 parse_command(struct scenario *scenario, const char *command, struct buffer *error)
 {
 	char **words = arena_zero(&scenario->arena, (SHELL_WORDS_MAX + 1) * sizeof(*words));
-	const int count = shell_words_split(&scenario->arena, command, strlen(command), words, SHELL_WORDS_MAX);
+	int count = shell_words_split(&scenario->arena, command, strlen(command), words, SHELL_WORDS_MAX);
 
-	scenario_upgrade_paths(&scenario->arena, words);
+	if (count > 0)
+		scenario_upgrade_words(&scenario->arena, words, &count);
 	if (count > 2 && options_parse(&scenario->options, COMMAND_SIM, count - 2, words + 2, error) == PARSE_OK &&
 	    scenario->options.replay == NULL)
 		return true;
@@ -111,7 +112,5 @@ stored_test_read(struct scenario *scenario, const struct value *replay, struct b
 		scenario->options.test.cluster.node.processors = PROCESSORS_LEGACY;
 	if (value_get(replay, "machine-model") == NULL)
 		scenario->options.test.cluster.node.machine_model = MACHINE_LEGACY;
-	if (!scenario->options.swarm)
-		scenario->options.test.check.strict &= scenario->options.strict_given;
 	return true;
 }

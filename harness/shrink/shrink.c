@@ -341,8 +341,10 @@ shrinker_free(struct shrinker *m)
 struct shrink_limits
 shrink_limits_of(const struct options *options)
 {
-	return (struct shrink_limits){
-	    .seconds = options->minimise_s, .by_clock = options->minimise_by_clock, .jobs = (int)options->jobs};
+	return (struct shrink_limits){.seconds = options->minimise_s,
+	    .is_given = options->minimise_s_given,
+	    .by_clock = options->minimise_by_clock,
+	    .jobs = (int)options->jobs};
 }
 
 bool
@@ -362,6 +364,8 @@ shrink(struct shrunk *minimised, const struct options *options, const struct cho
 	} else if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
 		attempts_limit_each(&m.attempts, m.now.hash != 0 ? m.now.work : 0);
+		if (!limits.is_given && failure_is_flood(m.now.failure))
+			limits.seconds = MIN(limits.seconds, SHRINK_FLOOD_S);
 		m.is_costly = !is_affordable(&m, limits);
 		if (!limits.only_records)
 			shrink_all(&m, minimised, limits);

@@ -23,6 +23,7 @@
 struct run;
 
 #define SHRINK_RUN_S    20   /* seconds of processor time for one attempt; one that needs more is discarded */
+#define SHRINK_FLOOD_S  1.5  /* the budget for a flood or a storm, unless the user gives one: each attempt is costly */
 #define SHRINK_LINE_MAX 1024 /* bytes, with the NUL */
 #define SHRUNK_NO_TIME  "There was no time to shrink this run."
 
@@ -33,6 +34,7 @@ struct shrink_limits {
 	 * result is the same on every machine, however busy. The clock is only a backstop.
 	 */
 	double seconds;
+	bool is_given; /* by the user */
 	bool by_clock; /* they are seconds of real time instead */
 	int jobs;      /* attempts at a time, which does not change the result; 0: one for each processor */
 	bool gives_up; /* on a run that costs about as much as the budget, unless a short one fails in the same way */

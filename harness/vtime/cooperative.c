@@ -13,6 +13,7 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/spawn.h"
 #include "harness/os/affinity.h"
+#include "harness/os/shortcuts.h"
 #include "harness/os/stopwatch.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "memory.h"
@@ -90,7 +91,7 @@ launch(struct cooperative *c, struct buffer *error)
 
 	c->forked = forking == FORKING_SERVED;
 	if (c->forked ? !fork_server_start(&c->child, c->seed, &c->process, error)
-		      : !spawn_seeded(c, forking == FORKING_UNKNOWN, error))
+		      : !spawn_seeded(c, forking == FORKING_UNKNOWN && shortcuts_are_allowed(), error))
 		return false;
 	c->pipes[OUT].fd = c->child.out;
 	c->pipes[ERR].fd = c->child.err;

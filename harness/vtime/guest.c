@@ -165,15 +165,13 @@ deliver(void *arg, const struct envelope *envelope)
 	struct guest *guest = arg;
 
 	if (envelope->cargo != NULL) {
-		storm_timer_is_due(guest->node.net);
+		storm_has_other_cause(guest->node.net);
 		ip_receive(envelope);
 		if (guest->stirred && !guest->killed)
 			turn(guest, NULL);
 	} else if (!guest->killed) {
-		if (server_is_threaded(&guest->server))
-			storm_reacts_late(guest->node.net);
-		if (guest->due <= guest_monotonic(guest))
-			storm_timer_is_due(guest->node.net);
+		if (guest->due <= guest_monotonic(guest) || (guest->due != GUEST_NEVER && guest->only_yields))
+			storm_has_other_cause(guest->node.net);
 		guest->line.length = 0;
 		envelope_write(&guest->line, envelope);
 		guest->server.delivered++;
@@ -382,12 +380,13 @@ void
 guest_floods(struct guest *guest)
 {
 	const struct ending ending = {
-	    .kind = ENDING_HUNG, .number = (int)MIN(guest->flood.sent, INT_MAX), .signature = GUEST_ENDLESS_CALLS};
+	    .kind = ENDING_SPINS, .number = (int)MIN(guest->flood.sent, INT_MAX), .signature = ENDING_ENDLESS_CALLS};
 	struct buffer how = {0};
 
 	buffer_printf(&how,
 	    "it sent %d messages without waiting, and kept repeating itself (--message-limit)\n"
-	    "is it in an endless loop? Time passes only while all threads wait; `eddy test` has no such rule",
+	    "is it in an endless loop? Time passes only while all threads wait, so only `eddy test` can decide this "
+	    "run",
 	    ending.number);
 	if (begin_dying(guest))
 		server_died(&guest->server, ending, buffer_string(&how));

@@ -13,8 +13,6 @@
 #include "harness/value/number_map.h"
 #include "harness/value/random.h"
 
-#define GUEST_ENDLESS_CALLS "it-made-system-calls-for-seconds-without-waiting" /* a signature */
-
 #define GUEST_NEVER INT64_MAX
 #define GUEST_CHUNK ((size_t)64 << 10) /* bytes of one read from a pipe */
 
@@ -63,8 +61,8 @@ struct guest {
 	size_t logged;          /* bytes in its log */
 	struct buffer line;     /* the message of this turn */
 	struct guest_flood {
-		uint64_t sent, repeats;  /* in this turn. Repeats only count beyond the limit on messages */
-		struct number_map gists; /* of the messages beyond that limit */
+		uint64_t sent, repeats;  /* in this turn. Its first messages count as no repeats */
+		struct number_map gists; /* of the later ones */
 	} flood;
 };
 

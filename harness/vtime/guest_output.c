@@ -11,8 +11,10 @@
 #include "harness/network/gist.h"
 #include "harness/value/digest.h"
 
-#define FLOOD_LEAST   1000 /* messages in one turn, below which eddy does not even ask for the limit */
-#define FLOOD_REPEATS 1000
+#define FLOOD_LEAST 1000 /* messages in one turn, below which eddy does not look for repeats */
+/* Beyond these, a turn may have so many repeats, and so many more for each message that the node has got. */
+#define FLOOD_REPEATS      1000
+#define FLOOD_REPEATS_EACH 10
 
 ssize_t
 guest_read(struct framing *framing, int fd)
@@ -37,7 +39,7 @@ guest_log(struct guest *guest, const char *line, size_t length)
 	if (log == NULL || server_stopped(&guest->server) || guest->logged >= SERVER_LOG_MAX)
 		return;
 	fwrite(line, 1, length, log);
-	guest->logged += length + 1;
+	guest->logged = net_stores(guest->node.net, 0) ? guest->logged + length + 1 : SERVER_LOG_MAX;
 	fputs(guest->logged < SERVER_LOG_MAX ? "\n" : "\neddy: the log is full: the rest is not kept\n", log);
 }
 
@@ -56,9 +58,7 @@ guest_warn(struct guest *guest, const char *rule, const char *fmt, ...)
 	buffer_free(&cause);
 }
 
-/*
- * Counts the message that the guest has just sent. A turn with more messages than the whole run may have leaves it
- * without a verdict in any case. If the turn also repeats itself, eddy need not wait until its time is up.
+/* Counts the message that the guest has just sent. Its turn cannot end while it repeats itself and waits for a reply.
  */
 static void
 watch_for_flood(struct guest *guest)
@@ -66,17 +66,17 @@ watch_for_flood(struct guest *guest)
 	const struct server *server = &guest->server;
 	const struct parsed_envelope *m = &server->parsed;
 	struct guest_flood *flood = &guest->flood;
-	uint64_t gist;
+	uint64_t gist, limit = FLOOD_REPEATS + FLOOD_REPEATS_EACH * (uint64_t)server->delivered;
 
 	if (++flood->sent == FLOOD_LEAST) {
 		flood->repeats = 0;
 		number_map_free(&flood->gists);
 	}
-	if (flood->sent < FLOOD_LEAST || server->events.message_limit == NULL ||
-	    flood->sent <= server->events.message_limit(server->events.arg))
+	if (flood->sent < FLOOD_LEAST || server->events.repeat_limit == NULL)
 		return;
 	gist = digest_bytes(gist_of((struct body_text){m->body, m->length}).hash, m->dest.bytes, m->dest.length);
-	if ((*number_map_add(&flood->gists, gist, 0))++ > 0 && ++flood->repeats == FLOOD_REPEATS)
+	if ((*number_map_add(&flood->gists, gist, 0))++ > 0 &&
+	    ++flood->repeats >= server->events.repeat_limit(server->events.arg, limit))
 		guest_floods(guest);
 }
 

@@ -81,7 +81,7 @@ store(struct guest *guest, const struct turn_line *line)
 		buffer_append_char(&storing->bytes, '\n');
 	p->stored = (storing->replace ? 0 : p->stored) + storing->bytes.length;
 	if (p->stored > STORED_MAX)
-		guest_fail(guest, ENDING_STOPPED, "it-stored-more-than-mib",
+		guest_fail(guest, ENDING_AT_LIMIT, "it-stored-more-than-mib",
 		    "it stored more than %zu MiB; drop old records with \"replace\"", STORED_MAX >> 20);
 	else
 		guest_store(guest);

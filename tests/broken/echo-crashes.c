@@ -26,7 +26,7 @@ descend(volatile const char *bytes)
 static void
 make_mistake(const struct state *state, const struct message *m)
 {
-	volatile int forever = 1;
+	volatile int forever = 1, inside = 1;
 
 	if (strcmp(state->mistake, "loop") == 0)
 		while (forever)
@@ -38,7 +38,7 @@ make_mistake(const struct state *state, const struct message *m)
 	if (strcmp(state->mistake, "exit") == 0)
 		exit(0);
 	if (strcmp(state->mistake, "free") == 0)
-		free((void *)(uintptr_t)json_string_value(json_object_get(m->body, "echo"))); /* borrowed */
+		free((char *)m->body + inside); /* not from malloc() */
 }
 
 static void

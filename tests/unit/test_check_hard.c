@@ -194,7 +194,7 @@ a_read_of_nil_warns_or_decides(void **state)
 	static const char several[] = DO(0, txn, "[[:write :x 1]]") DO(0, txn, "[[:read :x nil]]");
 	static const char warning[] =
 	    "\"nothing explains what operation 3 returned, if reads of null and errors 20 and "
-	    "22 are true. Jepsen ignores these; --strict does not\"";
+	    "22 are true. Jepsen ignores these\"";
 	const struct check_options strict = {.strict = true};
 
 	(void)state;

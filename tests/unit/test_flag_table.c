@@ -156,7 +156,7 @@ static void
 add_values(struct shell_words *values, const struct flag *flag)
 {
 	if (flag->metavar == NULL)
-		shell_words_add(values, flag->type == &flag_strict ? "--strict=false" : "");
+		shell_words_add(values, "");
 	if (flag->max > 0) {
 		shell_words_add(values, arena_printf(&arena, "%g", flag->min));
 		shell_words_add(values, flag->type == &flag_number ? "1/3" : arena_printf(&arena, "%g", flag->min + 1));
@@ -237,7 +237,7 @@ the_order_stays(void **state)
 	    " --ordered-links --clients chain --opening 1"
 	    " --nemesis partition,disk --partitions one --liars 1 --adversary echo"
 	    " --nemesis-interval 1 --topology line --as-maelstrom --strict-start --fresh-reads --availability total"
-	    " --consistency-models causal --strict --fail-on G0 --graver-than G1c"
+	    " --consistency-models causal --fail-on G0"
 	    " --sequential-keys --linearizable-keys --ordered-ids 1"
 	    " --search-budget 100 --key-count 1 --live-keys 1 --max-txn-length 1 --max-writes-per-key 1"
 	    " --message-budget 1 --message-limit 1 --transcript -- word";

@@ -32,7 +32,7 @@ static const struct {
     {"run -w echo --replay x\n", "line 1: a scenario is one run"},
     {RUN "run -w echo --node echo\n", "line 2: a second 'run' line"},
     {RUN "frobnicate\n",
-	"line 2: 'frobnicate' is not one of format, run, end, op, final, conclude, inspect, fault, choice"},
+	"line 2: 'frobnicate' is not one of format, run, end, op, final, conclude, inspect, demand, fault, choice"},
     {"format 99\n" RUN, "line 1: expected a format from 0 to 3, not '99'"},
     {RUN "format 2\n", "line 2: 'format' must come before 'run', and only once"},
     {RUN "end\n", "line 2: a time is missing"},
@@ -143,14 +143,18 @@ test_older_formats_keep_their_defaults(void **state)
 {
 	(void)state;
 	assert_upgrade("run -w echo --node echo --node-count 1\n",
-	    "format 3\nrun -w echo --node echo --seed 1 --node-count 1 --transit 0 --strict-start --strict=false\n"
+	    "format 3\nrun -w echo --node echo --seed 1 --node-count 1 --transit 0 --strict-start\n"
 	    "inspect none\n");
 	assert_upgrade("format 2\nrun -w echo --bin x --node-count 1 --nemesis disk\n",
 	    "format 3\nrun -w echo --bin x --processors legacy --machine-model legacy --writeback never --seed 1 "
-	    "--date 2020-01-01 --node-count 1 --transit 0 --nemesis disk --strict=false\ninspect none\n");
+	    "--date 2020-01-01 --node-count 1 --transit 0 --nemesis disk\ninspect none\n");
 	assert_upgrade("format 2\nrun -w echo --bin x --node-count 1 --date 2030-01-01 --transit 200 --processors 4 "
 		       "--machine-model standard --disk-model ordered --linking safe --strict\ninspect all\n",
-	    "format 3\nrun -w echo --bin x --seed 1 --date 2030-01-01 --node-count 1 --strict\n");
+	    "format 3\nrun -w echo --bin x --seed 1 --date 2030-01-01 --node-count 1\n");
+	assert_upgrade("format 3\nrun -w echo --node echo --node-count 1 --strict=false -- --linking x\n",
+	    "format 3\nrun -w echo --node echo --seed 1 --node-count 1 -- --linking x\n");
+	assert_upgrade("format 3\nrun -w echo --node echo --node-count 1 --as-maelstrom --strict\n",
+	    "format 3\nrun -w echo --node echo --seed 1 --node-count 1 --as-maelstrom\n");
 }
 
 static void

@@ -25,6 +25,12 @@ ulimit -c 0
 [ "$1" != build ] || descriptors=256 # Go reads the files of many packages at once
 ulimit -n $descriptors
 
+# AddressSanitizer reserves terabytes. eddy guards the memory of such nodes itself (harness/lab/memory_guard.h).
+if [ "${folder%-checked}" != "$folder" ] && [ "$1" != build ]; then
+	data_kib=$((1 << 40)) address_kib=$((1 << 40))
+	ulimit -S -d "$(ulimit -H -d)"
+fi
+
 if [ "$how" = limits ]; then
 	ulimit -t $cpu_s
 	{ ulimit -d $data_kib && ulimit -v $address_kib; } 2>/dev/null || : # macOS refuses both

@@ -129,8 +129,7 @@ object_run_passes(struct object_pass *pass, const struct value *(*judge)(struct 
 	if (is_strict)
 		return result;
 	return with(pass->arena, result, "eddy/warning",
-	    value_printf(pass->arena,
-		"%s, if reads of null and errors 20 and 22 are true. Jepsen ignores these; --strict does not",
+	    value_printf(pass->arena, "%s, if reads of null and errors 20 and 22 are true. Jepsen ignores these",
 		value_get(exact, "eddy/explanation")->items[0]->text));
 }
 

@@ -4,7 +4,7 @@
  *
  * To Knossos a read of nil may have read anything, and an error tells nothing. But nil and error 20 say that there is
  * no value, and error 22 that there is another than the expected one. A second, exact pass takes them at their word.
- * What it finds is a warning, or with --strict the result.
+ * What it finds is a warning, or in eddy's way the result.
  */
 #ifndef OBJECT_H
 #define OBJECT_H

@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "harness/options/flags.h"
+#include "harness/os/file_read.h"
 #include "harness/run/workload/registry.h"
+#include "harness/value/text/text_encoding.h"
 
 #define CASE_WORDS_MAX 128
 
@@ -190,25 +192,19 @@ read_line(struct arena *arena, const char *text, const char *workload, struct ca
 bool
 casefile_read(struct arena *arena, const char *path, const char *workload, struct case_list *list, struct buffer *error)
 {
-	FILE *file = fopen(path, "r");
-	char *text = NULL;
-	size_t size = 0;
-	bool fine = true;
+	struct buffer text = {0}, why = {0};
+	bool fine = file_read(&text, path, FILE_READ_ALL);
+	char *rest;
 
-	if (file == NULL) {
+	if (!fine)
 		buffer_printf(error, "%s: %s", path, strerror(errno));
-		return false;
-	}
-	for (int line = 1; fine && getline(&text, &size, file) != -1; line++) {
-		struct buffer why = {0};
-
-		fine = read_line(arena, text, workload, list, &why);
-		if (!fine)
+	text_tidy(&text, "\"'");
+	rest = arena_copy(arena, buffer_string(&text), text.length);
+	for (int line = 1; fine && rest != NULL; line++)
+		if (!(fine = read_line(arena, strsep(&rest, "\n"), workload, list, &why)))
 			buffer_printf(error, "%s:%d: %s", path, line, buffer_string(&why));
-		buffer_free(&why);
-	}
-	free(text);
-	fclose(file);
+	buffer_free(&text);
+	buffer_free(&why);
 	return fine;
 }
 

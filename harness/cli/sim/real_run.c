@@ -8,6 +8,7 @@
 #include "harness/os/file_read.h"
 #include "harness/report/store_index.h"
 #include "harness/run/store/store.h"
+#include "harness/scenario/scenario.h"
 #include "harness/value/listing.h"
 
 #define VARIABLES_BYTES 65536
@@ -98,8 +99,10 @@ read_test_command(struct shell_words *line, const struct value *entry)
 {
 	const char *command = evidence_text(entry, "command");
 
-	return shell_words_split(line->arena, command, strlen(command), line->items, SHELL_WORDS_MAX / 2) >= 2 &&
-	       strcmp(line->items[1], "test") == 0;
+	if (shell_words_split(line->arena, command, strlen(command), line->items, SHELL_WORDS_MAX / 2) < 2)
+		return false;
+	scenario_upgrade_words(line->arena, line->items, &line->count);
+	return line->count >= 2 && strcmp(line->items[1], "test") == 0;
 }
 
 static bool

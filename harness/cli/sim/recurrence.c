@@ -67,7 +67,7 @@ has_error_in_c(const struct options *o, uint64_t seed)
 		return false;
 	checked.test.seed = seed;
 	checked_options_use(&checked);
-	return checked_run_has_error(&checked, extent);
+	return checked_run_try(&checked, extent) == CHECKED_FAILS;
 }
 
 struct recurrence

@@ -122,7 +122,8 @@ run_search(const struct options *options, struct record *record)
 	struct options usual = *options;
 
 	usual.explore.wanted = false;
-	if (checked_run_choose(&usual, CHECK_BRIEFLY) == CHECKED_FAILS && checked_run_has_error(&usual, CHECK_ALL))
+	if (checked_run_choose(&usual, CHECK_BRIEFLY) == CHECKED_FAILS &&
+	    checked_run_try(&usual, CHECK_ALL) == CHECKED_FAILS)
 		return run_single(&usual, record);
 	return run_explore(options, record);
 }

@@ -68,6 +68,17 @@ checked_build_kind(const char *binary)
 	return kind;
 }
 
+bool
+checked_build_has_sanitizer(const char *binary)
+{
+	struct arena arena = {0};
+	const bool has =
+	    c_origin_find(&arena, binary, arena_printf(&arena, "__asan_%s", "version_mismatch_check")) != NULL;
+
+	arena_free(&arena);
+	return has;
+}
+
 /* Without its hooks, the runtime keeps pointers where no search for leaks finds them. */
 static int
 link_program(const struct c_object *o, const struct attempt *attempt, const char *output)
@@ -95,26 +106,20 @@ link_program(const struct c_object *o, const struct attempt *attempt, const char
 	return c_object_link(o, &linking);
 }
 
-/* The kernel may keep AddressSanitizer from working. */
+/*
+ * The kernel may keep AddressSanitizer from working. A class builds under a limit on addresses, and there this must not
+ * try: it would give a submission's constructors the rights of the compiler.
+ */
 static int
 try_start(const struct c_object *o, const char *output)
 {
 	struct arena *arena = o->program->arena;
-
-	return tool_run(
-	    &o->tool, arena_printf(arena, CHECKED_TRIAL_VARIABLE "=1 PATH=. %s", tool_quote(arena, output)), NULL);
-}
-
-/*
- * AddressSanitizer reserves terabytes. A class has such a limit, and there try_start() must not run: it would give a
- * submission's constructors the rights of the compiler.
- */
-static bool
-has_address_limit(void)
-{
 	struct rlimit limit;
 
-	return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+	if (getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
+		return 0;
+	return tool_run(
+	    &o->tool, arena_printf(arena, CHECKED_TRIAL_VARIABLE "=1 PATH=. %s", tool_quote(arena, output)), NULL);
 }
 
 /* C++ shares the names of templates with its library. Other libraries have some names of jansson, but no json_delete.
@@ -166,7 +171,7 @@ checked_build(struct c_object *o, const char *output)
 	for (const struct attempt *a = attempts; a < attempts + sizeof(attempts) / sizeof(attempts[0]); a++) {
 		int status;
 
-		if (a->kind != kind || (a->sanitizers[0] != '\0' && has_address_limit()))
+		if (a->kind != kind)
 			continue;
 		status = c_object_compile(
 		    o, arena_printf(o->program->arena, "-w -g -fno-omit-frame-pointer %s %s", a->sanitizers, a->flags));

@@ -18,5 +18,7 @@ enum checked_kind {
 
 /* Looks into a binary. */
 enum checked_kind checked_build_kind(const char *binary);
+/* Returns whether a binary has AddressSanitizer, without which it misses most memory errors. */
+bool checked_build_has_sanitizer(const char *binary);
 
 #endif

@@ -58,7 +58,7 @@ write_log(struct process *process, const char *bytes, size_t length)
 		bytes += put;
 		length -= (size_t)put;
 	}
-	if (process->log != -1 && process->logged >= SERVER_LOG_MAX)
+	if (process->log != -1 && (process->logged >= SERVER_LOG_MAX || !net_stores(process->server.net, 0)))
 		cut_log(process);
 }
 

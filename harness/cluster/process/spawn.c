@@ -15,6 +15,7 @@
 #include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
 #include "harness/os/os.h"
+#include "harness/os/signals.h"
 #include "harness/os/trouble.h"
 #include "memory.h"
 #include "program_file.h"
@@ -119,6 +120,7 @@ prepare(void)
 	for (size_t i = 0; i < PROCESSES_MAX; i++) /* those of a process that this one was forked from */
 		groups[i] = 0;
 	owner = getpid();
+	signals_open();
 	atexit(server_kill_all);
 }
 

@@ -84,7 +84,7 @@ struct glomers_run {
 	struct job job;
 	struct record record;
 	const char *not_simulated; /* why it ran in real time; NULL: it was simulated */
-	const char *hung;          /* the store of that simulation, if a node hung in it; otherwise NULL */
+	const char *undecided;     /* the store of that simulation, if it shows a loop; otherwise NULL */
 };
 
 /*
@@ -106,7 +106,7 @@ struct glomers_run glomers_run_once(
  */
 void glomers_run_together(
     struct glomers_run runs[], const struct entrant *, const struct challenge *, const char *const folders[]);
-/* Returns a simulation as it is, or a run in real time if the simulator may be to blame for a lack of results. */
+/* Returns a simulation as it is, or a run in real time if the simulation could not decide the test. */
 struct glomers_run glomers_run_settle(const struct entrant *, const struct glomers_run *simulated);
 /* Simulates our own node on the first mark of a challenge. */
 struct glomers_run glomers_run_ours(const struct entrant *, const struct challenge *, const char *folder);
@@ -124,11 +124,9 @@ struct glomers_run glomers_run_search(
 bool glomers_passes(const struct test_case *, const struct record *);
 /* Returns whether a node has broken a rule of the protocol that Maelstrom lets pass. The results may be NULL. */
 bool glomers_has_violations(const struct value *results);
-/* Returns whether the results, which may be NULL, show an anomaly that no later operation could make good. */
-bool glomers_is_beyond_repair(const struct value *results);
 /* Returns whether a limit on messages has ended the run. */
 bool glomers_has_too_many_messages(const struct record *);
-/* Returns whether it has, although the test has no bound on messages. */
+/* Returns whether one of eddy's own limits has ended it, and no bound of the test. */
 bool glomers_lacks_verdict(const struct test_case *, const struct record *);
 /* Returns how the run of a mark has ended, as words that follow "the test". They may be in the arena. */
 const char *glomers_verdict_words(struct arena *, const struct test_case *, const struct record *);

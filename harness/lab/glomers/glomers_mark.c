@@ -609,7 +609,7 @@ print_valid(const struct marking *m, const struct mark *mark, const struct value
 		explained = further.folder;
 	}
 	if (mark->why == NULL)
-		trim(m, mark->challenge, explained != NULL ? explained : mark->runs[0].hung);
+		trim(m, mark->challenge, explained != NULL ? explained : mark->runs[0].undecided);
 }
 
 static bool
@@ -621,10 +621,10 @@ mark_one(struct marking *m, const struct challenge *challenge)
 
 	print_verdict(m, mark);
 	for (const struct glomers_run *run = mark->runs; mark->error_in_c == NULL && run <= mark->last; run++) {
-		if (run->hung == NULL)
+		if (run->undecided == NULL)
 			continue;
 		puts("\nIn the simulation:");
-		submission_print_screen(m->entrant->submission, run->hung, false);
+		submission_print_screen(m->entrant->submission, run->undecided, false);
 		puts("\nIn real time:");
 		if (mark->why == NULL)
 			close_mark(m, mark, " in real time, but not in the simulation");

@@ -5,6 +5,7 @@
 
 #include "glomers.h"
 #include "harness/os/os.h"
+#include "harness/os/shortcuts.h"
 #include "harness/os/trouble.h"
 #include "harness/run/store/output_file.h"
 #include "harness/value/value_file.h"
@@ -48,5 +49,7 @@ glomers_ours_recall(const struct submission *s, const struct challenge *challeng
 {
 	const char *origin = origin_of(s, challenge);
 
-	return origin != NULL ? value_get(value_file_map(s->arena, folder, GLOMERS_FIGURES), origin) : NULL;
+	return origin != NULL && shortcuts_are_allowed()
+		   ? value_get(value_file_map(s->arena, folder, GLOMERS_FIGURES), origin)
+		   : NULL;
 }

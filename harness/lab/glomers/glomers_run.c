@@ -13,8 +13,11 @@
 #include "harness/lab/student/attempt.h"
 #include "harness/lab/student/c_review.h"
 #include "harness/options/flags.h"
+#include "harness/os/shortcuts.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/run/judge/proof.h"
+#include "harness/value/history_reader.h"
 #include "harness/value/random.h"
 #include "harness/vtime/vtime.h"
 
@@ -297,16 +300,40 @@ shortened(struct arena *arena, const struct test_case *c, const char *seconds)
 	return copy;
 }
 
+/* The whole test has the same operations up to that time, but not the final ones that follow them here. */
+static bool
+fails_early(const struct entrant *e, const struct glomers_run *run)
+{
+	struct shell_words words = {.arena = e->submission->arena};
+	struct history history = {0};
+	struct buffer error = {0};
+	struct options o;
+	bool fails;
+
+	if (!result_is_failure(value_get(run->record.results, "workload")))
+		return false;
+	shell_words_add_list(&words, words_of_test(e, run->test, true, NULL)->items + 2);
+	attempt_options(&o, COMMAND_SIM, &words);
+	fails = history_load(&history, folder_path(words.arena, run->folder, "latest/history.edn"), &error) &&
+		proof_is_early(&history, o.test.workload, &o.test.check, o.test.schedule.time_limit_s * S_NS);
+	history_free(&history);
+	options_free(&o);
+	buffer_free(&error);
+	return fails;
+}
+
 bool
 glomers_run_glance(struct glomers_run *run, const struct entrant *e, const struct test_case *c, const char *seconds,
     const char *folder)
 {
+	if (!shortcuts_are_allowed())
+		return false;
 	c = shortened(e->submission->arena, c, seconds);
 	*run = glomers_run_once(e, c, UNSEEN, folder, NULL);
-	if (!glomers_is_beyond_repair(run->record.results))
+	if (!fails_early(e, run))
 		return false;
 	*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth minimising */
-	return glomers_is_beyond_repair(run->record.results);
+	return fails_early(e, run);
 }
 
 /* Says why a simulation has no results. */
@@ -317,6 +344,8 @@ why_not_simulated(const struct submission *s, const struct glomers_run *run)
 
 	if (run->record.timed_out)
 		return arena_printf(s->arena, "the simulation took more than %d s (--stage-limit)", s->limit_s);
+	if (glomers_has_too_many_messages(&run->record))
+		return "the simulation reached its limit on messages";
 	if (run->record.crash == NULL)
 		return arena_printf(s->arena, "the simulation ended without a result (see %s)", run->job.output);
 	if (*node == '\0')
@@ -327,7 +356,6 @@ why_not_simulated(const struct submission *s, const struct glomers_run *run)
 /*
  * A program that ends by itself while clients are at work has crashed. One that ends earlier may just miss something,
  * such as a variable of the environment. The words for a process in real time may go on behind the simulated ones.
- * A single thread that sends without end, and never looks for input or at the clock, does the same in real time.
  */
 struct glomers_run
 glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
@@ -337,7 +365,7 @@ glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 	const char *how = evidence_text(crash, "how");
 	struct glomers_run real;
 
-	if (simulated->record.results != NULL || record_crash_is(&simulated->record, "floods") ||
+	if ((simulated->record.results != NULL && !glomers_lacks_verdict(simulated->test, &simulated->record)) ||
 	    (record_crash_is(&simulated->record, "by-itself") && evidence_number(crash, "operations") > 0))
 		return *simulated;
 	real = glomers_run_once(e, simulated->test, NULL, arena_printf(s->arena, "%s-real", simulated->folder),
@@ -345,8 +373,8 @@ glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 	if (*how != '\0' && evidence_number(real.record.crash, "operations") == 0 &&
 	    strstr(evidence_text(real.record.crash, "how"), how) != NULL)
 		return *simulated; /* only that run has the lines */
-	if (record_crash_is(&simulated->record, "hung"))
-		real.hung = simulated->folder;
+	if (record_crash_is(&simulated->record, "hung") || glomers_has_too_many_messages(&simulated->record))
+		real.undecided = simulated->folder;
 	return real;
 }
 
@@ -362,7 +390,7 @@ glomers_run_review(const struct entrant *e, const struct test_case *c, const cha
 
 	shell_words_add_list(&words, command->items + 2);
 	attempt_options(&options, COMMAND_SIM, &words);
-	found = c_review_run(e->submission, &options, CHECK_ALL, folder);
+	found = c_review_run(e->submission, &options, CHECK_ALL, folder) == CHECKED_FAILS;
 	options_free(&options);
 	buffer_free(&ignored);
 	return found;

@@ -2,6 +2,7 @@
 
 #include "glomers.h"
 #include "harness/check/check.h"
+#include "harness/run/store/store.h"
 
 bool
 glomers_passes(const struct test_case *c, const struct record *run)
@@ -17,35 +18,18 @@ glomers_has_violations(const struct value *results)
 	return warnings != NULL && warnings->count > 0;
 }
 
-/* A storm stays, and so does a reply that breaks the checker. But a later poll may return a message that is missing. */
-bool
-glomers_is_beyond_repair(const struct value *results)
-{
-	const struct value *workload = value_get(results, "workload"), *names = value_get(workload, "bad-error-types");
-
-	if (value_get(results, "storm") != NULL)
-		return true;
-	if (value_get(workload, "error") != NULL)
-		return glomers_has_violations(results);
-	if (workload == NULL || verdict_of(workload) != VERDICT_INVALID || results_lack_transactions(results))
-		return false;
-	for (size_t i = 0; value_is_sequence(names) && i < names->count; i++)
-		if (!value_is_keyword(names->items[i], "unseen") && !value_is_keyword(names->items[i], "lost-write"))
-			return true;
-	return names == NULL;
-}
-
 bool
 glomers_has_too_many_messages(const struct record *run)
 {
 	return value_get(run->results, "budget") != NULL;
 }
 
-/* Only a test with a bound on messages has a limit of its own. To reach any other limit breaks no rule. */
+/* Only a test with a bound on messages has a limit of its own. To reach any other limit of eddy's breaks no rule. */
 bool
 glomers_lacks_verdict(const struct test_case *c, const struct record *run)
 {
-	return glomers_has_too_many_messages(run) && !case_has_flag(c, "--message-limit");
+	return record_crash_is(run, STORE_UNDECIDED) ||
+	       (glomers_has_too_many_messages(run) && !case_has_flag(c, "--message-limit"));
 }
 
 /* The figure is that of the operations up to the limit. */
@@ -69,7 +53,7 @@ glomers_verdict_words(struct arena *arena, const struct test_case *c, const stru
 	if (run->timed_out)
 		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
-		return "crashed";
+		return glomers_lacks_verdict(c, run) ? "has no verdict, since eddy had to stop a node" : "crashed";
 	if (glomers_lacks_verdict(c, run))
 		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
 	if (glomers_has_too_many_messages(run))

@@ -9,6 +9,7 @@
 
 #include "harness/explain/finding.h"
 #include "harness/options/options.h"
+#include "harness/present/checked_run.h"
 #include "harness/report/record.h"
 #include "harness/run/run.h"
 #include "harness/screen/screen.h"
@@ -27,7 +28,7 @@ attempt_fn attempt_build, attempt_repair, attempt_break, attempt_judge;
  * explanation has it, or NULL if there is none.
  */
 attempt_fn attempt_cause;
-/* Tries this stage on the checked build of a program in C (c_review.h), and prints its warnings. */
+/* Tries this stage on the checked build of a program in C (c_review.h). It prints only warnings. */
 attempt_fn attempt_review;
 
 /* ---- attempt_program.c ---- */
@@ -37,7 +38,9 @@ attempt_fn attempt_review;
  * `words`, ending with "--" and its first arguments.
  */
 const char *attempt_program(const struct submission *, const struct stage *, struct shell_words *words);
-/* The same for the checked build of a program that has been built. Returns false if there is none. */
+/* Returns whether the stage's program has been built, and its language has a checked build. */
+bool attempt_wants_checks(const struct submission *, const struct stage *);
+/* Does attempt_program() for that build. Returns false if it fails, or has no AddressSanitizer. */
 bool attempt_checked_program(const struct submission *, const struct stage *, struct shell_words *words);
 /* Makes that build, if it may run unconfined, so that the replay of a failure watches code that is not optimised. */
 void attempt_prepare_replay(const struct submission *, const struct stage *);
@@ -68,8 +71,8 @@ const char *attempt_series(
     const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *program);
 /* What attempt_cause() does, once it has the program. */
 void attempt_minimise(const struct submission *, const struct shell_words *program);
-/* Reviews the run of the line that has failed, or else its first. Returns whether that has an error in C. */
-bool attempt_review_series(
+/* Reviews the run of the line that has failed, or else its first. */
+enum checked_outcome attempt_review_series(
     const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *checked);
 /* Does `rates` runs of the line, whatever comes of them, and prints how many have failed. */
 void attempt_rate(

@@ -3,6 +3,7 @@
 
 #include "attempt.h"
 #include "harness/lab/folder.h"
+#include "harness/options/checked_options.h"
 #include "harness/present/checked_run.h"
 #include "harness/run/outside/outside.h"
 
@@ -64,18 +65,22 @@ const char *
 attempt_review(const struct submission *s, const struct stage *stage)
 {
 	struct shell_words program = {.arena = s->arena};
-	bool found = false, has_failed;
+	enum checked_outcome outcome = attempt_checked_program(s, stage, &program) ? CHECKED_PASSES : CHECKED_CANNOT;
+	const char *title;
+	bool has_failed;
 
-	if (!attempt_checked_program(s, stage, &program))
-		return NULL;
 	checked_run_begin(NULL);
-	for (int i = 0; i < stage->line_count && !found; i++)
-		found = attempt_review_series(s, stage, &stage->lines[i], &program);
-	has_failed = found || s->shared->failed.stage == stage;
-	if (!has_failed)
+	for (int i = 0; i < stage->line_count && outcome == CHECKED_PASSES; i++)
+		outcome = attempt_review_series(s, stage, &stage->lines[i], &program);
+	has_failed = outcome == CHECKED_FAILS || s->shared->failed.stage == stage;
+	if (!has_failed && outcome == CHECKED_PASSES)
 		printf("Of stage %d, %s", stage->number, checked_run_count_words(s->arena));
 	fputs(checked_run_warnings(s->arena, "Warning: ", attempt_trusted_program(s, stage), has_failed), stdout);
-	return NULL;
+	if (outcome != CHECKED_FAILS)
+		return outcome == CHECKED_CANNOT ? CHECKED_OPTIONS_CANNOT : NULL;
+	title = submission_screen_title(s, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+	return with_program(
+	    s, stage, title != NULL ? title : "the checked build found a misuse of memory or the runtime");
 }
 
 bool

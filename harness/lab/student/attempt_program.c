@@ -5,6 +5,7 @@
 
 #include "attempt.h"
 #include "harness/cluster/compile/bin_source.h"
+#include "harness/cluster/compile/checked_build.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/lab/folder.h"
 #include "kit.h"
@@ -151,6 +152,17 @@ attempt_program(const struct submission *s, const struct stage *stage, struct sh
 					      : source.why;
 }
 
+bool
+attempt_wants_checks(const struct submission *s, const struct stage *stage)
+{
+	struct source source;
+
+	return (stage->task == TASK_BUILD || stage->task == TASK_REPAIR) && s->node == NULL &&
+	       node_source_is_checked() && find_source(&source, s, stage) &&
+	       folder_has(s->arena, source.language->folder, KIT_CHECK) &&
+	       folder_has(s->arena, s->out, arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", source.stem));
+}
+
 /* Returns the absolute path of the checked build, or NULL. It adds the flags that name it. */
 static const char *
 add_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
@@ -158,10 +170,9 @@ add_checked_program(const struct submission *s, const struct stage *stage, struc
 	struct source source;
 	const char *name, *file;
 
-	if (!find_source(&source, s, stage) || !folder_has(s->arena, source.language->folder, KIT_CHECK) ||
-	    !folder_has(s->arena, s->out, arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", source.stem)))
+	if (!attempt_wants_checks(s, stage) || !find_source(&source, s, stage))
 		return NULL;
-	name = arena_printf(s->arena, "%s-checked", source.stem);
+	name = arena_printf(s->arena, "%s" KIT_CHECKED, source.stem);
 	file = arena_printf(s->arena, ATTEMPT_BUILDS "/%s/program", name);
 	shell_words_add(words, "--checked");
 	if (add_program(s, stage, &source, KIT_CHECK, name, words) != NULL || !folder_has(s->arena, s->out, file))
@@ -172,7 +183,9 @@ add_checked_program(const struct submission *s, const struct stage *stage, struc
 bool
 attempt_checked_program(const struct submission *s, const struct stage *stage, struct shell_words *words)
 {
-	return add_checked_program(s, stage, words) != NULL;
+	const char *program = add_checked_program(s, stage, words);
+
+	return program != NULL && checked_build_has_sanitizer(program);
 }
 
 void

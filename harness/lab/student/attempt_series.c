@@ -176,7 +176,7 @@ attempt_minimise(const struct submission *s, const struct shell_words *program)
 	shown_run_free(&found);
 }
 
-bool
+enum checked_outcome
 attempt_review_series(const struct submission *s, const struct stage *stage, const struct run_line *line,
     const struct shell_words *checked)
 {
@@ -184,8 +184,7 @@ attempt_review_series(const struct submission *s, const struct stage *stage, con
 	const struct options options =
 	    options_of(plan(s, stage, line, checked), has_failed ? s->shared->failed.number : 1);
 
-	return c_review_run(
-	    s, &options, has_failed ? CHECK_ALL : CHECK_BRIEFLY, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+	return c_review_run(s, &options, CHECK_ALL, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
 }
 
 void

@@ -13,20 +13,21 @@ store_run(void *options)
 	return run_single(options, NULL);
 }
 
-bool
+enum checked_outcome
 c_review_run(const struct submission *s, const struct options *options, enum checked_extent extent, const char *store)
 {
+	const enum checked_outcome outcome = checked_run_try(options, extent);
 	struct options stored = *options;
 
 	folder_remove(store);
-	if (!checked_run_has_error(options, extent))
-		return false;
+	if (outcome != CHECKED_FAILS)
+		return outcome;
 	stored.test.store = store;
 	stored.jobs = s->jobs;
 	if (s->confine != NULL)
 		stored.minimise_s = 0;
 	in_child_run(store_run, &stored, true);
-	return true;
+	return outcome;
 }
 
 void

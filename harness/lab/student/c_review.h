@@ -1,4 +1,5 @@
-/* Looks for errors in C beside a challenge or a lab. What it finds changes no result. */
+/* Looks for errors in C beside a challenge or a lab. They fail a lab's stage, but Maelstrom's way decides a challenge.
+ */
 #ifndef C_REVIEW_H
 #define C_REVIEW_H
 
@@ -8,11 +9,12 @@
 #define C_REVIEW_BUT ", but the checked build failed" /* follows the verdict PASSED */
 
 /*
- * Tries a simulation whose program is a checked build. If that ends with an error in C, it shrinks the run, keeps it in
- * `store`, and returns true. It prints nothing.
+ * Tries a simulation whose program is a checked build. If that ends with an error in C, it shrinks the run, and keeps
+ * it in `store`. It prints nothing.
  */
-bool c_review_run(const struct submission *, const struct options *, enum checked_extent, const char *store);
-/* Prints the screen of such a run. */
+enum checked_outcome c_review_run(
+    const struct submission *, const struct options *, enum checked_extent, const char *store);
+/* Prints the screen of such a run, below the result of a challenge. */
 void c_review_print(const struct submission *, const char *store);
 
 #endif

@@ -10,6 +10,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "harness/cluster/compile/checked_build.h"
+#include "harness/cluster/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/names.h"
@@ -123,33 +125,47 @@ cause_in(struct arena *arena, const char *said)
 	return *said != '\0' ? arena_copy(arena, said, strcspn(said, "\n")) : "it says nothing";
 }
 
+/* Builds the kit's empty node with one of its scripts, and starts it. Returns NULL, or the step that fails. */
+static const char *
+try_build(
+    const struct submission *s, const struct language *language, const char *how, const char *folder, const char **said)
+{
+	const char *source = arena_printf(s->arena, "node%s", language->suffix);
+
+	folder_create(folder, 0777);
+	kit_copy_helper(s->arena, language, folder);
+	folder_copy(s->arena, language->folder, folder, source);
+	if (!kit_build(s, language, how, folder, source, folder, said))
+		return "builds";
+	if (strcmp(how, KIT_CHECK) == 0 && !checked_build_has_sanitizer(folder_path(s->arena, folder, "program")))
+		return "builds";
+	return starts(s, folder, said) ? NULL : "runs";
+}
+
 const char *
 confinement_try_language(const struct submission *given, const struct language *language, const char **said)
 {
 	struct submission s = *given;
-	const char *builds = folder_path(s.arena, s.out, "trial"), *folder, *fails = NULL;
-	const char *source = arena_printf(s.arena, "node%s", language->suffix);
+	const char *builds = folder_path(s.arena, s.out, "trial"), *folder, *fails, *which = "";
 	mode_t mask = umask(022); /* as for a submission: the sandbox may have a user of its own */
 
 	s.limit_s = MAX(s.limit_s, SKELETON_LIMIT_S);
 	folder_remove(builds); /* of a grading that was interrupted */
 	confinement_create_builds(&s, builds);
 	folder = folder_path(s.arena, folder_absolute(s.arena, builds), "node");
-	folder_create(folder, 0777);
-	kit_copy_helper(s.arena, language, folder);
-	folder_copy(s.arena, language->folder, folder, source);
-	if (!kit_build(&s, language, KIT_BUILD, folder, source, folder, said))
-		fails = "builds";
-	else if (!starts(&s, folder, said))
-		fails = "runs";
+	fails = try_build(&s, language, KIT_BUILD, folder, said);
+	if (fails == NULL && folder_has(s.arena, language->folder, KIT_CHECK) && node_source_is_checked()) {
+		fails = try_build(&s, language, KIT_CHECK, arena_printf(s.arena, "%s" KIT_CHECKED, folder), said);
+		which = " with AddressSanitizer";
+	}
 	confinement_remove_builds(&s, builds);
 	umask(mask);
 	if (fails == NULL)
 		return NULL;
 	return arena_printf(s.arena,
-	    "not even an empty %s %s here (%s); install its tools under /usr, in the versions that "
+	    "not even an empty node%s %s here%s (%s); install its tools under /usr, in the versions that "
 	    "docs/reference/labs.md names",
-	    source, fails, cause_in(s.arena, *said));
+	    language->suffix, fails, which, cause_in(s.arena, *said));
 }
 
 void

@@ -10,6 +10,7 @@
 
 #define KIT_BUILD   "build.sh"
 #define KIT_CHECK   "check.sh" /* makes a checked build in the same way; only C has one */
+#define KIT_CHECKED "-checked" /* ends the name of the folder of such a build, which confine.sh treats differently */
 #define KIT_CONFINE "confine.sh"
 #define KIT_TRY     "try.sh"
 

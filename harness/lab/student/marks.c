@@ -9,12 +9,11 @@
 #include <unistd.h>
 
 #include "attempt.h"
-#include "c_review.h"
 #include "confinement.h"
-#include "harness/cluster/compile/node_source.h"
 #include "harness/exit.h"
 #include "harness/explain/words.h"
 #include "harness/lab/folder.h"
+#include "harness/lab/memory_guard.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/report/junit.h"
@@ -33,8 +32,9 @@
 #define REVIEW       "review.txt"
 
 /* What eddy itself may use for a stage of a confined submission, since it keeps all that nodes send and store. */
-#define STAGE_MEMORY_MAX ((rlim_t)2 << 30)
-#define STAGE_FILE_MAX   ((rlim_t)128 << 20)
+#define STAGE_MEMORY_MAX   ((rlim_t)2 << 30)
+#define STAGE_FILE_MAX     ((rlim_t)128 << 20)
+#define CHECKED_MEMORY_MAX ((size_t)4 << 30) /* for all its nodes together */
 
 /* Shared with the child that marks a stage. */
 struct attempt {
@@ -42,6 +42,7 @@ struct attempt {
 	const struct stage *stage;
 	attempt_fn *fn;
 	const char *output; /* the file in `out` for what it prints */
+	bool is_checked;    /* it runs the checked build */
 	bool passed;
 	char reason[REASON_MAX];
 };
@@ -53,16 +54,17 @@ struct row {
 	const char *reason, *details;
 	const char *cause;    /* the explanation of its shrunk run; NULL: there is none */
 	const char *warnings; /* of its valid runs, as lines */
+	const char *review;   /* what the checked build has to say beside its result, as lines; NULL: it has not run */
+	bool has_error_in_c;  /* the store ATTEMPT_CHECKED has that run */
 	bool timed_out;
 };
 
 struct sheet {
 	int points, possible;
-	int width;        /* of the longest title */
-	struct row shown; /* the first stage that failed, or else the last one that passed */
-	const struct stage
-	    *reviewed; /* the last build stage that ran, or a repair that was the first failure; or NULL */
-	bool locks;    /* a build stage has failed */
+	int width;          /* of the longest title */
+	struct row shown;   /* the first stage that failed, or else the last one that passed */
+	const char *review; /* of the last stage that has one, up to the first failure */
+	bool locks;         /* a build stage has failed */
 	int failures;
 	struct buffer locked;
 	struct value *stages;
@@ -71,16 +73,22 @@ struct sheet {
 
 /* ---- one stage ------------------------------------------------------------------ */
 
-/* If a limit cannot be set, the machine has a lower one, and the submission is not to blame for reaching that. */
+/*
+ * If a limit cannot be set, the machine has a lower one, and the submission is not to blame for reaching that. A
+ * checked build must be able to lift the limit on data, so a guard takes its place.
+ */
 static void
-limit_stage(void)
+limit_stage(bool is_checked)
 {
+	struct rlimit data = {STAGE_MEMORY_MAX, is_checked ? RLIM_INFINITY : STAGE_MEMORY_MAX};
 	bool limited = setrlimit(RLIMIT_FSIZE, &(struct rlimit){STAGE_FILE_MAX, STAGE_FILE_MAX}) == 0;
 
 	if (!MEMORY_WATCHED)
-		limited &= setrlimit(RLIMIT_DATA, &(struct rlimit){STAGE_MEMORY_MAX, STAGE_MEMORY_MAX}) == 0;
+		limited &= setrlimit(RLIMIT_DATA, &data) == 0;
 	if (limited)
 		trouble_excuse_limits();
+	if (is_checked)
+		memory_guard_begin(CHECKED_MEMORY_MAX);
 }
 
 static int
@@ -96,7 +104,7 @@ attempt_in_child(void *arg)
 	close(output);
 	if (s->confine != NULL) {
 		umask(022); /* the sandbox may have a user of its own */
-		limit_stage();
+		limit_stage(a->is_checked);
 	}
 	outside_look_in(s->lab->folder);
 	alarm((unsigned)s->limit_s);
@@ -133,6 +141,52 @@ place_stage(const struct sheet *sheet, const struct submission *s, const struct 
 	return placed;
 }
 
+/* Loads the screen of a store's shrunk run, or else of its last one. Returns the folder of that run, or NULL. */
+static const char *
+load_screen(struct arena *arena, struct screen *screen, const char *store)
+{
+	const char *run = folder_path(arena, store, STORED_TEST_SHRUNK "/latest");
+
+	return screen_load(screen, run) || screen_load(screen, run = folder_path(arena, store, "latest")) ? run : NULL;
+}
+
+/* Returns why a child that has ended with this status has no result. */
+static const char *
+end_words(const struct submission *s, int status)
+{
+	if (status == 128 + SIGALRM)
+		return arena_printf(s->arena, "no result after %d s (--stage-limit)", s->limit_s);
+	return arena_printf(s->arena, "the run ended without a verdict (status %d)", status);
+}
+
+/* A memory error fails the stage, and explains any other failure. Checks that cannot run leave a pass unproved. */
+static void
+review(const struct submission *s, struct row *row)
+{
+	const char *store = folder_path(s->arena, s->out, ATTEMPT_CHECKED), *why, *text;
+	struct attempt *a = in_child_memory(sizeof(*a));
+	struct screen screen = {0};
+	struct buffer details = {0};
+	int status;
+
+	*a = (struct attempt){
+	    .submission = s, .stage = row->stage, .fn = attempt_review, .output = REVIEW, .is_checked = true};
+	status = in_child_run(attempt_in_child, a, false);
+	text = folder_text(s->arena, s->out, REVIEW, &why);
+	row->review = printable(s->arena, text != NULL ? text : "", false);
+	folder_remove(folder_path(s->arena, s->out, REVIEW));
+	row->has_error_in_c = status == 0 && !a->passed && load_screen(s->arena, &screen, store) != NULL;
+	if (row->has_error_in_c || (!a->passed && row->outcome == ROW_PASSED)) {
+		screen_write(&details, &screen);
+		row->outcome = ROW_FAILED;
+		row->reason = status == 0 ? printable(s->arena, a->reason, true) : end_words(s, status);
+		row->details = printable(s->arena, words_take(s->arena, &details), false);
+		row->timed_out = status == 128 + SIGALRM;
+	}
+	screen_free(&screen);
+	in_child_free(a, sizeof(*a));
+}
+
 static struct row
 run_stage(const struct sheet *sheet, const struct submission *s, const struct stage *stage)
 {
@@ -152,7 +206,6 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	s->shared->warnings[0] = '\0';
 	status = in_child_run(attempt_in_child, a, false);
 	row.warnings = printable(s->arena, s->shared->warnings, false);
-	status_clear(STATUS_TASK);
 	details = folder_text(s->arena, placed.out, DETAILS, &why);
 	row.details = printable(s->arena, details != NULL ? details : why, false);
 	if (status == EXIT_ARGUMENTS) {
@@ -161,12 +214,11 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	}
 	row.outcome = a->passed ? ROW_PASSED : ROW_FAILED;
 	row.timed_out = status == 128 + SIGALRM;
-	if (status == 0)
-		row.reason = printable(s->arena, a->reason, true);
-	else if (status == 128 + SIGALRM)
-		row.reason = arena_printf(s->arena, "no result after %d s (--stage-limit)", s->limit_s);
-	else
-		row.reason = arena_printf(s->arena, "the run ended without a verdict (status %d)", status);
+	row.reason = status == 0 ? printable(s->arena, a->reason, true) : end_words(s, status);
+	folder_remove(folder_path(s->arena, placed.out, ATTEMPT_CHECKED));
+	if (!row.timed_out && (a->passed || sheet->failures == 0) && attempt_wants_checks(&placed, stage))
+		review(&placed, &row);
+	status_clear(STATUS_TASK);
 	if (s->confine != NULL && placed.out != s->out)
 		confinement_remove_builds(s, folder_path(s->arena, placed.out, ATTEMPT_BUILDS));
 	in_child_free(a, sizeof(*a));
@@ -206,9 +258,8 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 	sheet->possible += stage->points;
 	if (sheet->failures == 0)
 		sheet->shown = *row;
-	if (stage->task == TASK_BUILD ? row->outcome != ROW_LOCKED
-				      : stage->task == TASK_REPAIR && sheet->failures == 0 && (failed || s->only > 0))
-		sheet->reviewed = stage;
+	if (sheet->failures == 0 && row->review != NULL)
+		sheet->review = row->review;
 	sheet->failures += failed;
 	sheet->locks |= failed && stage->task == TASK_BUILD;
 	if (row->outcome == ROW_LOCKED)
@@ -271,15 +322,6 @@ shorten(struct arena *arena, struct screen *screen, const char *run)
 		screen_add(screen, SCREEN_REPLAY, replay);
 }
 
-/* Loads the screen of a store's shrunk run, or else of its last one. Returns the folder of that run, or NULL. */
-static const char *
-load_screen(struct arena *arena, struct screen *screen, const char *store)
-{
-	const char *run = folder_path(arena, store, STORED_TEST_SHRUNK "/latest");
-
-	return screen_load(screen, run) || screen_load(screen, run = folder_path(arena, store, "latest")) ? run : NULL;
-}
-
 const char *
 submission_screen_title(const struct submission *s, const char *store)
 {
@@ -313,7 +355,8 @@ submission_print_screen(const struct submission *s, const char *store, bool is_l
 static void
 print_stage(const struct sheet *sheet, const struct submission *s)
 {
-	const char *store = folder_path(s->arena, s->out, ATTEMPT_RUNS), *run = folder_path(s->arena, store, "latest");
+	const char *store = folder_path(s->arena, s->out, sheet->shown.has_error_in_c ? ATTEMPT_CHECKED : ATTEMPT_RUNS);
+	const char *run = folder_path(s->arena, store, "latest");
 
 	closing_go_on();
 	putchar('\n');
@@ -326,25 +369,6 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 		printf("Logs     %s/node-logs\n", run);
 	if (sheet->shown.cause != NULL)
 		printf("\n%s", sheet->shown.cause);
-}
-
-/* Prints an error that the checked build of a program in C finds, and returns whether there is one. */
-static bool
-review(const struct stage *stage, const struct submission *s, const char **warnings)
-{
-	struct attempt a = {.submission = s, .stage = stage, .fn = attempt_review, .output = REVIEW};
-	const char *why;
-
-	folder_remove(folder_path(s->arena, s->out, ATTEMPT_CHECKED));
-	if (stage == NULL || s->node != NULL || !node_source_is_checked())
-		return false;
-	in_child_run(attempt_in_child, &a, false);
-	*warnings = folder_text(s->arena, s->out, REVIEW, &why);
-	folder_remove(folder_path(s->arena, s->out, REVIEW));
-	if (!folder_has(s->arena, s->out, ATTEMPT_CHECKED))
-		return false;
-	c_review_print(s, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
-	return true;
 }
 
 /* Prints what the build of the node has found that its helper cannot run. */
@@ -365,20 +389,18 @@ print_build_warnings(const struct submission *s)
 
 /* Sets the last lines, unless all has passed without a screen. */
 static void
-close_marks(const struct sheet *sheet, const struct submission *s, bool has_error_in_c)
+close_marks(const struct sheet *sheet, const struct submission *s)
 {
-	const struct stage *stage = sheet->failures > 0 || !has_error_in_c ? sheet->shown.stage : sheet->reviewed;
+	const struct stage *stage = sheet->shown.stage;
 	struct screen_verdict verdict = {.mood = SCREEN_BAD, .word = "FAILED", .rest = ""};
 
-	if (stage == NULL || (sheet->failures == 0 && !has_error_in_c && !closing_has_next()))
+	if (stage == NULL || (sheet->failures == 0 && !closing_has_next()))
 		return;
 	if (sheet->failures == 0)
-		verdict = (struct screen_verdict){.mood = has_error_in_c ? SCREEN_DOUBTFUL : SCREEN_GOOD,
-		    .word = "PASSED",
-		    .rest = has_error_in_c ? C_REVIEW_BUT : ""};
+		verdict = (struct screen_verdict){.mood = SCREEN_GOOD, .word = "PASSED", .rest = ""};
 	verdict.subject = arena_printf(s->arena, "Stage %d (%s)", stage->number, stage->title);
 	closing_set_verdict(&verdict);
-	if (sheet->failures > 0 && !has_error_in_c && !closing_has_next())
+	if (sheet->failures > 0 && !closing_has_next())
 		closing_set_finding(sheet->shown.reason,
 		    s->confine == NULL && s->node == NULL
 			? arena_printf(s->arena, "eddy lab --stage %d (only this stage)", stage->number)
@@ -388,23 +410,18 @@ close_marks(const struct sheet *sheet, const struct submission *s, bool has_erro
 static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
-	const char *warnings = NULL;
-	bool has_error_in_c, shows_stage;
-
 	if (sheet->locked.length > 0)
 		printf("   locked: %s\n", buffer_string(&sheet->locked));
-	has_error_in_c = review(sheet->reviewed, s, &warnings);
-	shows_stage = !has_error_in_c || s->verbose || s->confine != NULL;
-	if (shows_stage && sheet->failures > 1)
+	if (sheet->failures > 1)
 		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
-	if (shows_stage && (sheet->failures > 0 || s->only > 0))
+	if (sheet->failures > 0 || s->only > 0)
 		print_stage(sheet, s);
-	if (warnings != NULL && *warnings != '\0')
-		printf("\n%s", printable(s->arena, warnings, false));
+	if (sheet->review != NULL && *sheet->review != '\0')
+		printf("\n%s", sheet->review);
 	if (sheet->locks)
 		print_build_warnings(s);
-	close_marks(sheet, s, has_error_in_c);
+	close_marks(sheet, s);
 	closing_printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
 	    sheet->failures > 0 && s->confine == NULL && s->node == NULL ? " For a hint: eddy lab hint" : "");
 }
@@ -448,7 +465,7 @@ submission_mark(struct submission *s)
 			continue;
 		if (!sheet.locks || stage->task != TASK_BUILD)
 			row = run_stage(&sheet, s, stage);
-		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage)
+		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage && !row.has_error_in_c)
 			find_cause(s, &row);
 		record(&sheet, s, &row);
 	}

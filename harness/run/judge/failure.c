@@ -135,6 +135,12 @@ failure_ends_run(const char *failure)
 }
 
 bool
+failure_is_flood(const char *failure)
+{
+	return failure_has(failure, "storm") || failure_has(failure, "crash:" ENDING_ENDLESS_CALLS);
+}
+
+bool
 failure_is_signature(const char *text)
 {
 	static const char sections[] = "workload protocol availability liveness claim storm crash signal";

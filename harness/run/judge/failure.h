@@ -40,6 +40,8 @@ bool failure_is_same(const char *failure, const char *other);
 bool failure_is_stall(const char *words);
 /* Returns whether such a failure breaks its run off, as a crash does. */
 bool failure_ends_run(const char *failure);
+/* Returns whether it is a storm, or a turn that sends or calls the system without end. */
+bool failure_is_flood(const char *failure);
 /* Returns whether a text is a signature, or "valid". */
 bool failure_is_signature(const char *text);
 /*

@@ -14,6 +14,8 @@
 #include "inspection.h"
 #include "judge.h"
 #include "no_reply.h"
+#include "proof.h"
+#include "storm_result.h"
 
 static bool
 may_stall(const struct test_options *options)
@@ -134,8 +136,11 @@ judge_run(struct run *run, const struct test_options *test, const struct value *
 		options.date_ns = server_epoch_ms(&test->cluster.node) * MS_NS + run->remarks.origin;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;
 	run->workload = test->workload;
-	results = check_all(
-	    arena, &run->history, &options, run->workload->checker.check, run->workload->checker.explain.meanings);
+	results = check_all(arena,
+	    test->as_maelstrom
+		? &run->history
+		: proof_history(arena, &run->history, workload_has_final(run->workload) ? run->final_from : SIZE_MAX),
+	    &options, run->workload->checker.check, run->workload->checker.explain.meanings);
 	if (run->workload->maelstrom_lacks) /* there is no second verdict */
 		results = check_with_workload(
 		    arena, results, check_with(arena, value_get(results, "workload"), CHECK_OVERLOOKED, NULL));
@@ -494,6 +499,39 @@ judge_further(
 		    run, rules_fail_on_warning(&run->history.arena, value_get(run->results, "workload"), chosen));
 	replace_workload_result(run, no_reply_judge(run, test, &options, reminders));
 	note_excused(run);
+	if (!test->as_maelstrom) {
+		run->results = proof_judge(&run->history.arena, run->results, &run->history, run->workload, &options);
+		run->verdict = verdict_of(run->results);
+	}
+}
+
+void
+judge_doubt(struct run *run, const char *reason)
+{
+	run->undecided = reason;
+	run->verdict = VERDICT_UNKNOWN;
+	if (run->results != NULL)
+		run->results = proof_doubt(&run->history.arena, run->results, reason);
+}
+
+void
+judge_note_storm(struct run *run)
+{
+	struct arena *arena = &run->history.arena;
+	const struct value *result = value_get(run->results, "workload");
+	const char *title = run->storm != NULL ? storm_title(arena, run->storm) : NULL;
+
+	if (title == NULL)
+		return;
+	if (result == NULL) {
+		run->results = check_with(arena,
+		    check_with(arena, check_with(arena, run->results, "valid?", NULL), "storm",
+			check_with(arena, run->storm, "valid?", verdict_value(VERDICT_UNKNOWN))),
+		    "valid?", verdict_value(run->verdict));
+		return;
+	}
+	result = check_warn_first(arena, check_beside_jepsen(arena, result, result, title), "storm", title);
+	run->results = check_with(arena, run->results, "workload", ranks_record(arena, result, "storm", title, false));
 }
 
 void

@@ -30,6 +30,10 @@ void judge_further(struct run *, const struct test_options *, struct inspection 
  * are NULL if the reason is an error of the protocol.
  */
 void judge_ended(struct run *, const char *key, const struct value *part);
+/* Makes the verdict unknown, also after a crash. The reason must last as long as the run (proof_doubt()). */
+void judge_doubt(struct run *, const char *reason);
+/* In Maelstrom's way: adds the run's storm, if it has one, to its results. That does not change the verdict. */
+void judge_note_storm(struct run *);
 /* Adds a warning to the results, where results_warning() finds it. */
 void judge_warn(struct run *, const char *warning);
 /* Returns whether the rule on answers (rules.h) finds an error. judge_further() skips it in a run that has failed. */

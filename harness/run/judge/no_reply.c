@@ -25,6 +25,7 @@ struct lost {
 	const struct check_options *options;
 	struct arena *arena;
 	int64_t wait_ns;
+	bool *is_excused;       /* by a fault, for each operation */
 	const struct op *first; /* the one that was invoked first; NULL: there is none */
 	struct value *words;    /* of the signature */
 };
@@ -47,7 +48,7 @@ add(struct lost *lost, const struct op *op)
 		value_push(lost->arena, lost->words, word);
 }
 
-/* ---- while no fault has happened ------------------------------------------------------- */
+/* ---- in fault-free periods ------------------------------------------------------------- */
 
 static int64_t
 time_asked(const struct lost *lost, const struct op *op)
@@ -55,15 +56,47 @@ time_asked(const struct lost *lost, const struct op *op)
 	return op_partner(&lost->run->history, op)->time;
 }
 
-/* Returns whether a completion lacks a reply that neither a fault nor the latency can have kept back. */
+bool
+no_reply_may_prove(const struct test_options *test, const struct history *h, int64_t first_fault_ns)
+{
+	if (first_fault_ns == INT64_MAX)
+		return true;
+	for (size_t i = 0; i < h->count; i++)
+		if (!op_is_client(&h->ops[i]) && strcmp(h->ops[i].f, faults[FAULT_LIE].start_f) == 0)
+			return false;
+	return test->scheduler == NULL && test->schedule.inspects == INSPECTS_ALL;
+}
+
+static void
+find_excuses(struct lost *lost)
+{
+	const struct history *h = &lost->run->history;
+	const bool may_recover = no_reply_may_prove(lost->test, h, lost->run->first_fault_ns);
+	struct calm calm = calm_begin(lost->options);
+
+	lost->is_excused = arena_zero(lost->arena, h->count * sizeof(*lost->is_excused));
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		calm_note(&calm, op);
+		lost->is_excused[op - h->ops] =
+		    op->time >= lost->run->first_fault_ns && !(may_recover && op->pair >= 0 && calm.disturbed &&
+								 calm_has_recovered(&calm, time_asked(lost, op)));
+	}
+}
+
+/* Returns whether a completion lacks a reply that the latency cannot have kept back. */
 static bool
-is_unexcused(const struct lost *lost, const struct op *op)
+lacks_reply(const struct lost *lost, const struct op *op)
 {
 	const enum unanswered_way way = op->pair >= 0 ? unanswered_way_of(op) : UNANSWERED_NOT;
 
-	if (way == UNANSWERED_NOT || op->time >= lost->run->first_fault_ns)
-		return false;
-	return way != UNANSWERED_DEFERRED || lost->options->latency_ms * DEADLINE_HOPS < NODE_DEADLINE_MS;
+	return way != UNANSWERED_NOT &&
+	       (way != UNANSWERED_DEFERRED || lost->options->latency_ms * DEADLINE_HOPS < NODE_DEADLINE_MS);
+}
+
+static bool
+is_unexcused(const struct lost *lost, const struct op *op)
+{
+	return lacks_reply(lost, op) && !lost->is_excused[op - lost->run->history.ops];
 }
 
 /* A cluster may need the settling time to start. A node that has served a client has started. */
@@ -103,16 +136,17 @@ has_stopped(const struct lost *lost, const struct silence_tail *tail, const stru
 	const struct op *last = tail->first;
 	size_t count = 0;
 
-	if (!is_unexcused(lost, tail->first) || reminded == REMINDED_AND_ANSWERED)
+	if (reminded != REMINDED_NEVER)
+		return reminded == REMINDED_IN_VAIN && lacks_reply(lost, tail->first);
+	if (!is_unexcused(lost, tail->first))
 		return false;
-	for (const struct op *op = tail->first; reminded == REMINDED_NEVER && op <= tail->last; op++) {
+	for (const struct op *op = tail->first; op <= tail->last; op++) {
 		if (is_unexcused(lost, op) && strcmp(op->node, last->node) == 0 && strcmp(op->f, last->f) == 0) {
 			last = op;
 			count++;
 		}
 	}
-	return reminded == REMINDED_IN_VAIN ||
-	       (count >= STOPPED_MIN && last->time - time_asked(lost, tail->first) >= lost->wait_ns);
+	return count >= STOPPED_MIN && last->time - time_asked(lost, tail->first) >= lost->wait_ns;
 }
 
 static void
@@ -123,6 +157,7 @@ find_proven(struct lost *lost, const struct reminders *reminders)
 	if (!silence_has_timeouts(h))
 		return;
 	lost->wait_ns = silence_wait_ns(h, lost->options);
+	find_excuses(lost);
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
 		if (op->error != NULL && is_unexcused(lost, op) && is_enough(lost, op) && has_started(lost, op))
 			add(lost, op);

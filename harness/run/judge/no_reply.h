@@ -1,9 +1,11 @@
 /*
- * Requests without a reply (harness/explain/unanswered.h) that fail a run. While no fault has happened, these are:
+ * Requests without a reply (harness/explain/unanswered.h) that fail a run. Unless a fault excuses them, these are:
  *
  * - the last requests of a kind to a node that has stopped answering them for good;
  * - a request that its handler has dropped, once its node has begun to serve;
  * - in a simulation, any such request if the workload allows no time-out.
+ *
+ * A fault excuses requests from its beginning until the cluster has had its settling time.
  *
  * With --fail-on no-reply any request that no fault excuses is enough. eddy sets that flag to shrink a run.
  */
@@ -20,6 +22,11 @@ struct reminders;
 #define NO_REPLY_SIGNATURE           "workload:" RANKS_NO_REPLY
 #define NO_REPLY_FORGOTTEN_SIGNATURE "workload:" RANKS_NO_REPLY "-from-handler"
 
+/*
+ * Returns whether silence can prove anything in a test whose first fault came at this time. It cannot after a lie,
+ * under a scheduler, or after a fault in a scenario with `inspect none`.
+ */
+bool no_reply_may_prove(const struct test_options *, const struct history *, int64_t first_fault_ns);
 /* Returns the workload's result of a run that has been judged, with this finding if the run has no other failure. */
 const struct value *no_reply_judge(
     struct run *, const struct test_options *, const struct check_options *, const struct reminders *);

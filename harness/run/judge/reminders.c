@@ -5,6 +5,7 @@
 
 #include "harness/explain/silence.h"
 #include "harness/explain/unanswered.h"
+#include "harness/run/generator/generator_internal.h"
 #include "judge.h"
 
 #define REPEAT_NS S_NS
@@ -12,11 +13,17 @@
 
 struct reminder {
 	struct reminders *all;
-	const struct op *op;
+	size_t index;          /* of its operation; the history may move while nodes restart */
 	struct client *client; /* NULL: it has been closed */
 	int64_t sent;          /* on the loop's clock */
 	bool is_waiting, is_answered;
 };
+
+static const struct op *
+op_of(const struct reminder *r)
+{
+	return &r->all->history->ops[r->index];
+}
 
 static void
 on_answer(void *arg, enum answer answer, const struct value *body)
@@ -34,7 +41,7 @@ is_answered(const struct reminder *r)
 	for (const struct overdue *o = client_overdue(r->client); o != NULL; o = o->earlier)
 		if (o->reply != NULL && unanswered_way_of_body(o->reply) == UNANSWERED_NOT)
 			return true;
-	return r->is_answered || unanswered_way_of(r->op) == UNANSWERED_NOT;
+	return r->is_answered || unanswered_way_of(op_of(r)) == UNANSWERED_NOT;
 }
 
 static void
@@ -45,7 +52,7 @@ repeat(struct reminder *r, int64_t now)
 	r->is_waiting = true;
 	r->sent = now;
 	client_request(
-	    r->client, r->op->node, &r->all->history->arena, r->op->refused, REPEAT_NS / MS_NS, on_answer, r);
+	    r->client, op_of(r)->node, &r->all->history->arena, op_of(r)->refused, REPEAT_NS / MS_NS, on_answer, r);
 }
 
 /* Returns whether a client has given up a request whose reply may still come. */
@@ -57,7 +64,8 @@ has_open_request(const struct reminders *all, int64_t now)
 	for (size_t i = h->count; i-- > 0 && all->origin + h->ops[i].time + all->wait_ns > now;) {
 		const struct op *op = &h->ops[i];
 
-		if (op->overdue != NULL && op->overdue->reply == NULL && op->overdue->sent + all->wait_ns > now)
+		if (op->overdue != NULL && op->overdue->reply == NULL && op->overdue->sent + all->wait_ns > now &&
+		    op->overdue->sent >= all->open_from)
 			return true;
 	}
 	return false;
@@ -84,34 +92,64 @@ look(void *arg)
 		loop_stop(loop);
 }
 
-/* Under --fail-on no-reply a single request is enough, so reminders would only add rows. */
+/* Under --fail-on no-reply a single request without an excuse is enough, so reminders would only add rows. */
 static void
-add_reminders(struct reminders *all, const struct test_options *test, int64_t now)
+add_reminders(struct reminders *all, const struct run *run, const struct test_options *test, int64_t now)
 {
 	struct arena *arena = &all->history->arena;
 	const struct silence_tail *tails = silence_tails(arena, all->history);
 	size_t count = 0;
 
-	while (test->check.choice.fail_on == NULL && tails[count].count > 0)
+	while ((test->check.choice.fail_on == NULL || run->first_fault_ns != INT64_MAX) && tails[count].count > 0)
 		count++;
 	all->items = arena_zero(arena, (count + 1) * sizeof(*all->items));
 	for (size_t i = 0; i < count; i++)
 		if (tails[i].last->refused != NULL)
-			all->items[all->count++] = (struct reminder){
-			    .all = all, .op = tails[i].last, .client = client_open(all->clients), .sent = now};
+			all->items[all->count++] = (struct reminder){.all = all,
+			    .index = (size_t)(tails[i].last - all->history->ops),
+			    .client = client_open(all->clients),
+			    .sent = now};
+}
+
+/* Returns the time on the history's clock from which no fault excuses anything, or INT64_MAX while one lasts. */
+static int64_t
+settled_at(const struct history *h, const struct check_options *options)
+{
+	struct calm calm = calm_begin(options);
+
+	for (size_t i = 0; i < h->count; i++)
+		calm_note(&calm, &h->ops[i]);
+	return calm.lasting != 0 ? INT64_MAX : calm.disturbed ? calm.changed + calm.settle_ns : 0;
+}
+
+static void
+end_faults(struct reminders *all, struct generator *g, const struct check_options *options)
+{
+	int64_t settled;
+
+	if (silence_tails(&all->history->arena, all->history)->count > 0)
+		generator_heal(g, 0);
+	settled = settled_at(all->history, options);
+	all->open_from = settled != INT64_MAX ? all->origin + settled : INT64_MAX;
 }
 
 bool
-reminders_begin(struct reminders *all, struct clients *clients, struct history *history,
-    const struct test_options *test, int64_t origin)
+reminders_begin(struct reminders *all, struct clients *clients, struct generator *g, struct run *run,
+    const struct test_options *test)
 {
 	const struct check_options options = judge_options(test);
 	const int64_t now = loop_now(clients->loop);
 
-	*all = (struct reminders){
-	    .clients = clients, .history = history, .origin = origin, .wait_ns = silence_wait_ns(history, &options)};
-	all->until = now + all->wait_ns;
-	add_reminders(all, test, now);
+	*all = (struct reminders){.clients = clients,
+	    .history = &run->history,
+	    .origin = run->remarks.origin,
+	    .wait_ns = silence_wait_ns(&run->history, &options)};
+	if (run->first_fault_ns != INT64_MAX)
+		end_faults(all, g, &options);
+	if (all->open_from == INT64_MAX)
+		return false;
+	all->until = MAX(now, all->open_from) + all->wait_ns;
+	add_reminders(all, run, test, now);
 	if (all->count == 0 && !has_open_request(all, now))
 		return false;
 	loop_after(clients->loop, LOOK_NS, look, all);
@@ -131,7 +169,7 @@ enum reminded
 reminders_outcome(const struct reminders *all, const struct op *last)
 {
 	for (size_t i = 0; i < all->count; i++)
-		if (all->items[i].op == last)
+		if (op_of(&all->items[i]) == last)
 			return all->items[i].is_answered ? REMINDED_AND_ANSWERED : REMINDED_IN_VAIN;
 	return REMINDED_NEVER;
 }

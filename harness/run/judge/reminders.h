@@ -1,13 +1,14 @@
 /*
- * Late is not never. If a run without faults ends while requests lack their replies, it goes on until these have come,
- * or until silence_wait_ns() has passed. Meanwhile a new client repeats the last request of each tail (silence.h) once
- * a second. Such a reminder is no operation of the history, so no checker sees it.
+ * Late is not never. If a run ends while requests lack their replies, it goes on until these have come, or until
+ * silence_wait_ns() has passed. Meanwhile a new client repeats the last request of each tail (silence.h) once a second.
+ * Such a reminder is no operation of the history, so no checker sees it. After faults, all faults end first, and the
+ * wait begins when the cluster has had its settling time.
  */
 #ifndef REMINDERS_H
 #define REMINDERS_H
 
 #include "harness/cluster/client.h"
-#include "harness/run/test.h"
+#include "harness/run/run.h"
 
 struct reminder;
 
@@ -18,12 +19,13 @@ struct reminders {
 	struct reminder *items;
 	size_t count;
 	int64_t origin, wait_ns; /* the loop's time at 0 in the history, and silence_wait_ns() */
+	int64_t open_from;       /* an earlier request may have been lost in a fault, so nobody waits for its reply */
 	int64_t until;           /* on the loop's clock */
 };
 
 /* Returns whether there is anything to wait for. Then run the loop, which this stops in the end. */
 bool reminders_begin(
-    struct reminders *, struct clients *, struct history *, const struct test_options *, int64_t origin);
+    struct reminders *, struct clients *, struct generator *, struct run *, const struct test_options *);
 /* Closes the clients. The outcome stays in the history's arena. */
 void reminders_end(struct reminders *);
 

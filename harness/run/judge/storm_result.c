@@ -59,6 +59,13 @@ storm_result(struct arena *arena, const struct storm *storm, int64_t origin)
 }
 
 const char *
+storm_title(struct arena *arena, const struct value *result)
+{
+	return arena_printf(
+	    arena, "there is a message storm: %s keeps circling", value_get(value_get(result, "latest"), "body")->text);
+}
+
+const char *
 storm_warning(struct arena *arena, const struct storm *storm)
 {
 	return arena_printf(arena,

@@ -48,7 +48,7 @@ end_line(struct state_log *log)
 static bool
 has_room(struct state_log *log, struct remark_origin at)
 {
-	if (log->file != NULL && log->bytes >= STATE_LOG_BYTES_MAX) {
+	if (log->file != NULL && (log->is_cut || log->bytes >= STATE_LOG_BYTES_MAX)) {
 		begin_line(log, mark_names[MARK_GAP], at);
 		end_line(log);
 		log->file = NULL;

@@ -16,7 +16,8 @@
 
 /* Zero-initialise before use, then set `file` and `simulated`. Errors in writing are left for ferror(3). */
 struct state_log {
-	FILE *file; /* borrowed; NULL: nothing is written */
+	FILE *file;  /* borrowed; NULL: nothing is written */
+	bool is_cut; /* the file is to end with a gap now */
 	bool simulated;
 	/* The owner sets these when operations begin. Earlier lines have no time. */
 	bool begun;

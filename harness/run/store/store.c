@@ -6,12 +6,15 @@
 #include "store.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "harness/cluster/watchdog.h"
+#include "harness/exit.h"
 #include "harness/run/workload/workload.h"
 #include "harness/vtime/withheld.h"
 #include "memory.h"
@@ -37,6 +40,12 @@ struct store {
 	FILE *streams[STREAMS];
 	char buffered[STREAMS][STREAM_BUFFER];
 };
+
+/* The last run of linked nodes that this process has stored. */
+static struct {
+	pid_t process;
+	int folder;
+} last_linked;
 
 /* ---- directories and links ---------------------------------------------------- */
 
@@ -235,14 +244,12 @@ write_crash(struct store *store, const struct run *run, struct buffer *error)
 	value_put_string(arena, map, "by-itself",
 	    value_bool(mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED));
 	value_put_string(arena, map, "hung", value_bool(ending_is_endless_turn(mishap->ending.kind)));
-	if (ending_is_flood(&mishap->ending) && !run->threaded)
-		value_put_string(arena, map, "floods", &value_true);
 	if (mishap->ending.kind == ENDING_NOT_STARTED)
 		value_put_string(arena, map, "not-started", &value_true);
 	if (mishap->ending.kind == ENDING_RACE)
 		value_put_string(arena, map, "race", &value_true);
-	if (mishap->ending.kind == ENDING_SPINS)
-		value_put_string(arena, map, "spins", &value_true);
+	if (run_exit_status(run) != EXIT_CRASH && run->signal == 0)
+		value_put_string(arena, map, STORE_UNDECIDED, &value_true);
 	value_put_string(arena, map, "operations", value_int(arena, (int64_t)run->history.count));
 	return output_json(store->path, STORE_CRASH, map, error);
 }
@@ -264,6 +271,35 @@ close_stream(struct store *store, enum stream stream, struct buffer *error)
 
 	store->streams[stream] = NULL;
 	return file == NULL || output_close(file, store->path, stream_names[stream], error);
+}
+
+/* Runs in the handler of a signal, perhaps with a damaged heap. */
+static void
+withdraw_verdict(void)
+{
+	static const char *const verdicts[] = {
+	    "results.edn", "results.json", "test.json", "report.html", "../../index.html", NULL};
+	static const char crash[] = "{\"node\":null,\"how\":\"eddy crashed after the run, perhaps since a linked node "
+				    "had overwritten its memory\",\"by-itself\":true}\n";
+	int file;
+
+	if (last_linked.process != getpid())
+		return;
+	for (const char *const *name = verdicts; *name != NULL; name++)
+		unlinkat(last_linked.folder, *name, 0);
+	if ((file = openat(last_linked.folder, STORE_CRASH, O_WRONLY | O_CREAT | O_TRUNC, 0666)) != -1 &&
+	    write(file, crash, sizeof(crash) - 1) == -1)
+		unlinkat(last_linked.folder, STORE_CRASH, 0);
+}
+
+void
+store_distrust(const struct store *store)
+{
+	if (last_linked.process != 0)
+		close(last_linked.folder);
+	last_linked.process = getpid();
+	last_linked.folder = open(store->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	watchdog_on_crash(withdraw_verdict);
 }
 
 bool

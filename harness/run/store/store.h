@@ -9,7 +9,7 @@
  * A run that crashed has STORE_CRASH in place of results: {"node": its name or null, "how": one line for people,
  * "by-itself": whether the node exited or died of a signal, "hung": whether a simulated turn did not end,
  * "operations": how many lines the history has}. It also has "not-started" if the system could not start the node,
- * and "floods" if the node has only one thread, which sent messages without end.
+ * and STORE_UNDECIDED if the end proves no bug, so that the verdict is unknown.
  */
 #ifndef STORE_H
 #define STORE_H
@@ -19,7 +19,8 @@
 #include "harness/run/run.h"
 #include "harness/run/test.h"
 
-#define STORE_CRASH "crash.json"
+#define STORE_CRASH     "crash.json"
+#define STORE_UNDECIDED "undecided"
 /* The names of the variables that real nodes had, and that a simulation would withhold (withheld_list()). */
 #define STORE_VARIABLES "variable-names.txt"
 
@@ -46,6 +47,11 @@ void store_node_log(const struct store *, const char *node, struct buffer *path)
  * completely.
  */
 bool store_finish(struct store *, const struct run *, struct buffer *error);
+/*
+ * Linked nodes share eddy's memory, and the damage may show only after their run. So if this process crashes before the
+ * next call, the folder loses its verdict and gets STORE_CRASH.
+ */
+void store_distrust(const struct store *);
 /* Frees the store. NULL is allowed. */
 void store_close(struct store *);
 

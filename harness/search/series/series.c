@@ -15,7 +15,8 @@
 #include "harness/run/budget.h"
 #include "memory.h"
 
-#define AHEAD_MAX 1024 /* seeds that may be started before the first one in flight is done */
+#define AHEAD_MAX    1024 /* seeds that may be started before the first one in flight is done */
+#define FLOOD_WORK_S 2    /* a series ends once its runs with too many messages have cost so much (budget_work()) */
 
 bool
 series_open(const struct series *s, uint64_t seed, enum shown_origin origin, struct series_seed *one)
@@ -52,7 +53,7 @@ run_seed(void *arg, const struct buffer *task, struct buffer *answer)
 	}
 	record.seed = seed_of(task);
 	record.results = NULL;
-	if (record.cut != CUT_NONE)
+	if (record.cut != CUT_NONE || record.is_unchecked)
 		record.status = 0;
 	record_json_put(answer, &record);
 	has_passed = record.status == 0;
@@ -159,6 +160,7 @@ series_run(struct series *s)
 	struct buffer complaints = {0};
 	bool is_clean;
 
+	s->totals.outgrown_messages_max = budget_messages_for(&s->options->test, FLOOD_WORK_S);
 	s->ahead = memory_zero(AHEAD_MAX * sizeof(struct record *));
 	/* Unlike _exit(), exit() lets a sanitizer look for leaks. */
 	s->workers =

@@ -9,6 +9,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/words.h"
+#include "harness/options/checked_options.h"
 #include "harness/screen/closing.h"
 
 static void
@@ -88,16 +89,20 @@ add_valid(struct totals *totals, const struct record *record)
 static void
 add_failure(struct totals *totals, struct record *record)
 {
-	count_if(true, &totals->failed, record->seed);
+	const int unknown = verdict_exit_status(VERDICT_UNKNOWN);
+
 	if ((totals->workload_failed = record->workload_failed) && record->reason != NULL)
 		totals->reason = arena_printf(&totals->arena, "%s", record->reason);
-	if (totals->failed.count == 1) {
+	if (totals->failed.count++ == 0 || (totals->status == unknown && record->status != unknown)) {
+		const struct record lesser = totals->first_failure;
+
 		totals->status = record->status == RECORD_DIED ? EXIT_CRASH : record->status;
+		totals->failed.first = record->seed;
 		totals->first_failure = *record;
-		*record = (struct record){0};
-	} else if (totals->subject != NULL) {
-		report_failure(&totals->later_failures, totals, record, buffer_string(&record->explanation));
+		*record = lesser;
 	}
+	if (totals->failed.count > 1 && totals->subject != NULL)
+		report_failure(&totals->later_failures, totals, record, buffer_string(&record->explanation));
 }
 
 void
@@ -115,6 +120,8 @@ totals_add(struct totals *totals, struct record *record)
 	}
 	count_if(record->cut != CUT_NONE, &totals->cut, record->seed);
 	count_if(record->cut == CUT_MESSAGES, &totals->outgrown, record->seed);
+	totals->outgrown_messages += record->cut == CUT_MESSAGES ? record->messages : 0;
+	totals->unchecked += record->is_unchecked;
 	if (record->status != 0)
 		add_failure(totals, record);
 	else if (record->cut == CUT_NONE)
@@ -127,7 +134,8 @@ totals_add(struct totals *totals, struct record *record)
 bool
 totals_are_final(const struct totals *totals)
 {
-	return totals->signal != 0 || totals->workload_failed || totals->failed.count >= totals->failures_max;
+	return totals->signal != 0 || totals->workload_failed || totals->failed.count >= totals->failures_max ||
+	       (totals->outgrown_messages_max > 0 && totals->outgrown_messages >= totals->outgrown_messages_max);
 }
 
 const char *
@@ -156,12 +164,20 @@ totals_judge(struct totals *totals, FILE *warnings)
 		fprintf(warnings, "%" PRIu64 " %s seed %" PRIu64 ": %s\n", totals->cut.count,
 		    totals->cut.count == 1 ? "run has no verdict;" : "runs have no verdict; the first is",
 		    totals->cut.first, totals->cut_reason);
-	if (totals->status == 0 && (totals->runs == 0 || totals->outgrown.count > 0 || totals->missing > 0))
+	if (totals->unchecked > 0)
+		fputs(CHECKED_OPTIONS_CANNOT "\n", warnings);
+	if (totals->status == 0 &&
+	    (totals->runs == 0 || totals->outgrown.count > 0 || totals->missing > 0 || totals->unchecked > 0))
 		totals->status = verdict_exit_status(VERDICT_UNKNOWN);
 	if ((totals->status != 0 && !is_undecided) || totals->signal != 0 || totals->missing > 0)
 		return;
 	if (tried_in_vain(&totals->tried, &kinds, "any seed", &totals->in_vain)) {
-		totals->status = verdict_exit_status(VERDICT_INVALID);
+		const bool is_proved = tried_proves_failure(&totals->tried);
+
+		totals->status = verdict_exit_status(is_proved ? VERDICT_INVALID : VERDICT_UNKNOWN);
+		if (!is_proved)
+			buffer_append_string(&totals->in_vain,
+			    "the runs are too short to prove a bug: raise --time-limit, --rate or --seeds\n");
 		buffer_append_string(&totals->in_vain, "to see one run: ");
 		put_command(&totals->in_vain, totals, totals->first_seed);
 	}
@@ -207,8 +223,13 @@ totals_print(const struct totals *totals, const char *speed)
 		closing_printf("unknown, since no run has finished\n");
 	else if (totals->failed.count == 0 && totals->outgrown.count > 0)
 		closing_printf("unknown, since runs had too many messages to finish\n");
+	else if (totals->failed.count == 0 && totals->status == verdict_exit_status(VERDICT_UNKNOWN))
+		closing_printf("unknown, since %s\n",
+		    totals->in_vain.length > 0 ? "too little has succeeded" : "a check could not run");
 	else if (totals->failed.count > 1)
 		closing_printf("%" PRIu64 " not valid\n", totals->failed.count);
+	else if (totals->status == verdict_exit_status(VERDICT_UNKNOWN))
+		closing_printf("unknown\n");
 	else
 		closing_printf("%s\n", totals->status == 0 ? "all valid" : "not valid");
 	fflush(stdout);

@@ -24,6 +24,8 @@ struct totals {
 	/* The caller sets these, and zeroes the rest. */
 	const struct sweep_subject *subject; /* NULL: the series is only counted */
 	uint64_t first_seed, failures_max;
+	uint64_t
+	    outgrown_messages_max; /* the series ends once the runs with too many messages have so many; 0: never */
 
 	/* And these when it learns them. */
 	int signal;           /* the signal that interrupted the sweep; 0: none */
@@ -39,8 +41,10 @@ struct totals {
 	struct seed_count cut;                   /* by a budget: neither valid nor failures */
 	const char *cut_reason;                  /* of the first one */
 	struct seed_count outgrown;              /* of them, by the limit on messages, which may hide a bug */
-	struct seed_count failed;
-	struct record first_failure;
+	uint64_t outgrown_messages;
+	uint64_t unchecked;          /* as in struct record */
+	struct seed_count failed;    /* `first` is the seed of the next member */
+	struct record first_failure; /* a run with the verdict unknown is only kept until another one fails */
 	struct junit later_failures;
 	bool workload_failed;  /* in the last seed; further ones would tell nothing of the node */
 	const char *reason;    /* for that */

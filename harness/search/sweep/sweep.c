@@ -51,7 +51,7 @@ run_seed(void *arg, struct shown_run *shown, struct record *record)
 
 	shown_run_do_checked(shown, checked_run_extent(sweep->options, shown->given->test.seed));
 	record_of_run(record, &shown->run, &shown->options->test);
-	if (record->status == 0 || record->cut != CUT_NONE)
+	if (record->status == 0 || record->cut != CUT_NONE || record->is_unchecked)
 		return;
 	record->is_plain = shown->options != &shown->checked && shown->run.cut == CUT_NONE;
 	present_report(shown, &record->explanation);
@@ -354,7 +354,10 @@ judge_all(struct sweep *sweep)
 	if (totals->signal != 0) {
 		break_off(sweep);
 	} else if (totals->in_vain.length > 0) {
-		explain_unsuccessful(sweep, o->test.seed, SCREEN_BAD, "INVALID");
+		const bool is_invalid = totals->status == verdict_exit_status(VERDICT_INVALID);
+
+		explain_unsuccessful(
+		    sweep, o->test.seed, is_invalid ? SCREEN_BAD : SCREEN_DOUBTFUL, is_invalid ? "INVALID" : "UNKNOWN");
 		closing_printf("%s\n", buffer_string(&totals->in_vain));
 		if (is_part(o))
 			closing_printf("That holds for this part alone. `eddy merge` judges all parts together.\n");

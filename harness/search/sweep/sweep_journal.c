@@ -16,6 +16,7 @@
 #include "harness/explain/words.h"
 #include "harness/options/start_date.h"
 #include "harness/os/os.h"
+#include "harness/os/shortcuts.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
 #include "harness/os/version.h"
@@ -150,7 +151,7 @@ journal_choose(struct options *o)
 	struct part part;
 	FILE *file;
 
-	if (o->part == NULL && inputs_are_all_seen(o)) {
+	if (o->part == NULL && inputs_are_all_seen(o) && shortcuts_are_allowed()) {
 		o->part = cached_path(&o->arena);
 		o->part_is_cached = true;
 	}

@@ -13,6 +13,7 @@
 #if TRACER
 #include "harness/network/ip/ip.h"
 #include "harness/os/affinity.h"
+#include "harness/os/signals.h"
 
 const struct observer *observer;
 
@@ -129,6 +130,7 @@ vtime_can_trace(struct buffer *error)
 
 	if (allowed)
 		return true;
+	signals_open();
 	if (launch_probe(error))
 		allowed = workdir_prepare(error);
 	else

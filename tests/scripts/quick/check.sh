@@ -105,7 +105,7 @@ check "a run's own flags" says_text 0 '--consistency-models read-committed' "$ed
 check 'the same for its history' says_text 0 ':valid? true' "$eddy" check weak/latest/history.edn
 check "the user's flags count more" says_text 1 'the run itself was valid' "$eddy" check -c serializable weak/latest
 store swarm -w txn-rw-register --node txn-rw-register-hat --swarm --seed 2
-check 'the flags that a swarm drew' says_text 0 '--strict' "$eddy" check swarm/latest
+check 'the flags that a swarm drew' says_text 0 '--consistency-models' "$eddy" check swarm/latest
 store sweep -w txn-rw-register --node txn-rw-register-hat --node-count 3 --concurrency 6 --rate 40 --time-limit 2 \
 	--latency 100 --consistency-models read-committed --seeds 1..2 --jobs 1
 check "a sweep's valid seed" says_text 0 '--consistency-models read-committed' "$eddy" check sweep/latest

@@ -35,7 +35,7 @@ plain=txn-rw-register-plain
 check 'a node names its workload' means kafka-plain '-w kafka --node kafka-plain'
 check 'so does --node without -w' means '--node broadcast' broadcast
 check 'a node gets its own model' means $plain "-w txn-rw-register --node $plain -c read-atomic"
-check 'a typed flag comes first' means "-c serializable $plain --strict=false" "-w txn-rw-register --node $plain -c serializable --strict=false"
+check 'a typed flag comes first' means "-c serializable $plain --as-maelstrom" "-w txn-rw-register --node $plain -c serializable --as-maelstrom"
 check 'a fault may weaken the promise' means 'txn-list-append-spanner --nemesis clock' \
 	'-w txn-list-append --node txn-list-append-spanner --nemesis clock -c serializable'
 check 'enough clients, and a disk for kills' means 'lin-kv --nemesis kill -- --lease' \

@@ -42,7 +42,7 @@ draw_test() {
 	flags="-w ${workload%-seq-kv} --node-count 3 --concurrency 2n --rate 20 --time-limit 1 --recovery 0.5"
 	[ $workload != txn-rw-register ] || flags="$flags -c read-committed"
 	add '' '--latency 20 --latency-dist exponential'
-	add '' --strict --as-maelstrom
+	add '' '' --as-maelstrom
 	add '' '' '' --strict-start --ordered-links '--liveness 1'
 }
 

@@ -239,8 +239,7 @@ symbol_rules() {
 
 strict_rule() {
 	grep -r -n -E --include='*.[ch]' '(->|\.)strict($|[^_ ]| [^=])' harness workloads |
-		grep -v -e '^harness/check/judging.c:' -e '^harness/options/flags.c:' |
-		grep -v -E '^harness/(options/(flag_types|repeat)|scenario/(stored_test|scenario_upgrade))[.]c:'
+		grep -v -e '^harness/check/judging.c:'
 }
 
 # ---- all of them --------------------------------------------------------------

@@ -74,7 +74,7 @@ family_cloned(struct thread *parent, bool vfork)
 		parent->vforked = child->tid;
 	}
 	if (m->thread_count > MACHINE_THREADS_MAX)
-		guest_fail(m->guest, ENDING_STOPPED, "it-has-more-than-threads-and-processes",
+		guest_fail(m->guest, ENDING_AT_LIMIT, "it-has-more-than-threads-and-processes",
 		    "it has more than %d threads and processes; do they never end?", MACHINE_THREADS_MAX);
 }
 

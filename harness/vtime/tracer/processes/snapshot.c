@@ -20,6 +20,7 @@
 #include <sched.h>
 #include <sys/socket.h>
 
+#include "harness/os/shortcuts.h"
 #include "harness/os/zeroed_array.h"
 #include "harness/value/digest.h"
 
@@ -315,7 +316,7 @@ fits(const struct snapshot *snapshot, const struct machine *m)
 {
 	const struct simulated_node *node = &m->guest->node;
 
-	return snapshot->thread.tid != 0 && snapshot->key == key_of(m->guest) &&
+	return shortcuts_are_allowed() && snapshot->thread.tid != 0 && snapshot->key == key_of(m->guest) &&
 	       (snapshot->state.processors == 0 || snapshot->state.processors == server_processors(node->options));
 }
 

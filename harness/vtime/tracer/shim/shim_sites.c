@@ -2,6 +2,7 @@
  * Finds the instructions at which a process often stops, and makes them jump to the shim (shim.h). The first one brings
  * the shim into the process. Whatever fails here only leaves the process as slow as it was.
  */
+#include "harness/os/shortcuts.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "harness/vtime/tracer/time/virtual_time.h"
 #include "shim_host.h"
@@ -194,7 +195,7 @@ shim_consider(struct thread *t)
 	struct shim_site *site;
 
 	if (t->asked.waits || tracee->unpatchable || t->machine->starting || t->machine->scout != NULL ||
-	    observer != NULL || has_races(t->machine) || !is_worthwhile(t))
+	    observer != NULL || has_races(t->machine) || !shortcuts_are_allowed() || !is_worthwhile(t))
 		return;
 	if (tracee->shim == NULL) {
 		tracee->shim = memory_zero(sizeof(*tracee->shim));

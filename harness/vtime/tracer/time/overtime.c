@@ -168,7 +168,7 @@ overtime_report(struct guest *guest)
 		    "lock of a file, or open a named pipe? `eddy test` runs such a program in real time",
 		    guest->node.options->turn_limit_s, culprit);
 	else if (watchdog_is_impatient())
-		guest_fail(guest, ENDING_HUNG, GUEST_ENDLESS_CALLS,
+		guest_fail(guest, ENDING_SPINS, ENDING_ENDLESS_CALLS,
 		    "it made system calls for seconds without waiting\n"
 		    "is it in an endless loop? Time passes only while all threads wait; `eddy test` has no such rule");
 }

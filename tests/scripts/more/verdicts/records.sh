@@ -27,7 +27,7 @@ echo 'from mode import IS_RIGHT
 if "echo" in body and not IS_RIGHT: body["echo"] = "wrong"' | write_node moody.py
 printf 'import os\nIS_RIGHT = os.environ.get("ECHO_MODE", "").startswith("right")\n' >mode.py
 challenge() { eddy glomers 1 ./moody.py "$@"; }
-has_no_secret() { ! grep -r -l --include '*.html' --include '*.log' --include '*.xml' --include output.txt -e hush "$@"; }
+has_no_secret() { expect 1 grep -r -l --include '*.html' --include '*.log' --include '*.xml' --include output.txt -e hush "$@"; }
 
 export ECHO_MODE=right
 check 'a challenge names a withheld variable' says 1 'mode\.py names the variable ECHO_MODE.* --env ECHO_MODE' challenge

@@ -1,0 +1,66 @@
+/* Asks the flag's own type whether it would take the word, so no flag is named here. */
+#include "stray_words.h"
+
+#include <string.h>
+
+#include "options.h"
+
+#define NO_VALUE "\001" /* only a flag for free text takes this */
+#define ADVICE   "Arguments of the node go after --, as in: -- %s"
+
+static bool
+accepts(const struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct options scratch = {.command = p->options->command};
+	struct buffer ignored = {0};
+	struct parsing trial = {
+	    .flags = p->flags, .commands = p->commands, .target = &scratch, .text = &ignored, .options = &scratch};
+	const bool is_accepted = flag->type->parse(&trial, flag, value);
+
+	options_free(&scratch);
+	buffer_free(&ignored);
+	return is_accepted;
+}
+
+static bool
+is_argument(const struct parsing *p, const char *word)
+{
+	for (char *const *argument = p->options->test.cluster.node.args; *argument != NULL; argument++)
+		if (*argument == word)
+			return true;
+	return false;
+}
+
+/* `words` are those of the flag. */
+static bool
+refuse(struct parsing *p, const struct flag *flag, char *const *words, const char *word)
+{
+	struct arena *arena = &p->options->arena;
+	const char *value = flag->metavar != NULL ? flag_word_value(flag, (const char *const *)words) : NULL;
+
+	if (flag->metavar == NULL && (strcmp(word, "true") == 0 || strcmp(word, "false") == 0))
+		return flag_bad(p, "--%s takes no further word: %s. " ADVICE, flag->name,
+		    *word == 't' ? "leave out 'true'" : "leave out both words", word);
+	if (value != NULL && accepts(p, flag, arena_printf(arena, "%s,%s", value, word)) &&
+	    !accepts(p, flag, arena_printf(arena, "%s," NO_VALUE, value)))
+		return flag_bad(
+		    p, "--%s takes one word: type --%s %s,%s. " ADVICE, flag->name, flag->name, value, word, word);
+	return true;
+}
+
+bool
+stray_words_refuse(struct parsing *p)
+{
+	char *const *word = p->options->typed;
+
+	for (int count; p->options->command != COMMAND_CHECK && *word != NULL && strcmp(*word, "--") != 0;
+	     word += count) {
+		const struct flag *flag = flag_of_word(*word, p->commands);
+
+		count = flag_word_count(flag, *word);
+		if (flag != NULL && word[count] != NULL && is_argument(p, word[count]) &&
+		    !refuse(p, flag, word, word[count]))
+			return false;
+	}
+	return true;
+}

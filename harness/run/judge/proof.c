@@ -1,0 +1,139 @@
+/* Each rule is one pass over the history. */
+#include "proof.h"
+
+#include <string.h>
+
+#include "harness/check/calm.h"
+#include "harness/network/fault_kinds.h"
+#include "harness/run/workload/workload.h"
+#include "harness/value/op_error.h"
+#include "liveness.h"
+
+#define LONGER "Raise --time-limit or --rate"
+
+/* ---- operations that never succeed ------------------------------------------------- */
+
+static bool
+is_unhandled(const struct op *op)
+{
+	return value_is_keyword(value_get(value_get(op->exception, "data"), "type"), "malformed-rpc-response") ||
+	       op_error_is(op, "not-supported") || op_error_is(op, "malformed-request");
+}
+
+/* A liar's peers may make anything of its messages. */
+uint64_t
+proof_blame(
+    const struct history *h, const struct workload *workload, const struct check_options *options, const char *f)
+{
+	struct calm calm = calm_begin(options);
+	uint64_t blame = 0;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count && !review_is_question(op); op++) {
+		const struct op *asked = op_partner(h, op);
+
+		calm_note(&calm, op);
+		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0)
+			break;
+		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL ||
+		    (f != NULL && strcmp(op->f, f) != 0) || liveness_is_answer(workload, op))
+			continue;
+		if (is_unhandled(op))
+			blame += PROOF_BLAME;
+		else if (asked->time >= calm.settle_ns &&
+			 (calm_is_untouched(&calm, op->time) || calm_has_recovered(&calm, asked->time)))
+			blame++;
+	}
+	return blame;
+}
+
+const struct value *
+proof_doubt(struct arena *arena, const struct value *results, const char *reason)
+{
+	struct value *all = value_collection(arena, VALUE_MAP);
+
+	value_put_keyword(arena, all, PROOF_KEY, check_failed(arena, "%s", reason));
+	for (size_t i = 0; i + 1 < results->count; i += 2)
+		value_put(arena, all, results->items[i], results->items[i + 1]);
+	return check_with(arena, all, "valid?", verdict_value(VERDICT_UNKNOWN));
+}
+
+static bool
+has_other_failure(const struct value *results)
+{
+	for (size_t i = 0; i + 1 < results->count; i += 2)
+		if (results->items[i + 1]->type == VALUE_MAP && result_is_failure(results->items[i + 1]) &&
+		    !value_is_keyword(results->items[i], "stats"))
+			return true;
+	return false;
+}
+
+const struct value *
+proof_judge(struct arena *arena, const struct value *results, const struct history *history,
+    const struct workload *workload, const struct check_options *options)
+{
+	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
+	const char *reason = "the run was too short, so no transaction depends on another one. " LONGER;
+
+	if (verdict_of(results) != VERDICT_INVALID || has_other_failure(results))
+		return results;
+	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2) {
+		const char *f = by_f->items[i]->text;
+
+		if (verdict_of(by_f->items[i + 1]) != VERDICT_INVALID || stats_may_fail(f))
+			continue;
+		if (proof_blame(history, workload, options, f) >= PROOF_BLAME)
+			return results;
+		reason = arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, f);
+	}
+	return proof_doubt(arena, results, reason);
+}
+
+/* ---- histories without their end ----------------------------------------------------- */
+
+static bool
+is_final(const struct history *h, const struct op *op, size_t final_from)
+{
+	return op_is_client(op) && op->type != OP_INVOKE && !stats_may_fail(op->f) && !review_is_question(op) &&
+	       (op->final || (op->pair >= 0 && (size_t)op->pair >= final_from)) && op_partner(h, op) != NULL;
+}
+
+static bool
+has_final_success(const struct history *h, size_t final_from, const char *f)
+{
+	for (size_t i = h->count; i-- > 0;)
+		if (h->ops[i].type == OP_OK && is_final(h, &h->ops[i], final_from) && strcmp(h->ops[i].f, f) == 0)
+			return true;
+	return false;
+}
+
+const struct history *
+proof_history(struct arena *arena, const struct history *h, size_t final_from)
+{
+	struct history *copy;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		if (op->type == OP_OK || !is_final(h, op, final_from) || has_final_success(h, final_from, op->f))
+			continue;
+		copy = arena_alloc(arena, sizeof(*copy));
+		*copy = *h;
+		copy->lacks_end = true;
+		return copy;
+	}
+	return h;
+}
+
+bool
+proof_is_early(
+    const struct history *h, const struct workload *workload, const struct check_options *options, int64_t time_ns)
+{
+	struct history early = {0};
+	bool is_early;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count && op->time < time_ns; op++)
+		history_append(&early, op);
+	history_break_off(&early, "only its beginning counts");
+	is_early = result_is_failure(
+	    value_get(check_one(&early.arena, &early, options, workload->checker.check, NULL), "workload"));
+	history_free(&early);
+	return is_early;
+}
