@@ -71,6 +71,16 @@ struct durable {
 void durable_start(
     struct durable *, struct node *, bool (*record)(struct node *, json_t *record), json_t *(*records)(struct node *));
 
+/*
+ * Like durable_start(), for a replica that gets back from its peers what it has lost. If the end of its file was cut
+ * off, it keeps the other records, but begins a new incarnation. So nothing that it does from now on can be mistaken
+ * for something that it has forgotten.
+ */
+void durable_recover(
+    struct durable *, struct node *, bool (*record)(struct node *, json_t *record), json_t *(*records)(struct node *));
+/* For repairs_short_file() of such a replica: returns whether the node has any peers. */
+bool durable_has_peers(struct node *);
+
 /* Stores a change that the state has already. Steals the record. Does nothing without --data-dir. */
 void durable_append(struct durable *, struct node *, json_t *record);
 

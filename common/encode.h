@@ -10,6 +10,11 @@
 /* Appends a string with its quotes. The bytes must be UTF-8. */
 void encode_string(struct buffer *, const char *bytes, size_t length);
 void encode_integer(struct buffer *, int64_t);
+/*
+ * Returns a new value that is written as this integer, even if that has more than jansson's 64 bits. Use it only as a
+ * part of a reply to a client: it is no integer to jansson, and no node can read it.
+ */
+json_t *encode_wide_integer(__int128);
 /* Appends any value, which must not contain itself. */
 void encode_value(struct buffer *, json_t *);
 

@@ -1,6 +1,7 @@
 /*
  * What a node says about itself: an optional record, which the member `about` of its struct program points to. eddy
- * holds a linked node to it, and `eddy list` prints it. The node itself never reads it. Only two members are required:
+ * holds a linked node to it, and `eddy list` prints it. The runtime reads only `durable_sibling`. A record needs only
+ * two members:
  *
  *	static const struct node_about about = {.workload = "g-set", .faults = "partition,loss"};
  *
@@ -76,6 +77,12 @@ struct node_about {
 	/* The lasting faults after which eddy checks the survivors, as --core takes them: "majority,survivors". */
 	const char *survives;
 	const char *survives_with; /* a flag that this promise needs, with its value; NULL: none */
+
+	/*
+	 * For a node that a disk would not help through a kill: it refuses --data-dir, and names this node instead. "":
+	 * there is no such node. NULL: it takes the option.
+	 */
+	const char *durable_sibling;
 };
 
 #endif

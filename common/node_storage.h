@@ -38,6 +38,16 @@ bool node_is_durable(const struct node *);
  */
 json_t *node_next_record(struct node *);
 
+/* How a node has found the end of its file. */
+enum node_file_end {
+	NODE_FILE_WHOLE,
+	NODE_FILE_TORN,      /* the last write looked unfinished, and was cut off */
+	NODE_FILE_SHORTENED, /* synced records are missing; only if repairs_short_file() has accepted that */
+};
+
+/* Call it in start() or later. Without --data-dir it returns NODE_FILE_WHOLE. */
+enum node_file_end node_file_end(const struct node *);
+
 /* Appends a record (stolen). It may be lost in a kill until it is synced. */
 void node_append(struct node *, json_t *record);
 /* Syncs all records at the end of this turn, before its messages leave. */

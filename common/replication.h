@@ -29,6 +29,9 @@
  * Without, a node that was killed comes back in another incarnation (durable.h),
  * with an empty log and memory. Its peers notice, and tell it everything. A request
  * that must not see less than they know waits for that in replication_answer().
+ * A node whose file has lost its end also begins a new incarnation, unless it has
+ * `copies`. So such a program may set repairs_short_file to durable_has_peers, and
+ * so may one that `retires`.
  *
  * Sources: Almeida, Shoker and Baquero, Delta State Replicated Data Types (JPDC
  * 2018), algorithm 2, for logs with acknowledgements of their ends; Enes et
@@ -57,13 +60,15 @@
 #define REPLICATION_PROBE_BYTES    1024              /* more is not sent to a peer that may be out of reach */
 #define REPLICATION_UNSTORED_MAX   32   /* acknowledged entries that a restarted node may tell a peer again */
 #define REPLICATION_EARLY_MAX      64   /* messages of a peer that wait for one before them */
-#define REPLICATION_INQUIRY_MS     2000 /* how long a node that has started empty waits for a peer's log */
+#define REPLICATION_INQUIRY_MS     2000 /* how long a node that may have lost records waits for all its peers */
 
-#define REPLICATION_RETIRED_TEXT "this node has lost its memory: it needs a --data-dir to survive a kill"
+#define REPLICATION_RETIRED_TEXT    "this node has lost its memory: it needs an intact --data-dir to survive a kill"
+#define REPLICATION_UNINFORMED_TEXT "this node may have lost its memory, and too few peers have answered to tell"
 
 /* Whether a node may act on its state. */
 enum replication_standing {
 	REPLICATION_UNINFORMED, /* it has started with an empty log, and its peers may know better */
+	REPLICATION_CUT,        /* it has cut off the end of its file, and its peers may have more */
 	REPLICATION_INFORMED,
 	REPLICATION_RETIRED, /* see `retires` below */
 };
@@ -128,7 +133,8 @@ struct replication_program {
 	/*
 	 * With `copies`, for a program that must never use a place of its log twice. Each node remembers the first
 	 * incarnation of every peer, ignores any other, and tells that one so. The node that is told retires: it takes
-	 * no further part, and to its peers it is silent.
+	 * no further part, and to its peers it is silent. So does a node whose file has lost synced records. The
+	 * program must append nothing until replication_is_informed().
 	 */
 	bool retires;
 
@@ -177,8 +183,10 @@ struct replication {
 	const struct log_message *answering; /* the peer's message, while we answer it */
 
 	enum replication_standing standing;
+	bool is_standing_stored;   /* the disk has said which it is */
 	uint64_t inquiry;          /* while it is uninformed: the timer of its next questions, ... */
-	int questions;             /* ... and how often it has asked */
+	int questions;             /* ... how often it has asked, ... */
+	bool has_waited;           /* ... and whether REPLICATION_INQUIRY_MS are over */
 	struct held_requests held; /* these wait meanwhile */
 };
 
@@ -224,20 +232,30 @@ json_t *replication_newest(struct node *, json_t *entry);
 int64_t replication_incarnation(struct node *);
 
 /*
- * Returns whether this node may act on its state. A node that has started with an empty log may not, until it has the
- * logs of its linked peers, or has asked for them for REPLICATION_INQUIRY_MS. The first call starts these questions,
- * and progress() is called at their end. Call it only for a client's request, which shows that all nodes exist.
+ * Returns whether this node may act on its state. A node that has started with an empty log, or has cut off the end of
+ * its file, may not until all its linked peers have answered. After REPLICATION_INQUIRY_MS it goes on without the
+ * silent ones. If it `retires`, it also needs enough answers then, however long they take (replication/README.md).
+ *
+ * The first call starts the questions, and progress() is called at their end. Call it only for a client's request,
+ * which shows that all nodes exist.
  */
 bool replication_is_informed(struct node *);
 /* Returns whether this node has retired (see `retires`). progress() is called when that happens. */
 bool replication_is_retired(struct node *);
+/*
+ * Returns why this node refuses requests now, or NULL: it has retired, or too few peers have answered in time.
+ * progress() is called when that changes.
+ */
+const char *replication_refusal(struct node *);
 /* Performs a client's request, and returns the body of the reply. Borrows the argument. */
 typedef json_t *replication_answer_fn(struct node *, json_t *argument);
 /*
- * Answers a request with answer(argument) as soon as this node is informed, and with error 11 if it is retired. Borrows
- * the argument.
+ * Answers a request with answer(argument) as soon as this node is informed, or with error 11 as soon as it refuses
+ * requests. Borrows the argument.
  */
 void replication_answer(struct node *, const struct message *, replication_answer_fn *answer, json_t *argument);
+/* The same for a request that changes nothing. A node that has only cut off an unfinished write answers it at once. */
+void replication_answer_read(struct node *, const struct message *, replication_answer_fn *answer, json_t *argument);
 
 /* Nodes talk in messages of type "log": this goes into the table of routes. */
 void replication_receive(struct node *, const struct message *);

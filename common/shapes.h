@@ -24,6 +24,8 @@ json_t *shape_vector(const struct node *, const int64_t *);
 
 /* Returns any value as a short scalar, and null for NULL. A long list loses its beginning, a long text its end. */
 json_t *shape_brief(json_t *);
+/* Returns the time of day of a hybrid clock's time (clocks.h), as "12:00:03.250". It leaves out the count. */
+json_t *shape_hybrid(int64_t time);
 /* Returns four hexadecimal digits that stand for a digest or a random number. */
 json_t *shape_digest(uint64_t);
 /*

@@ -216,6 +216,7 @@ static const struct node_about about = {
     .source = "Lynch 1996",
     .promise = "no acknowledged value is lost, and every value reaches every node once the network works",
     .after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
+    .durable_sibling = "broadcast",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

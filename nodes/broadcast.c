@@ -78,4 +78,5 @@ const struct program broadcast_program = {
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

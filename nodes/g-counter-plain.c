@@ -183,6 +183,7 @@ static const struct node_about about = {
     .promise = "the sum is exact as soon as the last messages have arrived; an add that would overflow is refused",
     .after_kill = "the node stores nothing. Adds that no other node had heard of are lost, and adds just after the "
 		  "restart may be lost too",
+    .durable_sibling = "g-counter",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

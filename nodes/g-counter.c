@@ -12,8 +12,8 @@
  * the replicated log. That log buys the disk, and the messages with changes only.
  *
  * The plain node gives each node a share of the 64 bits. Here any node may use all
- * of them, so concurrent adds can overflow together. No decrement can undo that:
- * from then on reads get error 22.
+ * of them, so concurrent adds can exceed them together. Reads then return the sum
+ * with all its digits, and further adds are refused.
  *
  * Source: Shapiro, Preguica, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),
@@ -56,8 +56,7 @@ static const struct node_about about = {
     .algorithm = "state-based CRDT that sends only changes",
     .source = "Shapiro et al. 2011",
     .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
-	       "the sum would exceed 64 bits, but concurrent adds at several nodes may exceed them together",
-    .available = "always, while the sum fits into 64 bits. Beyond that, all reads and adds get error 22 for ever",
+	       "the sum would exceed 64 bits",
     .without_disk = "adds that no other node had heard of may be lost",
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
@@ -75,4 +74,5 @@ const struct program g_counter_program = {
     .options = pn_counter_options,
     .describe = pn_counter_describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -344,6 +344,7 @@ static const struct node_about about = {
 	       "duplicates messages",
     .available = "polls and commits at every node; a send where the key's owner is reachable",
     .after_kill = "the node stores nothing, and must not be restarted, because it would assign offsets a second time",
+    .durable_sibling = "kafka",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3 --key-count 2",
     .breaks = {{.assumes = "that a forwarded send arrives once",

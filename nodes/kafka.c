@@ -37,11 +37,14 @@
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
  * killed node forgets which offsets it has given out, and its peers may lack the last
- * ones. So a node that starts empty asks all peers before it appends or answers. If one
- * has met an earlier incarnation, the node retires: it refuses all requests, and counts
- * as gone. It uses an offset twice only if no such peer answers within two seconds.
+ * ones. So a node that starts empty answers error 11 until more than half of its peers
+ * have met it. An earlier incarnation needed as many, so one of them has met both. The
+ * node then retires: it refuses all requests, and counts as gone. So does a node whose
+ * file has lost synced records. A new cluster therefore needs most of its nodes once:
+ * all of two or three, and four of five. They meet before they answer init.
  *
- * Assumes: all nodes have been told of the same nodes.
+ * Assumes: all nodes have been told of the same nodes. Without --data-dir, a peer that
+ * answers still has its memory, or else the nodes take themselves for a new cluster.
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011).
@@ -88,7 +91,7 @@ struct kafka {
 	struct waiting *waiting; /* by owner */
 	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
 	json_int_t last_number;  /* of a send in this incarnation */
-	json_t *held;            /* appends that wait until this node is informed (replication.h) */
+	json_t *held;            /* entries that wait until this node is informed (replication.h) */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
@@ -137,35 +140,42 @@ entry_unpack(json_t *json)
 	return e;
 }
 
-/* Adds the appends that have waited to this node's replicated log, if its peers have not objected. */
+/* Adds the entries that have waited to this node's replicated log, if its peers have not objected. */
 static void
-log_held_appends(struct node *n)
+log_held_entries(struct node *n)
 {
 	struct kafka *k = node_state(n);
-	json_t *appends = k->held;
+	json_t *entries = k->held;
 
-	if (json_array_size(appends) == 0 || !replication_is_informed(n))
+	if (json_array_size(entries) == 0 || !replication_is_informed(n))
 		return;
 	k->held = json_array();
-	replication_append(n, appends);
+	replication_append(n, entries);
 }
 
-/* These two add an entry to this node's replicated log, which hands it to apply(). They borrow its members. */
+/* Adds an entry (stolen) to this node's replicated log, which hands it to apply(). */
 static void
-log_append(struct node *n, const char *key, json_t *message, json_t *origin)
+log_entry(struct node *n, json_t *entry)
 {
 	struct kafka *k = node_state(n);
 
 	if (replication_is_informed(n))
-		replication_append(n, json_pack("[[s, O, O]]", key, message, origin));
+		replication_append(n, json_pack("[o]", entry));
 	else
-		json_array_append_new(k->held, json_pack("[s, O, O]", key, message, origin));
+		json_array_append_new(k->held, entry);
+}
+
+/* These two borrow the members of their entry. */
+static void
+log_append(struct node *n, const char *key, json_t *message, json_t *origin)
+{
+	log_entry(n, json_pack("[s, O, O]", key, message, origin));
 }
 
 static void
 log_forward(struct node *n, const char *key, json_t *message, json_t *origin, int owner)
 {
-	replication_append(n, json_pack("[[s, O, O, s]]", key, message, origin, node_peer(n, owner)));
+	log_entry(n, json_pack("[s, O, O, s]", key, message, origin, node_peer(n, owner)));
 }
 
 /* Adds those offsets to the log that are news. So each key has one commit in our log that is not outdated, at most. */
@@ -352,31 +362,43 @@ answer_sends(struct node *n)
 		}
 }
 
-/* This node has retired. A send that it has appended or forwarded may have happened, so its error is indefinite. */
+/* Takes the entry of a send out of those that wait. Returns false if it is in the log already. */
+static bool
+withdraw(struct node *n, const struct send *send)
+{
+	struct kafka *k = node_state(n);
+
+	for (size_t i = 0; i < json_array_size(k->held); i++) {
+		struct entry entry = entry_unpack(json_array_get(k->held, i));
+
+		if (find_send(n, send->owner, &entry.origin) == send)
+			return json_array_remove(k->held, i) == 0;
+	}
+	return false;
+}
+
+/* This node refuses requests. A send that it has appended or forwarded may have happened: its error is indefinite. */
 static void
-abandon_sends(struct node *n)
+abandon_sends(struct node *n, const char *reason)
 {
 	struct kafka *k = node_state(n);
 	struct send *send;
 
-	json_array_clear(k->held);
 	for (int owner = 0; owner < node_count(n); owner++)
 		while ((send = TAILQ_FIRST(&k->waiting[owner].sends)) != NULL) {
-			bool was_held = owner == node_index(n) && !send->appended;
-
-			request_error(send->request, was_held ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_CRASH,
-			    REPLICATION_RETIRED_TEXT);
+			request_error(send->request, withdraw(n, send) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_CRASH,
+			    "%s", reason);
 			send_end(k, send);
 		}
 }
 
-/* Called whenever entries or acknowledgements have come, and when this node is informed or has retired. */
+/* Called whenever entries or acknowledgements have come, and when this node is informed or refuses requests. */
 static void
 progress(struct node *n)
 {
-	if (replication_is_retired(n))
-		abandon_sends(n);
-	log_held_appends(n);
+	if (replication_refusal(n) != NULL)
+		abandon_sends(n, replication_refusal(n));
+	log_held_entries(n);
 	answer_sends(n);
 }
 
@@ -420,8 +442,8 @@ handle_send(struct node *n, const struct message *m)
 	if (!partition_logs_unpack_send(n, m, &key, &message))
 		return;
 	owner = rendezvous(n, key);
-	if (replication_is_retired(n)) {
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, REPLICATION_RETIRED_TEXT);
+	if (replication_refusal(n) != NULL) {
+		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "%s", replication_refusal(n));
 		return;
 	}
 	expire_sends(n);
@@ -453,7 +475,7 @@ handle_poll(struct node *n, const struct message *m)
 	json_t *offsets = partition_logs_unpack_offsets(n, m);
 
 	if (offsets != NULL)
-		replication_answer(n, m, poll_logs, offsets);
+		replication_answer_read(n, m, poll_logs, offsets);
 }
 
 static json_t *
@@ -487,7 +509,7 @@ handle_list_committed_offsets(struct node *n, const struct message *m)
 	json_t *keys = partition_logs_unpack_keys(n, m);
 
 	if (keys != NULL)
-		replication_answer(n, m, list_committed_offsets, keys);
+		replication_answer_read(n, m, list_committed_offsets, keys);
 }
 
 /* ---- the program ------------------------------------------------------------------ */
@@ -606,10 +628,11 @@ static const struct node_about about = {
     .source = "Kreps, Narkhede and Rao 2011; Thaler and Ravishankar 1998",
     .promise = "no acknowledged message is lost, moved or repeated, and no poll at any node skips one",
     .available = "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
-		 "majority of the nodes",
+		 "majority of the nodes. A new node first needs more than half of its peers once. After an unfinished "
+		 "write, sends and commits need a majority once",
     .without_disk =
-	"messages that no other node had are lost. The restarted node refuses all requests once a peer remembers it, "
-	"and its keys are read-only. It assigns offsets twice only if it can reach no such peer",
+	"messages that no other node had are lost. The restarted node refuses all requests, and its keys are "
+	"read-only",
     .state_limit = "none: it never sends its whole state",
     .play = "--node-count 3 --key-count 2",
     .breaks = {{.assumes = "a disk",
@@ -627,4 +650,5 @@ const struct program kafka_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -1,10 +1,10 @@
 /*
  * Highly available transactions over registers: every node performs a
  * transaction on its own copy, at once, and tells the others afterwards. A
- * transaction gets a time from a Lamport clock, later than all that this node
- * has seen. Its writes bear that time, and of two versions of a key the later
- * one wins on every node. Read txn-rw-register-plain.c first: it has this
- * algorithm and nothing else.
+ * transaction gets a time from a hybrid clock (clocks.h): later than all that this
+ * node has seen, and not before the wall clock. Its writes bear that time, and of
+ * two versions of a key the later one wins on every node. Read
+ * txn-rw-register-plain.c first: it has this algorithm and nothing else.
  *
  * Why it works: all nodes order versions in the same way, so they converge. All
  * writes of a transaction have one time, so they win or lose against another
@@ -22,36 +22,37 @@
  * version (lost update) or read what the other writes (write skew).
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node forgets. So a node that starts empty lets its first transactions
- * wait for what the others have, for two seconds at most. If it is cut off, its
- * clients may read older values, and what they write may lose against what they
- * no longer see. It stays read committed and read atomic.
+ * killed node forgets, but its wall clock still makes its writes win against older
+ * ones. A node that starts empty, or has cut off the end of its file, lets its first
+ * transactions wait for what the others have, for two seconds at most. If it is cut
+ * off, its clients may read older values. It stays read committed and read atomic.
  *
  * Costs: a transaction takes about half as much processor time again as in the plain
  * node. That buys the log of versions, in whose order causes arrive before effects.
  *
- * Assumes: what a peer lacks fits into one message of NODE_LINE_MAX.
+ * Assumes: what a peer lacks fits into one message of NODE_LINE_MAX. Only the wall
+ * clocks order two writes if neither node has seen the other's.
  *
  * Sources: Bailis et al., Highly Available Transactions: Virtues and
- * Limitations (VLDB 2013); Lamport, Time, Clocks, and the Ordering of Events in
- * a Distributed System (CACM 1978).
+ * Limitations (VLDB 2013); Kulkarni et al., Logical Physical Clocks (OPODIS 2014).
  */
 #include <stdlib.h>
 
 #include "canonical.h"
+#include "clocks.h"
 #include "replication.h"
 #include "shapes.h"
 #include "txn.h"
 
-#define ACK_MS   300
-#define PROBE_MS 2000
-#define TIME_MAX ((json_int_t)1 << 62) /* no clock gets there by counting */
+#define ACK_MS       300
+#define PROBE_MS     2000
+#define INCARNATIONS 1000000 /* an origin tells so many incarnations of a node apart */
 
 struct hat {
 	struct replication replication; /* first */
 	int64_t gossip_ms;              /* option */
 	json_t *values;                 /* by txn_key() */
-	int64_t clock;                  /* the latest time seen */
+	struct hybrid clock;
 };
 
 /* ---- versions ----------------------------------------------------------------------- */
@@ -61,7 +62,7 @@ struct version {
 	const char *key;
 	json_t *value;
 	json_int_t time;
-	json_int_t origin; /* the incarnation of the node that wrote it */
+	json_int_t origin; /* stands for the node that wrote it, and for its incarnation */
 };
 
 /* Returns false if `json` is no version. */
@@ -70,7 +71,7 @@ version_unpack(json_t *json, struct version *v)
 {
 	if (json_unpack(json, "[s, o, I, I!]", &v->key, &v->value, &v->time, &v->origin) == -1)
 		return false;
-	return v->time > 0 && v->time < TIME_MAX && v->origin > 0;
+	return v->time > 0 && v->time < HYBRID_MAX && v->origin > 0;
 }
 
 static json_t *
@@ -98,8 +99,7 @@ apply(struct node *n, const struct replication_entry *entry)
 
 	if (!version_unpack(entry->json, &version))
 		return REPLICATION_INVALID;
-	if (version.time > hat->clock)
-		hat->clock = version.time;
+	hybrid_hear(&hat->clock, version.time);
 	newest = replication_newest(n, entry->json);
 	if (newest != NULL && version_unpack(newest, &current) && !is_later(&version, &current))
 		return REPLICATION_KNOWN;
@@ -109,12 +109,19 @@ apply(struct node *n, const struct replication_entry *entry)
 
 /* ---- clients ------------------------------------------------------------------------ */
 
+/* Returns a number that no other node has. It is short, since each version carries it. */
+static json_int_t
+own_origin(struct node *n)
+{
+	return replication_incarnation(n) % INCARNATIONS * node_count(n) + node_index(n) + 1;
+}
+
 /* Appends all writes of a transaction together. Returns NULL, or the refusal if there is no room. */
 static json_t *
 commit(struct node *n, json_t *changes)
 {
-	const struct hat *hat = node_state(n);
-	struct version version = {.time = hat->clock + 1, .origin = replication_incarnation(n)};
+	struct hat *hat = node_state(n);
+	struct version version = {.time = hybrid_tick(&hat->clock, node_wall_ms(n)), .origin = own_origin(n)};
 	json_t *versions = json_array();
 
 	json_object_foreach (changes, version.key, version.value)
@@ -133,7 +140,7 @@ perform(struct node *n, json_t *txn)
 	return refusal != NULL ? refusal : txn_ok(json_incref(results));
 }
 
-/* A node that has started empty first gets its peers' versions. With a clock at 0 its writes would lose to them. */
+/* A node that has started empty first gets its peers' versions, so that its clients read them. */
 static void
 handle_txn(struct node *n, const struct message *m)
 {
@@ -202,7 +209,7 @@ describe_version(void *n, const char *key, json_t *value)
 	json_auto_t *any_version = version_pack(&version);
 
 	version_unpack(replication_newest(n, any_version), &version);
-	return json_pack("{s:o, s:I, s:o}", "value", shape_brief(value), "time", version.time, "origin",
+	return json_pack("{s:o, s:o, s:o}", "value", shape_brief(value), "time", shape_hybrid(version.time), "origin",
 	    shape_digest((uint64_t)version.origin));
 }
 
@@ -210,7 +217,7 @@ static json_t *
 describe(struct node *n)
 {
 	const struct hat *hat = node_state(n);
-	json_t *description = json_pack("{s:I}", "clock", (json_int_t)hat->clock);
+	json_t *description = json_pack("{s:o}", "clock", shape_hybrid(hat->clock.time));
 
 	shape_add_keys(description, "versions", hat->values, SHAPE_ROWS, describe_version, n);
 	return replication_describe(n, description);
@@ -242,7 +249,7 @@ static const struct node_about about = {
     .title = "Highly available transactions",
     .topic = "The six workloads",
     .order = 155,
-    .algorithm = "highly available transactions, with Lamport clocks and deltas",
+    .algorithm = "highly available transactions, with hybrid clocks and deltas",
     .source = "Bailis et al. 2013",
     .promise = "read atomic and causal, but not snapshot isolation",
     .without_disk = "transactions that no other node had heard of are lost. A node that starts empty lets its first "
@@ -264,4 +271,5 @@ const struct program txn_rw_register_hat_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

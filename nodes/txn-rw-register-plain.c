@@ -275,6 +275,7 @@ static const struct node_about about = {
     .source = "Bailis et al. 2013",
     .promise = "read committed and read atomic; all nodes converge",
     .after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
+    .durable_sibling = "txn-rw-register-hat",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3 --key-count 3 --max-txn-length 2",
     .breaks = {{.assumes = "that a lost update does no harm",

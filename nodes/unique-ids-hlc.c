@@ -86,8 +86,7 @@ static json_t *
 describe(struct node *n)
 {
 	const struct unique_ids *u = node_state(n);
-	int ms = (int)(u->clock.time / HYBRID_MS % 86400000); /* since midnight */
-	json_t *time = json_sprintf("%02d:%02d:%02d.%03d", ms / 3600000, ms / 60000 % 60, ms / 1000 % 60, ms % 1000);
+	json_t *time = shape_hybrid(u->clock.time);
 
 	return json_pack("{s:o, s:I, s:o}", "time", time, "counter", (json_int_t)(u->clock.time % HYBRID_MS),
 	    "incarnation", shape_digest(u->incarnation));

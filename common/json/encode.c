@@ -124,6 +124,34 @@ encode_integer(struct buffer *buffer, int64_t number)
 	}
 }
 
+/* A wide integer is a string: this byte, which UTF-8 never has, and then its text. */
+#define WIDE_MARK '\xff'
+
+json_t *
+encode_wide_integer(__int128 number)
+{
+	unsigned __int128 rest = number < 0 ? -(unsigned __int128)number : (unsigned __int128)number;
+	char text[2 * INTEGER_MAX + 2], *const end = text + sizeof(text), *at = end;
+
+	if (number >= INT64_MIN && number <= INT64_MAX)
+		return json_integer((json_int_t)number);
+	for (; rest > 0; rest /= 10)
+		*--at = (char)('0' + rest % 10);
+	if (number < 0)
+		*--at = '-';
+	*--at = WIDE_MARK;
+	return json_stringn_nocheck(at, (size_t)(end - at));
+}
+
+static void
+encode_string_or_wide(struct buffer *buffer, const char *bytes, size_t length)
+{
+	if (bytes[0] == WIDE_MARK && length > 1 && strspn(bytes + 1, "-0123456789") == length - 1)
+		buffer_append(buffer, bytes + 1, length - 1);
+	else
+		encode_string(buffer, bytes, length);
+}
+
 static void
 encode_real(struct buffer *buffer, const json_t *real)
 {
@@ -189,7 +217,7 @@ encode(struct buffer *buffer, json_t *json, int depth)
 		buffer_append_char(buffer, ']');
 		break;
 	case JSON_STRING:
-		encode_string(buffer, json_string_value(json), json_string_length(json));
+		encode_string_or_wide(buffer, json_string_value(json), json_string_length(json));
 		break;
 	case JSON_INTEGER:
 		encode_integer(buffer, json_integer_value(json));

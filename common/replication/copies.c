@@ -4,8 +4,7 @@
  * is in one record, so a kill undoes all of it or nothing.
  *
  * A program that retires also stores {"node", "incarnation"}: its own incarnation,
- * and the first one that it has met of each peer. {"retired": true} says that it has
- * retired.
+ * and the first one that it has met of each peer. empty_start.c stores its standing.
  */
 #include "replication_internal.h"
 
@@ -82,12 +81,8 @@ load_record(struct node *n, json_t *record)
 	json_t *copy;
 	size_t i;
 
-	if (json_is_true(json_object_get(record, "retired"))) {
-		replication_of(n)->standing = REPLICATION_RETIRED;
-		return true;
-	}
 	if (json_is_object(record))
-		return load_incarnation(n, record);
+		return empty_start_load(n, record) || load_incarnation(n, record);
 	if (json_is_string(json_array_get(record, 0)))
 		return load_copy(n, record);
 	json_array_foreach (record, i, copy)

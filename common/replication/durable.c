@@ -12,11 +12,9 @@ life_record(const struct durable *d)
 /* ---- beginning -------------------------------------------------------------- */
 
 static void
-be_born(struct durable *d, struct node *n)
+draw_life(struct durable *d, struct node *n)
 {
 	d->life = (int64_t)node_random(n, DURABLE_LIFE_MAX) + 1;
-	node_append(n, life_record(d));
-	node_sync(n);
 }
 
 /* False: this is none. */
@@ -32,26 +30,67 @@ take_life(struct durable *d, json_t *record)
 	return true;
 }
 
-void
-durable_start(
-    struct durable *d, struct node *n, bool (*record)(struct node *, json_t *record), json_t *(*records)(struct node *))
+/* Starts the incarnation of the first record, or a new one if there is none. Returns whether records may follow. */
+static bool
+begin(struct durable *d, struct node *n, json_t *(*records)(struct node *))
 {
-	json_t *next = node_next_record(n);
+	json_t *first = node_next_record(n);
 
 	*d = (struct durable){.records = records};
-	if (next == NULL) {
-		be_born(d, n);
-		return;
-	}
-	if (!take_life(d, next)) {
+	if (first == NULL) {
+		draw_life(d, n);
+		node_append(n, life_record(d));
+		node_sync(n);
+	} else if (!take_life(d, first)) {
 		node_fail(n, "the first stored record is not that of a life");
-		return;
 	}
-	while ((next = node_next_record(n)) != NULL)
+	return d->remembers;
+}
+
+/* Gives the remaining records to record(). Appends a copy of each to `kept`, unless that is NULL. */
+static void
+load(struct node *n, bool (*record)(struct node *, json_t *record), json_t *kept)
+{
+	json_t *next;
+
+	while ((next = node_next_record(n)) != NULL) {
+		if (kept != NULL)
+			json_array_append_new(kept, json_deep_copy(next));
 		if (record == NULL || !record(n, next)) {
 			node_fail(n, "a stored record is of no known form");
 			return;
 		}
+	}
+}
+
+void
+durable_start(
+    struct durable *d, struct node *n, bool (*record)(struct node *, json_t *record), json_t *(*records)(struct node *))
+{
+	if (begin(d, n, records))
+		load(n, record, NULL);
+}
+
+void
+durable_recover(
+    struct durable *d, struct node *n, bool (*record)(struct node *, json_t *record), json_t *(*records)(struct node *))
+{
+	json_t *kept;
+
+	if (node_file_end(n) == NODE_FILE_WHOLE) {
+		durable_start(d, n, record, records);
+	} else if (begin(d, n, records)) {
+		draw_life(d, n);
+		kept = json_pack("[o]", life_record(d));
+		load(n, record, kept);
+		node_rewrite(n, kept);
+	}
+}
+
+bool
+durable_has_peers(struct node *n)
+{
+	return node_count(n) > 1;
 }
 
 /* ---- changes ------------------------------------------------------------------ */

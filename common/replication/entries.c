@@ -271,7 +271,7 @@ replication_start(struct node *n, const struct replication_program *program)
 	if (program->copies)
 		replication_load_copies(n);
 	else
-		durable_start(&r->durable, n, load, program->key > 0 ? records : NULL);
+		durable_recover(&r->durable, n, load, program->key > 0 ? records : NULL);
 	empty_start_begin(n);
 	schedule_all(n);
 }

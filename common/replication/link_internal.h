@@ -34,7 +34,7 @@ enum link_event {
 struct replication_link {
 	enum link_state state;
 	bool linked;       /* news go to the peer without a question */
-	bool has_informed; /* since our start we have had the peer's whole log */
+	bool has_informed; /* since our start the peer has answered the inquiry (empty_start.c) */
 
 	/* Our log, as far as the peer is concerned: stored <= acked <= sent <= next. */
 	int64_t stored;    /* our disk says that the peer has all before this place */

@@ -104,6 +104,8 @@ take_entries(struct node *n, int writer, int64_t to, json_t *body)
 	int64_t from = link->received;
 	size_t i;
 
+	if (empty_start_forbids_appends(n) && json_object_get(body, "summary") != NULL)
+		return; /* we could not adopt it, so the part must come again */
 	json_array_foreach (json_object_get(body, "places"), i, number) {
 		struct replication_entry entry = {
 		    .json = json_array_get(entries, i), .writer = writer, .place = json_integer_value(number)};

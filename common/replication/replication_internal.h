@@ -84,6 +84,8 @@ bool schedule_suspects(struct node *, int peer);
 
 /* ---- empty_start.c: a node that may have lost its memory -------------------- */
 
+/* Takes a stored record about the node's standing. Returns false if it is none. */
+bool empty_start_load(struct node *, const json_t *record);
 /* To be called once the disk is read. */
 void empty_start_begin(struct node *);
 void empty_start_free(struct node *);
@@ -91,6 +93,8 @@ void empty_start_free(struct node *);
 void empty_start_note(struct node *, int peer, const struct log_message *);
 /* A peer has shown that this node has lost its memory. */
 void empty_start_retire(struct node *, int peer);
+/* Returns whether an earlier incarnation may have filled the places of our log, so that we must not. */
+bool empty_start_forbids_appends(struct node *);
 
 /* ---- prefixes.c: what two spokes both have. Other nodes may call these, to no effect ---- */
 

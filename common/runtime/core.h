@@ -154,6 +154,7 @@ struct storage {
 	bool adopts;            /* --adopt-data */
 	bool is_wanted;         /* the program has looked for records */
 	bool is_named;          /* the file was found with an identity */
+	enum node_file_end end; /* how the file was found */
 	struct buffer loaded;   /* the records that were found; freed after start() */
 	size_t at;              /* where in `loaded` the next record begins */
 	struct decoded record;  /* the last record that start() has asked for */
@@ -187,6 +188,8 @@ struct node {
 	int count, index;
 	struct early_list early;
 	size_t early_count;
+	size_t init_ok_at, init_ok_end; /* during start(): where the answer to init lies in `output` */
+	struct buffer init_ok;          /* that line, while it is held back */
 
 	/* node.c */
 	struct decoded decoded; /* the line that is being handled */

@@ -62,6 +62,12 @@ enum configure { CONFIGURE_OK, CONFIGURE_HELP, CONFIGURE_BAD };
 enum configure node_configure(struct node *, int argc, char *const argv[], struct buffer *text);
 
 /*
+ * Returns whether a program refuses --data-dir, and then appends a line that says why. node_configure() does not ask
+ * this, since eddy replays stored runs that gave the option to any node.
+ */
+bool node_refuses_disk(const struct program *, struct buffer *why);
+
+/*
  * Begins a turn: sets the node's time to now_ms (of a monotonic clock), checks
  * whether the process stood still, and runs what is due. Call it before
  * node_receive() whenever time may have passed.

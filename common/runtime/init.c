@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core.h"
+#include "init.h"
 #include "short_name.h"
 
 /* ---- who am I -------------------------------------------------------------- */
@@ -175,12 +176,36 @@ handle_init(struct node *node, const struct message *message)
 	backlog_begin(node);
 	note_init_from(node, message->src);
 	rpc_begin(node);
+	node->init_ok_at = node->output.length;
 	node_reply_type(node, message, "init_ok");
+	node->init_ok_end = node->output.length;
 	node->started = true;
 	if (node->program->start != NULL)
 		node->program->start(node);
+	node->init_ok_end = node->init_ok_at;
 	storage_loaded(node);
 	handle_early(node);
+}
+
+void
+init_hold_answer(struct node *node)
+{
+	struct buffer *output = &node->output;
+	const size_t at = node->init_ok_at, end = node->init_ok_end;
+
+	if (at == end)
+		return;
+	buffer_append(&node->init_ok, output->bytes + at, end - at);
+	memmove(output->bytes + at, output->bytes + end, output->length - end);
+	output->length -= end - at;
+	node->init_ok_end = at;
+}
+
+void
+init_release_answer(struct node *node)
+{
+	buffer_append(&node->output, node->init_ok.bytes, node->init_ok.length);
+	buffer_free(&node->init_ok);
 }
 
 void
@@ -234,6 +259,7 @@ init_free(struct node *node)
 		STAILQ_REMOVE_HEAD(&node->early, entry);
 		early_free(early);
 	}
+	buffer_free(&node->init_ok);
 	forget_peers(node);
 	free(node->id);
 }

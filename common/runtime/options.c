@@ -103,6 +103,23 @@ set_data_dir(struct node *node, const char *value, struct buffer *text)
 	return CONFIGURE_OK;
 }
 
+static bool
+takes_disk(const struct program *program)
+{
+	return program->about == NULL || program->about->durable_sibling == NULL;
+}
+
+bool
+node_refuses_disk(const struct program *program, struct buffer *why)
+{
+	if (takes_disk(program))
+		return false;
+	buffer_printf(why, "--data-dir: %s cannot restore its state after a kill", program->name);
+	if (program->about->durable_sibling[0] != '\0')
+		buffer_printf(why, ". The node %s can, and has this option", program->about->durable_sibling);
+	return true;
+}
+
 static enum configure
 set_state_bytes(struct node *node, const char *value, struct buffer *text)
 {
@@ -185,8 +202,11 @@ help(const struct program *program, struct buffer *text)
 	buffer_append_string(text, "\nA node for Maelstrom or eddy: messages on stdin and stdout, logs on stderr.\n\n");
 	for (size_t i = 0; i < option_count(program); i++)
 		help_option(text, &program->options[i]);
-	help_line(text, "data-dir", "DIR", "keep what must outlive this process in a file there (default: nowhere)\n");
-	help_line(text, "adopt-data", "", "take over that file from another program, node or cluster\n");
+	if (takes_disk(program)) {
+		help_line(text, "data-dir", "DIR",
+		    "keep what must outlive this process in a file there (default: nowhere)\n");
+		help_line(text, "adopt-data", "", "take over that file from another program, node or cluster\n");
+	}
 	help_line(text, "state-bytes", "N", "refuse writes beyond so much data, if the node has such a limit\n");
 	help_line(text, "small-limits", "SEED", "for tests: shrink windows, batches and caches (default 0: none)\n");
 	help_line(text, "log-level", "LEVEL", "error, warn, info, debug or trace (default info)\n");

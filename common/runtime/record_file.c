@@ -9,8 +9,8 @@
  * file gets its identity together with its first records, or neither.
  *
  * A file that has lost its end looks like one whose last write was not finished. So
- * now and then, after a sync, the first line is told how long the file is. That write
- * needs no sync of its own: the number is true whenever it reaches the disk.
+ * after each sync the first line is told how long the file is. That write needs no sync
+ * of its own: the number is true whenever it reaches the disk.
  */
 #include <sys/file.h>
 #include <sys/param.h>
@@ -26,12 +26,9 @@
 #include "record_file.h"
 #include "record_line.h"
 
-#define READ_BYTES ((size_t)64 << 10)
-#define OPENS_MAX  16 /* attempts to open the file while another process keeps replacing it */
-
-/* The first line is updated when the file has grown by this fraction, or by so many bytes. */
-#define NOTE_FRACTION 16
-#define NOTE_BYTES    ((size_t)16 << 10)
+#define READ_BYTES  ((size_t)64 << 10)
+#define LEAST_BYTES 12 /* a shorter file cannot show that its first line was whole */
+#define OPENS_MAX   16 /* attempts to open the file while another process keeps replacing it */
 
 #define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
@@ -183,11 +180,23 @@ record_file_new(const char *dir, const char *id)
 	return file;
 }
 
+/* Returns whether only the checksum of the first line is left, or a part of it. The first write is never torn. */
+static bool
+is_stump(struct buffer *bytes)
+{
+	return bytes->length > 0 && bytes->length < LEAST_BYTES &&
+	       strspn(buffer_string(bytes), "0123456789abcdef ") == bytes->length;
+}
+
 static bool
 load(struct record_file *file, struct buffer *bytes, struct buffer *why)
 {
 	if (!read_all(file->fd, bytes))
 		return failed(file, "cannot be read", why);
+	if (is_stump(bytes)) {
+		buffer_printf(why, "%s is damaged: only %zu bytes are left of it", file->path, bytes->length);
+		return false;
+	}
 	if (!sync_fd(file->dir, fsync))
 		return failed(file, "the directory cannot be synced", why);
 	file->is_empty = bytes->length == 0;
@@ -238,7 +247,7 @@ note_synced(struct record_file *file)
 	struct buffer line = {0};
 	bool written;
 
-	if (file->identity == NULL || file->size - file->noted <= MIN(file->noted / NOTE_FRACTION, NOTE_BYTES))
+	if (file->identity == NULL || file->noted == file->size)
 		return true;
 	file->noted = file->size;
 	record_line_write_first(&line, file->first_kind, file->identity, file->noted);

@@ -366,13 +366,17 @@ node_main(const struct program *program, int argc, char *argv[])
 	struct process process = {.framing.limit = NODE_LINE_MAX, .status = -1};
 	struct buffer text = {0};
 	const char *seed = getenv("EDDY_SEED");
+	enum configure configured;
 	int status = 0;
 
 	memory_serve_json();
 	if (seed != NULL)
 		return turns_main(program, argc, argv, seed);
 	process.node = node_new(program, &stdio_host, &process);
-	switch (node_configure(process.node, argc, argv, &text)) {
+	configured = node_configure(process.node, argc, argv, &text);
+	if (configured == CONFIGURE_OK && node_is_durable(process.node) && node_refuses_disk(program, &text))
+		configured = CONFIGURE_BAD;
+	switch (configured) {
 	case CONFIGURE_OK:
 		status = run(&process);
 		break;

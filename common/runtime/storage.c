@@ -106,16 +106,25 @@ storage_load(struct node *node)
 	}
 	if (!check_identity(node, &survey))
 		return false;
-	if (survey.is_shortened)
-		node_log(node, LOG_LEVEL_WARN, "%s/%s.records has lost its end, from byte %zu on: peers must supply it",
-		    storage->dir, node->id, survey.bytes);
-	else if (survey.bytes < storage->loaded.length)
+	if (survey.is_shortened) {
+		storage->end = NODE_FILE_SHORTENED;
+		node_log(node, LOG_LEVEL_WARN, "%s/%s.records has lost its end, from byte %zu on", storage->dir,
+		    node->id, survey.bytes);
+	} else if (survey.bytes < storage->loaded.length) {
+		storage->end = NODE_FILE_TORN;
 		node_log(node, LOG_LEVEL_WARN,
 		    "cut off %zu bytes of records: their write was not finished. They are kept in %s/%s.records.cut",
 		    storage->loaded.length - survey.bytes, storage->dir, node->id);
+	}
 	if (storage->loaded.length > 0)
 		write_anew(storage, survey);
 	return true;
+}
+
+enum node_file_end
+node_file_end(const struct node *node)
+{
+	return node->storage.end;
 }
 
 struct decoded *

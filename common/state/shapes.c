@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "clocks.h"
 #include "common/json/utf8.h"
 #include "encode.h"
 #include "txn.h"
@@ -133,6 +134,14 @@ shape_brief(json_t *value)
 	else
 		return json_incref(value);
 	return finish(&text);
+}
+
+json_t *
+shape_hybrid(int64_t time)
+{
+	const int ms = (int)(time / HYBRID_MS % 86400000); /* since midnight */
+
+	return json_sprintf("%02d:%02d:%02d.%03d", ms / 3600000, ms / 60000 % 60, ms / 1000 % 60, ms % 1000);
 }
 
 json_t *

@@ -367,6 +367,7 @@ static const struct node_about about = {
     .source = "Wuu and Bernstein 1984",
     .promise = "as for `causal-vector`; a post leaves the log once every node is known to have it",
     .after_kill = "the node must not be restarted, because its peers have discarded the records that it had",
+    .durable_sibling = "causal-vector",
     .state_limit = "32 MiB for the posts that are still in the log, divided equally among the nodes",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",

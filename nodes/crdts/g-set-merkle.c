@@ -314,6 +314,7 @@ static const struct node_about about = {
     .promise = "as for `g-set-plain`; the bytes of a repair follow the difference between two nodes",
     .after_kill = "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
 		  "back from its peers",
+    .durable_sibling = "g-set",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",

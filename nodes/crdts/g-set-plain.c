@@ -163,6 +163,7 @@ static const struct node_about about = {
     .promise = "no acknowledged element is lost; nodes that have the same elements give the same answer",
     .after_kill = "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
 		  "back from its peers",
+    .durable_sibling = "g-set",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .breaks = {{.assumes = "that no node is killed",
 	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

@@ -145,4 +145,5 @@ const struct program g_set_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

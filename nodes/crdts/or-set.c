@@ -466,4 +466,5 @@ const struct program or_set_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

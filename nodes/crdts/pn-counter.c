@@ -20,7 +20,7 @@
  * the acknowledged adds within a few seconds once the network lets them
  * through. An add is refused, with a definite error, if it would take the value
  * that this node knows out of 64 bits; should adds of several nodes do so
- * together, reads get an error until others have brought it back.
+ * together, reads still return the exact sum.
  *
  * Kills: with --data-dir the promises hold through kills of any nodes. Without,
  * a killed node forgets. If it counted on from zero, its new adds would be hidden
@@ -66,8 +66,7 @@ static const struct node_about about = {
     .algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",
     .source = "Shapiro et al. 2011",
     .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
-	       "the sum would exceed 64 bits, but concurrent adds at several nodes may exceed them together",
-    .available = "always, but reads get error 22 while the sum exceeds 64 bits",
+	       "the sum would exceed 64 bits",
     .without_disk = "adds that no other node had heard of may be lost",
     .play = "--opening 1000",
     .breaks = {{.assumes = "a disk",
@@ -85,4 +84,5 @@ const struct program pn_counter_program = {
     .options = pn_counter_options,
     .describe = pn_counter_describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

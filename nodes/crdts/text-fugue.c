@@ -212,4 +212,5 @@ const struct program text_fugue_program = {
     .options = options,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -272,6 +272,7 @@ static const struct node_about about = {
 	"as for `election-raft`; in addition, the highest-ranked node leads, and each side of a partition has a leader",
     .available = "at every node, once it has heard of a first leader",
     .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
+    .durable_sibling = "election-raft",
     .play = "--opening 3700",
     .breaks = {{.assumes = "that messages arrive in time",
 	.flags = "--time-limit 10 --latency 30000",

@@ -262,6 +262,7 @@ static const struct node_about about = {
 	       "`duplicate`, `slow` and `clock`",
     .available = "at every node, after as many rounds as the diameter",
     .after_kill = "the node must not be restarted, because its neighbours do not repeat their rounds",
+    .durable_sibling = "election-raft",
     .play = "--node-count 9 --opening 3000",
     .breaks = {{.assumes = "that the diameter is known",
 	.flags = "--node-count 9 --time-limit 10 -- --diam 3",

@@ -395,6 +395,7 @@ static const struct node_about about = {
     .promise = "as for `election-bully`, but agreement takes up to 10 s plus four rounds of the ring",
     .available = "as for `election-bully`",
     .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
+    .durable_sibling = "election-raft",
     .play = "--opening 4400",
     .breaks = {{.assumes = "that a round takes less than 3 s",
 	.flags = "--rate 50 --time-limit 10 --latency 2000",

@@ -364,6 +364,7 @@ static const struct node_about about = {
     .promise = "no two clients hold the lock at the same time, and no update of the resource is lost, but only under "
 	       "`partition`, `loss` and `duplicate`",
     .after_kill = "the node stores nothing, and must not be restarted before its key would have expired",
+    .durable_sibling = "lock-lease",
     .play = "--node-count 3 --latency 20",
     .breaks = {{.assumes = "that wall clocks do not jump",
 	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",

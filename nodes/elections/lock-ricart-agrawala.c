@@ -326,6 +326,7 @@ static const struct node_about about = {
     .promise = "as for `lock-lease`, provided that clients use a token at the node that issued it",
     .available = "while every node can be reached",
     .after_kill = "the node must not be restarted, because it would forget who it granted the lock to",
+    .durable_sibling = "lock-lease",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is started again",
 	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 0.3",

@@ -380,6 +380,7 @@ static const struct node_about about = {
 	"no acknowledged value is lost; a tree of depth D takes at most 4E + 2ND messages, and each value then N - 1",
     .after_kill =
 	"the node must not be restarted, because it would forget its values, the topology and its place in the tree",
+    .durable_sibling = "broadcast",
     .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
     .play = "--node-count 6",
     .breaks = {{.assumes = "that no node is killed",

@@ -57,4 +57,5 @@ const struct program broadcast_direct_program = {
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -214,4 +214,5 @@ const struct program broadcast_flood_program = {
     .routes = routes,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -161,7 +161,7 @@ start(struct node *n)
 
 	json_set_init(&b->values);
 	b->plumtree = plumtree_new(n, deliver);
-	durable_start(&b->durable, n, load, NULL);
+	durable_recover(&b->durable, n, load, NULL);
 	plumtree_start(b->plumtree, b->durable.incarnation);
 }
 
@@ -223,4 +223,5 @@ const struct program broadcast_plumtree_program = {
     .routes = routes,
     .describe = describe,
     .about = &about,
+    .repairs_short_file = durable_has_peers,
 };

@@ -429,6 +429,7 @@ static const struct node_about about = {
     .promise = "agreement and validity; termination with probability 1",
     .after_kill =
 	"the node stores nothing, and must not be restarted, because it could report both values in one round",
+    .durable_sibling = "consensus-paxos",
     .play = "--node-count 4 --rate 4",
     .breaks = {{.assumes = "that coins break a tie",
 	.flags = "--node-count 4 --latency 100 -- --no-coin",

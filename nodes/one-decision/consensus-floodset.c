@@ -277,6 +277,7 @@ static const struct node_about about = {
     .promise = "agreement and validity, if messages are on time and at most f nodes crash",
     .available = "at every living node",
     .after_kill = "the node stores nothing, and must not be restarted, because it would decide old instances anew",
+    .durable_sibling = "consensus-paxos",
     .play = "--node-count 4 --rate 4",
     .breaks = {{.assumes = "that every message arrives within its round",
 	.flags = "--nemesis partition",

@@ -282,6 +282,7 @@ static const struct node_about about = {
     .promise = "each record is linearizable, and no find is stale or partial, unless the network duplicates messages",
     .available = "a put or a get where the key's owner is reachable; a find only where all nodes are",
     .after_kill = "the node stores nothing, so its records are lost",
+    .durable_sibling = "",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that no node is killed",

@@ -340,6 +340,7 @@ static const struct node_about about = {
 	       "exact in the end",
     .available = "a put or a get where the key's owner is reachable; a find where the attribute's owner is",
     .after_kill = "the node stores nothing, so its records and its part of the index are lost",
+    .durable_sibling = "",
     .state_limit = "none: it assumes that what it must send fits into a message",
     .play = "--node-count 3",
     .breaks = {{.assumes = "that clients accept a stale find",

@@ -27,6 +27,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "encode.h"
 #include "kv_cell.h"
 #include "memory.h"
 #include "shapes.h"
@@ -180,12 +181,8 @@ perform_reads(struct node *n, void *arg, struct batch *batch)
 static json_t *
 answer_read(struct node *n, struct work *read)
 {
-	__int128 value = total(n);
-
 	(void)read;
-	if (value > INT64_MAX)
-		return overflow();
-	return json_pack("{s:s, s:I}", "type", "read_ok", "value", (json_int_t)value);
+	return json_pack("{s:s, s:o}", "type", "read_ok", "value", encode_wide_integer(total(n)));
 }
 
 static void

@@ -275,6 +275,7 @@ static const struct node_about about = {
     .promise = "as for `g-counter-plain`",
     .after_kill = "the node stores nothing, and must not be restarted: the server would forget the counter, and a "
 		  "caller's new calls would pass for duplicates",
+    .durable_sibling = "g-counter",
     .play = "--node-count 3 --opening 1000",
     .breaks = {{.assumes = "that no node is killed",
 		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

@@ -564,6 +564,7 @@ static const struct node_about about = {
     .promise = "strict serializable; no balance is negative; every deadlock ends",
     .available = "while all nodes answer; the victim of a deadlock gets error 30",
     .after_kill = "the node must not be restarted, because its balances and locks are only in memory",
+    .durable_sibling = "bank-2pc",
     .play = "--node-count 3 --rate 4",
     .breaks = {{.assumes = "that deadlocks are found",
 	.flags = "--node-count 3 --concurrency 3n --rate 20 --time-limit 40 --latency 50 -- --no-probes",

@@ -5,6 +5,7 @@
 #include "common/runtime/record_file.h"
 #include "common/runtime/record_line.h"
 #include "fake_host.h"
+#include "harness/run/workload/promise.h"
 #include "harness/run/workload/registry.h"
 
 #define NAMED   "tests/recorded/data/4/txn-list-append/n0.records" /* both end in an unfinished write */
@@ -108,8 +109,9 @@ open_records(void *arg, const char *directory, const char *id, struct buffer *by
 
 	(void)arg;
 	file = record_file_open(directory, id, bytes, &why);
-	assert_non_null(file);
-	return true;
+	assert_true(file != NULL || strstr(buffer_string(&why), "is damaged") != NULL);
+	buffer_free(&why);
+	return file != NULL;
 }
 
 static void
@@ -369,11 +371,82 @@ a_file_that_lost_synced_records_is_refused(void **state)
 	whole = content.length;
 	record_line_next(&content, &second);
 	for (struct buffer cut = content; cut.length > second; cut.length--)
-		if (cut.length < whole - whole / 16)
-			assert_true(record_line_survey(&cut).is_shortened);
+		assert_int_equal(record_line_survey(&cut).is_shortened, cut.length < whole);
 	content.length = whole / 2;
 	write_content();
 	expect_refusal(start, "more of it has been synced");
+}
+
+/* Lets a node begin its file, and adds three synced records. Returns false if the program reads no records. */
+static bool
+store_records(struct start start)
+{
+	struct fake fake;
+	bool wants_disk;
+
+	remove_beside("");
+	begin(&fake, start);
+	wants_disk = node_wants_disk(fake.node);
+	for (int i = 0; i < 3 && wants_disk; i++) {
+		assert_true(store(&fake));
+		node_append(fake.node, json_pack("[s, i]", "a record", i));
+		node_sync(fake.node);
+	}
+	assert_true(store(&fake));
+	end(&fake);
+	read_file(path);
+	return wants_disk;
+}
+
+/* The programs that accept such a file have tests in a cluster, which show that they keep their promises. */
+static void
+every_program_notices_any_cut(void **state)
+{
+	size_t programs = 0;
+
+	(void)state;
+	for (const struct registered *r = registry; r->name != NULL; r++) {
+		const struct start start = {.program = r->name, .cluster = "['n0','n1','n2','n3']"};
+
+		if (registry_broken_name(r->name) != NULL || !store_records(start))
+			continue;
+		programs++;
+		while (--content.length > 0) {
+			struct fake fake;
+
+			assert_int_equal(truncate(path, (off_t)content.length), 0);
+			begin(&fake, start);
+			if (file == NULL || r->program->repairs_short_file == NULL)
+				assert_true(
+				    node_has_failed(fake.node) && (file == NULL || fake_logged(&fake, "is damaged")));
+			else
+				assert_int_equal(node_file_end(fake.node), NODE_FILE_SHORTENED);
+			end(&fake);
+		}
+	}
+	assert_true(programs > 40);
+}
+
+/* A node that takes --data-dir either reads its records, or survives a kill without any. */
+static void
+no_program_ignores_its_disk(void **state)
+{
+	(void)state;
+	for (const struct registered *r = registry; r->name != NULL; r++) {
+		const struct node_about *about = r->program->about;
+		const struct program *sibling;
+
+		if (about == NULL || registry_broken_name(r->name) != NULL || promise_includes(about, "kill"))
+			continue;
+		if (about->durable_sibling == NULL) {
+			assert_true(
+			    store_records((struct start){.program = r->name, .cluster = "['n0','n1','n2','n3']"}));
+		} else if (about->durable_sibling[0] != '\0') {
+			sibling = registry_find(about->durable_sibling);
+			assert_true(promise_includes(sibling->about, "kill"));
+			assert_string_equal(sibling->about->workload, about->workload);
+		}
+	}
 }
 
 static void
@@ -425,6 +498,8 @@ main(void)
 	    IN_A_DIRECTORY(a_damaged_identity_is_damage),
 	    IN_A_DIRECTORY(an_incomplete_identity_is_refused),
 	    IN_A_DIRECTORY(a_file_that_lost_synced_records_is_refused),
+	    IN_A_DIRECTORY(every_program_notices_any_cut),
+	    IN_A_DIRECTORY(no_program_ignores_its_disk),
 	    IN_A_DIRECTORY(an_unfinished_write_behind_them_is_cut_off),
 	    IN_A_DIRECTORY(a_repaired_file_may_be_shorter),
 	};

@@ -789,6 +789,26 @@ test_counters_refuse_to_overflow(void **state)
 	}
 }
 
+static bool
+keep_body(void *text, const struct envelope *envelope)
+{
+	buffer_append(text, envelope->body, envelope->length);
+	return true;
+}
+
+/* Reads as a client of its own, since jansson cannot parse the reply. */
+static void
+assert_wide_value(struct world *w, int i, const char *client, const char *member)
+{
+	struct buffer text = {0};
+
+	net_add(w->net, client, keep_body, &text);
+	world_ask_from(w, client, i, json_pack("{s:s}", "type", "read"));
+	world_run(w, 1000);
+	assert_non_null(strstr(buffer_string(&text), member));
+	buffer_free(&text);
+}
+
 /* Each side of a partition adds what fits; together it does not. */
 static void
 test_counters_overflow_together(void **state)
@@ -810,9 +830,7 @@ test_counters_overflow_together(void **state)
 		world_partition(&w, 0);
 		world_run(&w, 5000);
 		for (int i = 0; i < 2; i++) {
-			ids[i] = world_ask(&w, i, json_pack("{s:s}", "type", "read"));
-			world_run(&w, 1000);
-			assert_error(&w, ids[i], ERROR_PRECONDITION_FAILED);
+			assert_wide_value(&w, i, i == 0 ? "c7" : "c8", "\"value\":18446744073709551614,");
 			assert_error(&w, counter_add(&w, i, 1), ERROR_PRECONDITION_FAILED);
 		}
 		if (strcmp(counters[k], "pn-counter") == 0) {
@@ -820,6 +838,14 @@ test_counters_overflow_together(void **state)
 			assert_type(&w, counter_add(&w, 1, -INT64_MAX), "add_ok");
 			world_run(&w, 5000);
 			assert_values(&w, INT64_MAX - 1);
+			for (int i = 0; i < 2; i++) {
+				world_partition(&w, 1);
+				assert_type(&w, counter_add(&w, i, -INT64_MAX), "add_ok");
+				assert_type(&w, counter_add(&w, i, -INT64_MAX), "add_ok");
+			}
+			world_partition(&w, 0);
+			world_run(&w, 5000);
+			assert_wide_value(&w, 0, "c9", "\"value\":-27670116110564327422,");
 		}
 		world_free(&w);
 	}

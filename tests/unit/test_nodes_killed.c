@@ -30,6 +30,7 @@ static const struct kind {
 	bool is_sum, shrinks;
 } kinds[] = {
     {"broadcast", "broadcast", "message", "messages", false, false},
+    {"broadcast-direct", "broadcast", "message", "messages", false, false},
     {"broadcast-flood", "broadcast", "message", "messages", false, false},
     {"g-set", "add", "element", "value", false, false},
     {"or-set", "add", "element", "value", false, false},
@@ -319,6 +320,46 @@ nodes_agree_without_disks(void **state)
 	}
 }
 
+/* ---- files that have lost their end --------------------------------------------------------- */
+
+/* The victim takes new writes before it can hear its peers. Returns false if its file is shorter than `lost`. */
+static bool
+survives_a_cut(const struct kind *kind, int victim, size_t lost)
+{
+	static struct case_run t;
+	bool fits;
+
+	begin(&t, kind, 3, lost, disk_args);
+	for (int k = 0; k < 12; k++)
+		add(&t, k % 2 == 0 ? victim : k % 3);
+	world_run(&t.world, 5000);
+	world_kill(&t.world, victim);
+	fits = world_shorten(&t.world, victim, lost);
+	world_partition(&t.world, 1u << victim);
+	restart(&t, victim);
+	for (int k = 0; k < 3; k++)
+		add(&t, victim);
+	world_run(&t.world, 3000);
+	restart(&t, victim);
+	settle(&t);
+	for (int k = 0; k < t.count; k++)
+		assert_true(is_acknowledged(&t, k));
+	check(&t, true);
+	if (strcmp(kind->given, "txn") == 0)
+		assert_int_equal(last_writer(&t, 0), t.count - 1);
+	world_free(&t.world);
+	return fits;
+}
+
+static void
+peers_make_up_for_a_shortened_file(void **state)
+{
+	(void)state;
+	foreach_kind(kind) for (int victim = 0; victim < 2; victim++) for (size_t lost = 1;
+									   survives_a_cut(kind, victim, lost);
+									   lost += 17) continue;
+}
+
 /* ---- without disks ------------------------------------------------------------------------- */
 
 /* All but one node are killed, in turn and then at once: they get back all that was everywhere, and count on. */
@@ -482,6 +523,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(nothing_acknowledged_is_lost_with_disks),
 	    cmocka_unit_test(nodes_agree_without_disks),
+	    cmocka_unit_test(peers_make_up_for_a_shortened_file),
 	    cmocka_unit_test(what_others_have_comes_back),
 	    cmocka_unit_test(lives_are_told_apart),
 	    cmocka_unit_test(former_lives_do_not_acknowledge),

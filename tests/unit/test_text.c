@@ -416,6 +416,33 @@ a_restart_with_a_disk(void **state)
 	world_free(&w);
 }
 
+/* The node may lose any of its edits, and edits again before it hears of them. */
+static void
+a_shortened_file(void **state)
+{
+	char *const args[] = {name, data_flag, NULL};
+	bool fits = true;
+
+	(void)state;
+	for (size_t lost = 1; fits; lost += 11) {
+		struct world w;
+
+		begin(&w, args);
+		insert(&w, 1, 0, "a");
+		insert(&w, 1, 1, "b");
+		assert_spreads(&w, "ab");
+		world_kill(&w, 1);
+		fits = world_shorten(&w, 1, lost);
+		world_partition(&w, 0x02);
+		world_restart(&w, registry_find(name), 1, args);
+		insert(&w, 1, 0, "x");
+		world_partition(&w, 0);
+		world_run(&w, SPREAD_MS);
+		assert_spreads(&w, text_at(&w, 1)[0] == 'a' ? "abx" : "xab");
+		world_free(&w);
+	}
+}
+
 static void
 bad_requests_are_refused(void **state)
 {
@@ -517,6 +544,7 @@ main(void)
 	    cmocka_unit_test(words_are_not_mixed),
 	    cmocka_unit_test(a_restart_without_a_disk),
 	    cmocka_unit_test(a_restart_with_a_disk),
+	    cmocka_unit_test(a_shortened_file),
 	    cmocka_unit_test(bad_requests_are_refused),
 	    cmocka_unit_test(edits_at_the_limits),
 	    cmocka_unit_test(malformed_changes_are_ignored),

@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "common/runtime/host.h"
+#include "common/runtime/record_line.h"
 #include "harness/cluster/server.h"
 #include "harness/cluster/service.h"
 #include "harness/value/random.h"
@@ -348,6 +349,44 @@ world_tear(struct world *w, int i, size_t left)
 	disk_store(w->nodes[i].disk, &storing);
 	buffer_free(&storing.bytes);
 	return length;
+}
+
+/*
+ * Takes so many bytes off the end of a dead node's disk. Like a real file, the disk first gets a line that says
+ * how much was synced. Returns false if the records have fewer bytes.
+ */
+static inline bool
+world_shorten(struct world *w, int i, size_t lost)
+{
+	struct storing storing = {.replace = true, .sync = true};
+	json_auto_t *identity = json_pack("{s:{s:s, s:s, s:[]}}", STORING_IDENTITY_KEY, "program",
+	    w->options.program->name, "node", w->ids[i], "cluster");
+	const size_t records = disk_size(w->nodes[i].disk);
+	size_t first;
+
+	for (int k = 0; k < w->count; k++)
+		json_array_append_new(json_object_get(json_object_get(identity, STORING_IDENTITY_KEY), "cluster"),
+		    json_string(w->ids[k]));
+	record_line_write_first(&storing.bytes, RECORD_APPENDED, identity, 0);
+	first = storing.bytes.length;
+	storing.bytes.length = 0;
+	record_line_write_first(&storing.bytes, RECORD_APPENDED, identity, first + records);
+	disk_load(w->nodes[i].disk, &storing.bytes);
+	storing.bytes.length -= lost < records ? lost : records;
+	disk_store(w->nodes[i].disk, &storing);
+	buffer_free(&storing.bytes);
+	return lost <= records;
+}
+
+/* Leaves the beginning of a record behind all that was synced, as a power failure may. */
+static inline void
+world_leave_unfinished(struct world *w, int i)
+{
+	struct storing storing = {.sync = true};
+
+	buffer_append_string(&storing.bytes, "0123abcd  [12");
+	disk_store(w->nodes[i].disk, &storing);
+	buffer_free(&storing.bytes);
 }
 
 /* Kills the node in the next turn in which it stores something. DEATH_NONE: not after all. */

@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "encode.h"
 #include "memory.h"
 
 #define ACK_MS   1000
@@ -155,10 +156,7 @@ pn_counter_read(struct node *n, const struct message *m)
 {
 	const struct pn_counter *c = node_state(n);
 
-	if (c->value >= INT64_MIN && c->value <= INT64_MAX)
-		node_reply(n, m, json_pack("{s:s, s:I}", "type", "read_ok", "value", (json_int_t)c->value));
-	else
-		node_error(n, m, ERROR_PRECONDITION_FAILED, "the counter has overflowed");
+	node_reply(n, m, json_pack("{s:s, s:o}", "type", "read_ok", "value", encode_wide_integer(c->value)));
 }
 
 /* ---- the start ---------------------------------------------------------------------- */

@@ -32,7 +32,7 @@ void pn_counter_start(struct node *);
 
 /* Adds `delta`, which may be negative, and answers the request: with add_ok, or with error 22 on overflow. */
 void pn_counter_add(struct node *, const struct message *, int64_t delta);
-/* The handler of "read". Answers with the value, or with error 22 while it does not fit into 64 bits. */
+/* The handler of "read". Answers with the value, even if that does not fit into 64 bits. */
 void pn_counter_read(struct node *, const struct message *);
 
 /* The program's options. */

@@ -35,7 +35,7 @@ struct route {
 /* The project's own nodes describe themselves for eddy's pages. This runtime only lets them compile. */
 struct node_about {
 	const char *workload, *faults, *model, *checks, *core, *title, *topic, *algorithm, *source;
-	const char *promise, *available, *survives, *after_kill, *state_limit, *play;
+	const char *promise, *available, *survives, *after_kill, *durable_sibling, *state_limit, *play;
 	bool always;
 	int order;
 	struct {
