@@ -1,4 +1,4 @@
-/* One run gets the table. Of several, each gets a line, and the fields on which the checkers disagree. */
+/* One run gets the table. Of several, each gets a line, and the fields that really differ. */
 #include "compare_command.h"
 
 #include <errno.h>
@@ -79,7 +79,7 @@ print_outcome(struct maelstrom_run *m, const struct comparison *c)
 
 	if (m->theirs == NULL)
 		print_line(m, SCREEN_DOUBTFUL, "NO RESULTS", verdicts);
-	else if (c->worst == DIFFERENCE_REAL)
+	else if (c->disagrees)
 		print_line(m, SCREEN_BAD, "DISAGREE", verdicts);
 	else if (verdict_of(value_get(m->theirs, "workload")) != verdict_of(workload) ||
 		 (c->gave_up != NULL && c->further_cycles == NULL))
@@ -88,6 +88,8 @@ print_outcome(struct maelstrom_run *m, const struct comparison *c)
 	else if (c->further_cycles != NULL)
 		print_line(m, SCREEN_DOUBTFUL, "EDDY FINDS MORE",
 		    words_join(&m->run.history.arena, verdicts, "; Elle has not confirmed ", c->further_cycles));
+	else if (c->worst == DIFFERENCE_REAL)
+		print_line(m, SCREEN_DOUBTFUL, "AGREE, BUT FIELDS DIFFER", verdicts);
 	else if (*more == '\0')
 		print_line(m, SCREEN_GOOD, "AGREE", verdicts);
 	else
@@ -153,7 +155,7 @@ compare_run(struct maelstrom_run *m, const struct arguments *a)
 	const struct value *warnings = m->run.history.warnings;
 	const bool has_table = !a->has_several || a->verbose;
 	struct comparison c = m->theirs != NULL ? comparison_of(m) : (struct comparison){0};
-	const int status = m->theirs == NULL ? NOT_COMPARED : c.worst == DIFFERENCE_REAL ? DISAGREED : AGREED;
+	const int status = m->theirs == NULL ? NOT_COMPARED : c.disagrees ? DISAGREED : AGREED;
 
 	print_outcome(m, &c);
 	if (m->theirs != NULL)

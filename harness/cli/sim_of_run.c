@@ -16,6 +16,7 @@
 #include "harness/present/checked_run.h"
 #include "harness/run/workload/registry.h"
 #include "harness/screen/next_command.h"
+#include "harness/vtime/vtime.h"
 #include "harness/vtime/withheld.h"
 
 struct request {
@@ -185,6 +186,8 @@ tell_found(struct request *r, const struct recurrence *found)
 		how = "misuses memory or the runtime";
 	else if (!r->real.has_failed)
 		how = "fails, although no failure is known of the stored run";
+	else if (r->real.is_only_ignored && found->likeness == LIKENESS_SAME)
+		how = "has the same late reply, after which Maelstrom ignores the node";
 	else if (found->likeness == LIKENESS_OTHER)
 		how = arena_printf(&r->arena,
 		    "fails in another way (%s). None of %" PRIu64 " seeds failed as the stored run did (%s)",
@@ -306,6 +309,7 @@ sim_of_run_main(int argc, char *argv[], int (*sim)(int, char *[]))
 	for (int i = 1, count = 0; i < argc; i++)
 		if (argv + i != run)
 			r.words[count++] = argv[i];
+	vtime_spare_old_files();
 	if (read_request(&r, &error))
 		status = simulate(&r, sim);
 	else

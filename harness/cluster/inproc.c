@@ -528,6 +528,12 @@ server_wants_disk(const struct server *server)
 	return server_node(server) != NULL && node_wants_disk(server_node(server));
 }
 
+bool
+server_refuses_disk(const struct node_options *options, struct buffer *why)
+{
+	return options->program != NULL && server_data_dir(options) != NULL && node_refuses_disk(options->program, why);
+}
+
 struct server *
 server_inproc(struct loop *loop, struct net *net, const struct node_options *options, const char *id, uint64_t seed,
     int index, struct disk *disk, FILE *log, const struct server_events *events, struct buffer *error)

@@ -46,6 +46,7 @@ describe(struct protocol *protocol, const char *node, const struct breach *breac
 	    .warning = is_warning(protocol, breach),
 	    .excused = !breach->warning && is_warning(protocol, breach),
 	    .cuts_off = breach->cuts_off,
+	    .follows_stall = breach->follows_stall,
 	    .count = 1,
 	};
 	if (protocol->notice != NULL)
@@ -68,6 +69,15 @@ protocol_add(struct protocol *protocol, const char *node, const struct breach *b
 		entry->count++;
 	else if (protocol->entry_count < PROTOCOL_ENTRIES_MAX)
 		describe(protocol, node, breach);
+}
+
+bool
+protocol_has_diverged(const struct protocol *protocol)
+{
+	for (size_t i = 0; i < protocol->entry_count; i++)
+		if (protocol->entries[i].follows_stall)
+			return true;
+	return false;
 }
 
 const struct protocol_entry *

@@ -26,15 +26,16 @@ struct breach {
 	const char *line;      /* what the node printed, `length` bytes; may be empty */
 	size_t length;
 	bool warning;
-	bool cuts_off; /* Maelstrom ignores all that the node prints from here on */
+	bool cuts_off;      /* Maelstrom ignores all that the node prints from here on */
+	bool follows_stall; /* it is a late reply after a kill or a pause, which eddy's way of judging allows */
 };
 
 struct protocol_entry {
 	const char *node, *rule, *kind, *signature, *cause;
 	const struct value *line; /* a string */
 	bool warning;
-	bool excused;  /* it is a warning only because of `lenient` or `choice` */
-	bool cuts_off; /* as in the first violation */
+	bool excused;                 /* it is a warning only because of `lenient` or `choice` */
+	bool cuts_off, follows_stall; /* as in the first violation */
 	uint64_t count;
 	int64_t time; /* of the first one, on the history's clock; -1: in the set-up */
 };
@@ -60,6 +61,12 @@ void protocol_add(struct protocol *, const char *node, const struct breach *);
  * and does not count.
  */
 const struct protocol_entry *protocol_first(const struct protocol *, const char *node);
+
+/*
+ * Returns whether a node was ignored after a late reply that eddy's way allows. In that way the run would have gone on
+ * differently, so its further findings say nothing about that way's verdict.
+ */
+bool protocol_has_diverged(const struct protocol *);
 
 /*
  * Returns {:valid? :count :errors [{:node :rule :cause :line :count :time} ...]},

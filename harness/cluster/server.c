@@ -309,7 +309,9 @@ refuse_address(struct server *server, const char *line, size_t length, enum bad_
 
 	bad.line = line;
 	bad.length = length;
-	server->events.breach(server->events.arg, server, &bad);
+	bad.follows_stall = kind == BAD_LATE && server->events.late != NULL && server->events.late(server->events.arg);
+	if (!bad.follows_stall || server->events.reports_all_late)
+		server->events.breach(server->events.arg, server, &bad);
 }
 
 static void
@@ -423,8 +425,7 @@ server_output(struct server *server, const char *line, size_t length)
 		refuse_address(server, line, length, BAD_DEST);
 		return;
 	case NET_CLOSED_CLIENT:
-		if (server->events.late == NULL || !server->events.late(server->events.arg))
-			refuse_address(server, line, length, BAD_LATE);
+		refuse_address(server, line, length, BAD_LATE);
 		return;
 	case NET_FLOODED:
 		flooded(server);
@@ -634,19 +635,40 @@ server_stop(struct server *server)
 		server->kind->free(server);
 }
 
+/* Returns the directory if an argument is --data-dir, with it or before it. Otherwise it returns NULL. */
+static const char *
+data_dir_at(char *const *arg)
+{
+	static const char flag[] = "--data-dir";
+	const char *rest = strncmp(*arg, flag, strlen(flag)) == 0 ? *arg + strlen(flag) : NULL;
+
+	if (rest != NULL && rest[0] == '=')
+		return rest + 1;
+	return rest != NULL && rest[0] == '\0' ? arg[1] : NULL;
+}
+
 const char *
 server_data_dir(const struct node_options *options)
 {
-	static const char flag[] = "--data-dir";
 	const char *dir = NULL;
 
-	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++) {
-		const char *rest = strncmp(*arg, flag, strlen(flag)) == 0 ? *arg + strlen(flag) : NULL;
-
-		if (rest != NULL && rest[0] == '=')
-			dir = rest + 1;
-		else if (rest != NULL && rest[0] == '\0')
-			dir = arg[1];
-	}
+	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++)
+		if (data_dir_at(arg) != NULL)
+			dir = data_dir_at(arg);
 	return dir;
+}
+
+void
+server_confine_data_dir(struct arena *arena, char **args)
+{
+	for (char **arg = args; arg != NULL && *arg != NULL; arg++) {
+		const char *dir = data_dir_at(arg);
+
+		if (dir == NULL || (dir[0] != '/' && strstr(dir, "..") == NULL))
+			continue;
+		if (dir == arg[1])
+			arg[1] = arena_printf(arena, ".");
+		else
+			arg[0] = arena_printf(arena, "--data-dir=.");
+	}
 }

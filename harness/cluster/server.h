@@ -86,6 +86,11 @@ server_epoch_ms(const struct node_options *options)
 
 /* Returns the value of --data-dir among the node's arguments, or NULL if there is none. */
 const char *server_data_dir(const struct node_options *);
+/*
+ * Replaces each --data-dir among these arguments that may lead out of the node's working directory by that directory.
+ * The new words are in the arena. The arguments may be NULL.
+ */
+void server_confine_data_dir(struct arena *, char **args);
 
 /* Returns how many processors a traced node has. */
 static inline int
@@ -133,6 +138,7 @@ struct server_events {
 	void (*reply)(void *arg, const char *client, const char *body, size_t length);
 	/* That client has been closed in the meantime. Returns whether a fault excuses the node. NULL: none does. */
 	bool (*late)(void *arg);
+	bool reports_all_late; /* breach() also gets the late replies that are excused */
 	/* Returns how often one turn may repeat its messages, in place of the usual number. NULL: there is no limit. */
 	uint64_t (*repeat_limit)(void *arg, uint64_t usual);
 	/* A simulated node ended because its disk failed, which a fault made it do; treat it as killed. May be NULL. */
@@ -227,6 +233,8 @@ void server_resume(struct server *);
 struct node *server_node(const struct server *);
 /* Linked programs only: returns whether the node has looked for stored records. */
 bool server_wants_disk(const struct server *);
+/* Returns whether a linked program has a --data-dir that its own executable would refuse, and then appends why. */
+bool server_refuses_disk(const struct node_options *, struct buffer *why);
 /* Linked programs only: asks the node for its state between two turns, and passes that to events.state(). */
 void server_describe(struct server *);
 /* Simulated nodes only: see node_clocks_disturb(). */

@@ -18,6 +18,7 @@ struct spot {
 	struct arena *arena;
 	const char *path, *key;
 	enum difference_kind kind;     /* of a difference here */
+	bool decides;                  /* this is a verdict, or among the anomalies that make a result invalid */
 	bool has_searched_less;        /* this is in a result in which Elle may have missed cycles */
 	bool rules_out_all;            /* there eddy rules out each consistency model that Elle does */
 	const struct value *anomalies; /* Elle's map of them, there; NULL: it has none */
@@ -59,6 +60,24 @@ is_example(const char *key, const struct value *theirs, const struct value *ours
 		FUNCTIONS("analyzer", "configs", "final-paths", "last-op", "max-read", "model", "values"), key))
 		return true;
 	return are_cycles(theirs) && are_cycles(ours);
+}
+
+/* Returns whether a field of two results is their verdict, or has the anomalies for which one of them is not valid. */
+static bool
+is_decisive(const struct value *key, const struct value *theirs, const struct value *ours)
+{
+	const char *name = evidence_name(key);
+
+	if (strcmp(name, "valid?") == 0)
+		return true;
+	if (value_get(theirs, "valid?") == NULL ||
+	    (verdict_of(theirs) == VERDICT_VALID && verdict_of(ours) == VERDICT_VALID))
+		return false;
+	return evidence_occurrences(value_get(theirs, "bad-error-types"), key) > 0 ||
+	       evidence_occurrences(value_get(ours, "bad-error-types"), key) > 0 ||
+	       recognition_lists(FUNCTIONS("anomalies", "anomaly-types", "bad-error-types", "duplicated", "error-types",
+				     "errors", "failures", "lost"),
+		   name);
 }
 
 /* For registers, Maelstrom takes a time-out out of the anomalies. That shows only if it was the only one. */
@@ -222,7 +241,7 @@ is_excused(struct spot at, const struct value *map, const struct value *theirs, 
 	if (strcmp(at.key, "anomalies") == 0)
 		return ours == NULL || ours->type != VALUE_MAP;
 	if (recognition_lists(FUNCTIONS("not", "also-not"), at.key))
-		return at.rules_out_all;
+		return at.rules_out_all || verdict_of(map) == VERDICT_VALID;
 	if (ours == NULL && may_lack(at, at.key))
 		return true;
 	return is_sign_of_time_out(at.key) || (theirs == NULL && are_cycles(ours)) ||
@@ -241,6 +260,7 @@ add_difference(struct spot at, const struct value *theirs, const struct value *o
 	c->differences[c->count++] = (struct difference){
 	    .kind = at.kind, .path = at.path, .theirs = theirs, .ours = ours, .is_of_items = is_of_items};
 	c->worst = MAX(c->worst, at.kind);
+	c->disagrees |= at.decides && at.kind == DIFFERENCE_REAL;
 }
 
 static void
@@ -278,8 +298,12 @@ compare_maps(struct spot at, const struct value *theirs, const struct value *our
 	for (size_t side = 0; side < 2; side++)
 		for (size_t i = 0; i < maps[side]->count; i += 2)
 			values[2 * value_table_add(&keys, maps[side]->items[i]) + side] = maps[side]->items[i + 1];
-	for (size_t i = 0; i < keys.count; i++)
-		compare_field(at, theirs, keys.values[i], values[2 * i], values[2 * i + 1]);
+	for (size_t i = 0; i < keys.count; i++) {
+		struct spot field = at;
+
+		field.decides |= is_decisive(keys.values[i], theirs, ours);
+		compare_field(field, theirs, keys.values[i], values[2 * i], values[2 * i + 1]);
+	}
 	value_table_free(&keys);
 }
 

@@ -28,6 +28,7 @@ struct comparison {
 	struct difference *differences;
 	size_t count, capacity;
 	enum difference_kind worst;
+	bool disagrees; /* a real difference is in a verdict, or in the anomalies that decide one */
 };
 
 /*

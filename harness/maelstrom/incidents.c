@@ -9,15 +9,18 @@
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/server_shared.h"
 #include "harness/cluster/service.h"
+#include "harness/explain/downtimes.h"
 #include "harness/explain/finding.h"
 #include "harness/network/envelope.h"
 #include "harness/os/file_read.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/sentence.h"
 #include "maelstrom_run.h"
 
 #define LOG_END_MAX (1 << 18) /* bytes at the end of a node's log that are read */
 #define SIGNAL_BASE 128       /* Java adds the number of a fatal signal to this, as a shell does */
 #define SIGNALS     32
+#define KEPT_NS     S_NS /* a node that is back answers the requests in its queue within this time */
 
 #define INVALID_DEST "Assert failed: Invalid dest for message "
 
@@ -170,6 +173,25 @@ add_breach(struct maelstrom_run *m, const char *node, const struct breach *breac
 			e->time = time;
 }
 
+/*
+ * eddy's way allows any late reply once a node has been killed or paused. A client waits for 5 s. So if its node was
+ * down until shortly before the reply, the request has waited in Maelstrom's queue.
+ */
+static void
+excuse_late_reply(struct maelstrom_run *m, struct breach *breach, const char *node, int64_t time)
+{
+	struct arena *arena = &m->run.history.arena;
+	const struct downtimes downtimes = downtimes_of(arena, &m->run.history);
+	const struct downtime *own = downtimes_find(downtimes, node, time - KEPT_NS, time);
+
+	breach->warning = breach->follows_stall = downtimes.count > 0 && downtimes.items[0].from <= time;
+	if (own != NULL)
+		breach->cause = arena_printf(arena,
+		    SENTENCE("kept-request downtime",
+			"answered a client that had timed out: Maelstrom kept the request while %s"),
+		    downtimes_words(arena, own));
+}
+
 /* All clients are closed after the last operation. An answer that comes then does no harm. */
 void
 incidents_add_cutoffs(struct maelstrom_run *m)
@@ -181,9 +203,12 @@ incidents_add_cutoffs(struct maelstrom_run *m)
 		const int64_t time = m->log.origin >= 0 && c->time >= m->log.origin ? c->time - m->log.origin : -1;
 		const bool is_over =
 		    history->count > 0 && !history->lacks_end && time > history->ops[history->count - 1].time;
-		const struct breach breach = breach_of(m, &cause, c->node, c->exception);
+		struct breach breach = breach_of(m, &cause, c->node, c->exception);
+		const bool is_late = strcmp(breach.rule, "late-reply") == 0;
 
-		if (!is_over || strcmp(breach.rule, "late-reply") != 0)
+		if (is_late)
+			excuse_late_reply(m, &breach, c->node, time);
+		if (!is_over || !is_late)
 			add_breach(m, c->node, &breach, time);
 	}
 	buffer_free(&cause);

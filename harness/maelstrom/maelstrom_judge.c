@@ -69,6 +69,8 @@ complete(struct maelstrom_run *m, const struct value *results, bool strict)
 	const char *silence;
 
 	check.net = &m->run.net;
+	if (protocol_has_diverged(protocol))
+		workload = check_with(arena, workload, CHECK_OVERLOOKED, NULL);
 	if (m->survey.has_journal && m->survey.damage == NULL)
 		results = check_with(arena, results, "net", check_net(arena, &m->run.history, &check));
 	for (size_t i = 0; i < protocol->entry_count; i++)

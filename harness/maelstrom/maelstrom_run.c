@@ -175,6 +175,7 @@ make_test(struct maelstrom_run *m, const struct workload *workload, struct buffe
 			workload = guess_workload(history);
 		m->options.test.workload = workload;
 	}
+	m->options.test.cluster.node.args = m->flags.args.items;
 	m->options.test.as_maelstrom = true;
 	m->options.test.check.strict = false;
 	m->run.workload = m->options.test.workload;
@@ -283,6 +284,24 @@ maelstrom_run_open(struct maelstrom_run *m, const char *folder)
 	read_flags(m);
 }
 
+/* The nemesis lists each node that it has aimed at, with a result such as :not-running. Keeps those that it has hit. */
+static void
+drop_missed_targets(struct history *history)
+{
+	for (struct op *op = history->ops; op < history->ops + history->count; op++) {
+		const char *hit = strcmp(op->f, "kill") == 0 ? "killed" : strcmp(op->f, "pause") == 0 ? "paused" : NULL;
+		struct value *targets;
+
+		if (op->process != PROCESS_NEMESIS || hit == NULL || op->value->type != VALUE_MAP)
+			continue;
+		targets = value_collection(&history->arena, VALUE_MAP);
+		for (size_t i = 0; i < op->value->count; i += 2)
+			if (value_is_keyword(op->value->items[i + 1], hit))
+				value_put(&history->arena, targets, op->value->items[i], op->value->items[i + 1]);
+		op->value = targets;
+	}
+}
+
 static bool
 read_history(struct maelstrom_run *m, struct buffer *error)
 {
@@ -300,6 +319,7 @@ read_history(struct maelstrom_run *m, struct buffer *error)
 	}
 	ARRAY_GROW(
 	    history->ops, history->count, history->capacity); /* loops add the count to it, so it must not be NULL */
+	drop_missed_targets(history);
 	if (history->lacks_fields && m->theirs != NULL)
 		add_warning(
 		    history, "history.edn is missing, so the operations lack their exact times and other fields");

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "common/toolkit/array.h"
+#include "harness/explain/downtimes.h"
 #include "harness/explain/finding.h"
 #include "harness/value/bisect.h"
 #include "survey.h"
@@ -30,6 +31,7 @@ struct tracing {
 	struct partition_span *spans;
 	size_t span_count, span_capacity, begun;
 	bool has_other_faults; /* the queue of a node that is down drops messages, too */
+	struct downtimes downtimes;
 };
 
 /* ---- partitions -------------------------------------------------------------------------- */
@@ -79,7 +81,10 @@ drop_message(struct tracing *t, const struct net_event *event, int64_t id, int64
 	if (cut != NULL && cut->from <= time && (was_passed || cut->to == INT64_MAX)) {
 		trace_add_end(t->trace, id, time, "partition");
 	} else if (was_passed && t->has_other_faults) {
-		trace_add_end(t->trace, id, time, "cause unknown");
+		const struct downtime *downtime = downtimes_find(t->downtimes, event->dest->text, time, time);
+
+		trace_add_end(t->trace, id, time,
+		    downtime != NULL ? downtimes_words(&t->trace->arena, downtime) : "cause unknown");
 	} else if (was_passed && cut != NULL && receiver->last_time - t->origin >= cut->from) {
 		ARRAY_GROW(cut->queued, cut->queued_count, cut->queued_capacity);
 		cut->queued[cut->queued_count++] = id;
@@ -144,6 +149,7 @@ survey_trace(struct survey *survey, const char *run, const struct history *histo
 		trace->limit = TRACE_MESSAGES_MAX;
 	trace->has_gaps = survey->damage != NULL;
 	find_partitions(&t, history);
+	t.downtimes = downtimes_of(&survey->arena, history);
 	net_journal_open(&journal, run);
 	while (trace->message_count < trace->limit && (event = net_journal_next(&journal)) != NULL)
 		take_event(&t, event);

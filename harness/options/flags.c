@@ -167,6 +167,9 @@ const struct flag flags[] = {
 	.maelstrom = MAELSTROM_DOES_WITHOUT,
 	.help = "judge as Maelstrom does: only its checkers fail a run, a node that prints a bad line is ignored from "
 		"then on, and messages wait for nodes that are down"},
+    {"maelstrom-queue", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.maelstrom_queue),
+	.maelstrom = MAELSTROM_DOES_WITHOUT,
+	.help = "ten messages wait for a node that is killed or paused, as in Maelstrom, and further ones are lost"},
     {"strict-start", IN_RUN, GROUP_NODES, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.strict_start),
 	.help = "start the last node late; a message to a node that has not started is a protocol error"},
     {"fresh-reads", IN_RUN, GROUP_NETWORK, ROLE_RUN, &flag_switch, .offset = AT(test.cluster.fresh_reads),

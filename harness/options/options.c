@@ -404,7 +404,6 @@ finish(struct parsing *p)
 		return flag_bad(p, "--record writes one run: leave out --seeds and --explore, and give a --seed");
 	if (o->explore.wanted) /* it chooses the order of messages itself */
 		o->test.transit_us = 0;
-	o->test.keeps_messages = o->test.as_maelstrom;
 	if (!finish_program(p) || !finish_date(p) || !finish_tracing(p) || !names_finish(p) || !finish_concurrency(p))
 		return false;
 	/* A short form may add clients. */

@@ -6,13 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/runtime/storing.h"
 #include "harness/cluster/process/program_file.h"
-#include "harness/os/file_read.h"
 #include "harness/os/workdir.h"
+#include "harness/run/workload/promise.h"
 #include "harness/value/sentence.h"
-
-#define PROGRAM_BYTES_MAX ((size_t)64 << 20) /* that are searched for the runtime */
 
 static void
 warn(struct run *run, const char *text)
@@ -70,18 +67,13 @@ node_data_begin(struct run *run, const struct cluster_options *o)
 
 /* ---- no disk ------------------------------------------------------------------------ */
 
-static bool
-has_our_runtime(const char *bin)
+/* Returns the record of the built-in node that a program is, or NULL. It has that node's name and its promise. */
+static const struct node_about *
+record_of(const char *bin)
 {
-	struct buffer program = {0}, error = {0};
-	char *path = program_find(bin, &error);
-	bool has = path != NULL && file_read(&program, path, PROGRAM_BYTES_MAX) && program.length > 0 &&
-		   memmem(program.bytes, program.length, STORING_IDENTITY_KEY, sizeof(STORING_IDENTITY_KEY)) != NULL;
+	const struct node_about *about = promise_of_node(strrchr(bin, '/') != NULL ? strrchr(bin, '/') + 1 : bin);
 
-	free(path);
-	buffer_free(&program);
-	buffer_free(&error);
-	return has;
+	return about != NULL && about->promise != NULL && program_has_text(bin, about->promise) ? about : NULL;
 }
 
 /* A linked program shows whether it stores anything. */
@@ -89,7 +81,7 @@ static bool
 takes_disk(const struct cluster *cluster, const struct cluster_options *o)
 {
 	if (o->node.program == NULL)
-		return has_our_runtime(o->node.bin);
+		return program_has_runtime(o->node.bin);
 	for (int i = 0; cluster != NULL && i < o->node_count; i++) {
 		const struct server *server = cluster_server(cluster, i);
 
@@ -116,12 +108,22 @@ const char *
 node_data_lost(
     struct arena *arena, const struct history *history, const struct cluster_options *o, const struct cluster *cluster)
 {
+	const struct node_about *about;
 	const char *ids = NULL;
 
-	for (int i = 0; i < o->node_count && server_data_dir(&o->node) == NULL; i++)
+	for (int i = 0; i < o->node_count; i++)
 		if (was_restarted(history, cluster, i, o->nodes[i]))
 			ids = ids != NULL ? arena_printf(arena, "%s, %s", ids, o->nodes[i]) : o->nodes[i];
-	if (ids == NULL || !takes_disk(cluster, o))
+	if (ids == NULL)
+		return NULL;
+	about = o->node.program == NULL ? record_of(o->node.bin) : NULL;
+	if (about != NULL && about->durable_sibling != NULL)
+		return arena_printf(arena,
+		    SENTENCE("no-survival nodes why",
+			"Some nodes were killed and restarted: %s. This program does not survive a kill: %s."),
+		    ids, about->after_kill);
+	if (server_data_dir(&o->node) != NULL || (about != NULL && about->without_disk == NULL) ||
+	    !takes_disk(cluster, o))
 		return NULL;
 	return arena_printf(arena,
 	    SENTENCE("no-disk nodes", "Some nodes were killed and restarted without a disk: %s. A node keeps what it "

@@ -14,8 +14,8 @@
  */
 const char *node_data_begin(struct run *, const struct cluster_options *);
 /*
- * Returns a line, in the arena, on the nodes that were restarted without a --data-dir although their program takes one;
- * or NULL. The cluster is NULL for a run that Maelstrom has stored.
+ * Returns a line, in the arena, on the nodes that were restarted without a --data-dir although their program takes one,
+ * or although it survives no kill; or NULL. The cluster is NULL for a run that Maelstrom has stored.
  */
 const char *node_data_lost(
     struct arena *, const struct history *, const struct cluster_options *, const struct cluster *);

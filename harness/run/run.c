@@ -359,7 +359,7 @@ on_late(void *arg)
 
 	for (size_t i = 0; done != NULL && !has_stalled && i < done->count; i++)
 		has_stalled = faults[done->events[i].kind].stalls && fault_event_hits(&done->events[i]);
-	test->run->late += has_stalled;
+	test->run->late += has_stalled && !test->options->as_maelstrom;
 	return has_stalled;
 }
 
@@ -757,9 +757,13 @@ run_loop(struct test *test)
 static void
 note_service_request(struct test *test)
 {
-	const char *node, *service;
+	const struct generator_progress *progress =
+	    test->generator != NULL ? generator_progress(test->generator) : NULL;
+	const char *node = progress != NULL ? progress->asker : NULL,
+		   *service = progress != NULL ? progress->service : NULL;
 
-	if (!test->options->workload->maelstrom_lacks && net_find_service_request(test->net, &node, &service))
+	if (!test->options->workload->maelstrom_lacks &&
+	    (node != NULL || net_find_service_request(test->net, &node, &service)))
 		test->run->in_flight = arena_printf(&test->run->history.arena,
 		    "a request from %s to %s " RUN_IN_FLIGHT ", if the service answers a node that has been stopped",
 		    node, service);
@@ -950,7 +954,8 @@ run_phases(struct test *test)
 	    .server = {.breach = on_breach,
 		.died = on_died,
 		.arg = test,
-		.late = o->as_maelstrom ? NULL : on_late,
+		.late = on_late,
+		.reports_all_late = o->as_maelstrom,
 		.repeat_limit = repeat_limit,
 		.reply = on_reply,
 		.state = takes_remarks(test) ? on_state : NULL,
@@ -1140,7 +1145,7 @@ run_test(struct run *run, const struct test_options *options)
 		net_transit(test.net, options->transit_us);
 	if (options->ordered_links)
 		net_order_links(test.net, options->link_trial);
-	if (options->keeps_messages)
+	if (options->maelstrom_queue || options->as_maelstrom)
 		net_keep_for_down_nodes(test.net);
 	test.clients = (struct clients){
 	    .loop = test.loop, .net = test.net, .protocol = &run->protocol, .late = &run->history.arena};

@@ -60,7 +60,7 @@ struct test_options {
 
 	bool ordered_links;           /* see net_order_links() */
 	struct link_trial link_trial; /* its argument; only an experiment sets it, and no flag does */
-	bool keeps_messages;          /* for nodes that are down, as Maelstrom does: see net_keep_for_down_nodes() */
+	bool maelstrom_queue;         /* see net_keep_for_down_nodes(); --as-maelstrom implies it */
 	struct nemesis_plan nemesis;
 	struct check_options check;
 	bool as_maelstrom;     /* --as-maelstrom; judging.h says what follows from it */

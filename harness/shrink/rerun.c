@@ -60,7 +60,7 @@ void
 rerun_forget(struct rerun *rerun)
 {
 	rerun->failure[0] = rerun->last_words[0] = '\0';
-	rerun->valid = rerun->is_cut = false;
+	rerun->valid = rerun->has_late_reply = rerun->is_cut = false;
 	rerun->work = 0;
 	rerun->hash = 0;
 	rerun->witnesses.count = 0;
@@ -85,6 +85,7 @@ run_here(struct rerun *rerun, const struct test_options *options)
 	if (test.journal != NULL)
 		fflush(test.journal);
 	rerun->valid = run_exit_status(&run) == 0;
+	rerun->has_late_reply = failure_has_late_reply(&run);
 	rerun->is_cut =
 	    run.cut == CUT_TIME || run.cut == CUT_WORK || (run.cut == CUT_MESSAGES && run.verdict == VERDICT_UNKNOWN);
 	rerun->hash = run.hash;

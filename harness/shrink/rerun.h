@@ -15,6 +15,7 @@ struct rerun {
 	char failure[FAILURE_MAX];    /* its signature; empty: it has none, or there is an obstacle */
 	char last_words[FAILURE_MAX]; /* see failure_of_last_words() */
 	bool valid;
+	bool has_late_reply;            /* see failure_has_late_reply() */
 	bool is_cut;                    /* by a budget (budget.h) or by `work_limit`, so it tells nothing */
 	double work;                    /* see budget_work(); 0: it has ended its process */
 	uint64_t hash;                  /* of its events; 0: it has ended its process */

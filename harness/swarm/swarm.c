@@ -608,7 +608,8 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	add_given(&d, o);
 	shell_words_add(&d.words, "--");
 	if (o->test.cluster.node.simulator == NULL || promise != &promise_unlisted) {
-		draw_disk(&d, &swarm->options);
+		if (promise->durable_sibling == NULL)
+			draw_disk(&d, &swarm->options);
 		draw_limits(&d, &swarm->options.test);
 	}
 	if (state_bytes > 0)

@@ -17,7 +17,7 @@
 #include "harness/os/stopwatch.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "memory.h"
-#include "tracer/files/files.h"
+#include "tracer/files/paths.h"
 #include "turn_protocol.h"
 #include "vtime.h"
 
@@ -350,7 +350,7 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	    .intercept = turn_protocol_intercept};
 
 #if TRACER
-	if (observer != NULL || node->options->is_always_traced)
+	if (observer != NULL || node->options->is_always_traced || (spared_files_exist() && !node->options->as_linked))
 		return guest_new(&observed_driver, node, error);
 #endif
 	return guest_new(&driver, node, error);

@@ -17,6 +17,11 @@ server_simulator vtime_traced;
 bool vtime_can_trace(struct buffer *error);
 /* Returns whether a folder is fit for --node-files. If not, `error` says why, and what to change. */
 bool vtime_can_copy(const char *folder, struct buffer *error);
+/*
+ * From now on no traced node may change or remove a file outside its directory that exists already. If one tries, the
+ * whole command ends before it has done so (trouble.h).
+ */
+void vtime_spare_old_files(void);
 /* Returns whether a traced program gets this "NAME=value" of eddy's environment without --env. */
 bool vtime_passes_on(const char *variable);
 /* Returns whether the processor has random numbers of its own that the tracer cannot hide. */

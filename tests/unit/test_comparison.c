@@ -140,6 +140,8 @@ kinds_are_told_apart(void **state)
 	    {TIMED_OUT(":G0-realtime", "", "{:cycle [2]}"), ONLY_0, DIFFERENCE_UNDECIDED}, /* G0 implies it */
 	    {"{:valid? false :anomaly-types (:G0) :anomalies {" G0 G1C "}}", BOTH, DIFFERENCE_REAL},
 	    {"{:G0 [{:cycle [3]}]}", "{" G0 "}", DIFFERENCE_EXAMPLE},
+	    {"{:valid? true :anomalies {} :not #{:a} :also-not #{:b}}", "{:valid? true :anomalies nil}",
+		DIFFERENCE_UNDECIDED},
 	};
 	struct maelstrom_run m = {0};
 	struct arena *arena = &m.run.history.arena;
@@ -154,12 +156,49 @@ kinds_are_told_apart(void **state)
 	maelstrom_run_free(&m);
 }
 
+static void
+only_verdicts_and_their_anomalies_disagree(void **state)
+{
+	static const struct {
+		const char *theirs, *ours;
+		bool disagrees;
+	} cases[] = {
+	    {"{:valid? true}", "{:valid? false}", true},
+	    {"{:valid? true :not #{:a}}", "{:valid? true}", false},
+	    {"{:valid? true :lost (1) :stale-count 1}", "{:valid? true :lost () :stale-count 2}", false},
+	    {"{:valid? false :lost (1) :stale-count 1}", "{:valid? false :lost (1) :stale-count 2}", false},
+	    {"{:valid? false :lost (1)}", "{:valid? false :lost (2)}", true},
+	    {BOTH, ONLY_0, true},
+	    {"{:valid? false :bad-error-types (:a) :a {:count 1} :b 1}",
+		"{:valid? false :bad-error-types (:a) :a {:count 1} :b 2}", false},
+	    {"{:valid? false :bad-error-types (:a) :a {:count 1}}",
+		"{:valid? false :bad-error-types (:a) :a {:count 2}}", true},
+	    {"{:valid? false :results {1 {:valid? true}}}", "{:valid? false :results {1 {:valid? false}}}", true},
+	};
+	struct maelstrom_run m = {0};
+	struct arena *arena = &m.run.history.arena;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct comparison c;
+
+		m.theirs = edn(arena, arena_printf(arena, "{:net {} :workload %s}", cases[i].theirs));
+		m.ours = edn(arena, arena_printf(arena, "{:net {} :workload %s}", cases[i].ours));
+		c = comparison_of(&m);
+		if (c.worst != DIFFERENCE_REAL || c.disagrees != cases[i].disagrees)
+			fail_msg("%s against %s", cases[i].theirs, cases[i].ours);
+		comparison_free(&c);
+	}
+	maelstrom_run_free(&m);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(changes_are_noticed),
 	    cmocka_unit_test(kinds_are_told_apart),
+	    cmocka_unit_test(only_verdicts_and_their_anomalies_disagree),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

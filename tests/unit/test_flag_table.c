@@ -237,7 +237,7 @@ the_order_stays(void **state)
 	    " --ordered-links --clients chain --opening 1"
 	    " --nemesis partition,disk --partitions one --liars 1 --adversary echo"
 	    " --nemesis-interval 1 --topology line --as-maelstrom --strict-start --fresh-reads --availability total"
-	    " --consistency-models causal --fail-on G0"
+	    " --maelstrom-queue --consistency-models causal --fail-on G0"
 	    " --sequential-keys --linearizable-keys --ordered-ids 1"
 	    " --search-budget 100 --key-count 1 --live-keys 1 --max-txn-length 1 --max-writes-per-key 1"
 	    " --message-budget 1 --message-limit 1 --transcript -- word";

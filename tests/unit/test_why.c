@@ -80,7 +80,7 @@ static const struct {
 	"<<kafka-same-offset offset=0...>>|<<kafka-operation kind=send node=n1 outcome=<<kafka-got-offset offset=0 "
 	"message=7>>>>"},
     {"-w kafka --node broken:kafka-twice --node-count 3 --concurrency 4n --rate 300 --time-limit 5 --latency 20",
-	"<<kafka-poll-returned message=11 offset=11>>|<<kafka-got-offset offset=12 message=11>>"},
+	"<<kafka-poll-returned message=11 offset=10>>|<<kafka-got-offset offset=11 message=11>>"},
     {"-w kafka --node broken:kafka-denies --node-count 2 --rate 100 --time-limit 5",
 	"<<kafka-refused>>|n0 send {key: \"8\", msg: 6} error {code: 11"},
     {"-w kafka --node broken:kafka-gaps --node-count 1 --concurrency 4n --rate 200 --time-limit 1",

@@ -76,7 +76,7 @@ compare_checkers(struct case_run *run)
 		maelstrom_run_judge(&m);
 		comparison = comparison_of(&m);
 	}
-	if (comparison.worst == DIFFERENCE_REAL)
+	if (comparison.disagrees)
 		side_by_side_differences(&text, &comparison, false);
 	if (text.length > 0)
 		run->disagreement =

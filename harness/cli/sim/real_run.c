@@ -42,6 +42,29 @@ find_failure(struct real_run *real, struct maelstrom_run *m)
 		shell_words_add(&real->flags, "--strict");
 }
 
+/*
+ * A kill or a pause needs Maelstrom's queue. If a late reply from that queue has made Maelstrom ignore a node, only
+ * Maelstrom's way of judging does the same.
+ */
+static void
+follow_queue(struct real_run *real, const struct maelstrom_run *m)
+{
+	const struct protocol *protocol = &m->run.protocol;
+
+	for (size_t i = 0; i < protocol->entry_count && m->run.results == m->ours; i++)
+		if (protocol->entries[i].follows_stall) {
+			shell_words_add(&real->flags, "--as-maelstrom");
+			real->is_only_ignored = !real->has_failed;
+			if (real->is_only_ignored)
+				snprintf(real->failure, sizeof(real->failure), "protocol:%s",
+				    protocol->entries[i].signature);
+			real->has_failed = true;
+			return;
+		}
+	if (faults_stall(m->options.test.nemesis.faults))
+		shell_words_add(&real->flags, "--maelstrom-queue");
+}
+
 static bool
 read_of_maelstrom(struct real_run *real, const char *folder, struct buffer *error)
 {
@@ -56,6 +79,7 @@ read_of_maelstrom(struct real_run *real, const char *folder, struct buffer *erro
 		real->bin = m.flags.bin != NULL ? arena_printf(real->flags.arena, "%s", m.flags.bin) : NULL;
 		maelstrom_run_judge(&m);
 		find_failure(real, &m);
+		follow_queue(real, &m);
 	} else if (is_read) {
 		buffer_printf(
 		    error, "%s has no jepsen.log with its flags. Give them to `eddy sim WORKLOAD PROGRAM`", folder);
@@ -144,8 +168,8 @@ read_variables(struct arena *arena, const char *folder)
 	return words_take(arena, &text);
 }
 
-bool
-real_run_read(struct real_run *real, struct arena *arena, const char *folder, struct buffer *error)
+static bool
+read_run(struct real_run *real, struct arena *arena, const char *folder, struct buffer *error)
 {
 	const struct value *entry = index_entry_read(arena, folder);
 	struct shell_words line = {.arena = arena};
@@ -164,5 +188,15 @@ real_run_read(struct real_run *real, struct arena *arena, const char *folder, st
 	real->variables = read_variables(arena, folder);
 	real->has_failed = value_get(entry, "signature") != NULL;
 	strlcpy(real->failure, evidence_text(entry, "signature"), sizeof(real->failure));
+	return true;
+}
+
+/* The directory of the real run has that run's data. A simulated node starts in an empty one of its own. */
+bool
+real_run_read(struct real_run *real, struct arena *arena, const char *folder, struct buffer *error)
+{
+	if (!read_run(real, arena, folder, error))
+		return false;
+	server_confine_data_dir(arena, real->args.items);
 	return true;
 }

@@ -11,6 +11,7 @@ struct real_run {
 	struct shell_words args;   /* of the program */
 	const char *variables;     /* names from withheld_list(); NULL or empty: none is known */
 	bool has_failed;           /* in a known way */
+	bool is_only_ignored;      /* it is valid, but Maelstrom ignored a node after a late reply */
 	char failure[FAILURE_MAX]; /* its signature, which is empty if only too little has succeeded */
 };
 

@@ -29,6 +29,8 @@ likeness_of(const struct rerun *rerun, const struct real_run *real)
 {
 	char wanted[FAILURE_MAX], found[FAILURE_MAX];
 
+	if (real->is_only_ignored && rerun->has_late_reply && !rerun->is_cut)
+		return LIKENESS_SAME;
 	if (rerun->valid || rerun->is_cut)
 		return LIKENESS_NONE;
 	if (failure_has(rerun->failure, FAILURE_ERROR_IN_C))

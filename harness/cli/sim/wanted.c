@@ -21,10 +21,14 @@ bool
 run_refused(const struct options *options)
 {
 	struct arena arena = {0};
+	struct buffer disk = {0};
 	const char *why = workload_refusal(&arena, &options->test);
 
+	if (why == NULL && server_refuses_disk(&options->test.cluster.node, &disk))
+		why = buffer_string(&disk);
 	if (why != NULL)
 		fprintf(stderr, "eddy: %s\n", why);
+	buffer_free(&disk);
 	arena_free(&arena);
 	return why != NULL;
 }

@@ -9,6 +9,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "common/runtime/storing.h"
+#include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/shell/pasted.h"
 #include "unbuilt.h"
@@ -320,4 +322,28 @@ program_explain(const char *path, int error, struct buffer *text)
 		    "; it is a text without \"#!\": build it and name the program, or name its interpreter before it");
 	else
 		buffer_printf(text, "; make it executable: chmod +x %s", path);
+}
+
+/* ---- what a program is made of ---------------------------------------------------------- */
+
+#define SEARCHED_BYTES_MAX ((size_t)64 << 20)
+
+bool
+program_has_text(const char *bin, const char *text)
+{
+	struct buffer program = {0}, error = {0};
+	char *path = program_find(bin, &error);
+	bool has = path != NULL && file_read(&program, path, SEARCHED_BYTES_MAX) && program.length > 0 &&
+		   memmem(program.bytes, program.length, text, strlen(text) + 1) != NULL;
+
+	free(path);
+	buffer_free(&program);
+	buffer_free(&error);
+	return has;
+}
+
+bool
+program_has_runtime(const char *bin)
+{
+	return program_has_text(bin, STORING_IDENTITY_KEY);
 }

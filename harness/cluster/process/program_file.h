@@ -34,6 +34,11 @@ bool program_is_module_flag(const char *before, const char *word);
 /* Returns whether the program is Python, and its arguments run a module of the current directory with -m. */
 bool program_runs_local_module(const char *bin, char *const args[]);
 
+/* Returns whether the program that program_find() finds has this text in its file, with the NUL that ends it. */
+bool program_has_text(const char *bin, const char *text);
+/* Returns whether that program is built on the runtime in common/. */
+bool program_has_runtime(const char *bin);
+
 /* Returns whether a file that the kernel refuses to execute is text, so that a shell may run it. */
 bool program_is_text(const char *path);
 

@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "cost_internal.h"
+#include "harness/explain/downtimes.h"
 #include "harness/value/digest.h"
 
 #define SHARE_OF_OWN_ROW 5     /* a hop that takes more than a fifth of its path */
@@ -120,6 +121,19 @@ meanwhile_words(struct arena *arena, const struct transcript *t, const struct co
 	    arena, "meanwhile %s sent %s", name_of(arena, t, sender), words_list(arena, parts, sent.part_count));
 }
 
+/* Returns that the sender was paused or down, if that covers most of the time for which it kept a hop; or NULL. */
+static const char *
+downtime_words(struct arena *arena, const struct transcript *t, const struct cost_hop *hop)
+{
+	const int64_t to = hop->first_attempt->sent_ns, from = to - hop->ns[COST_KEPT];
+	const struct downtime *downtime =
+	    downtimes_find(downtimes_of(arena, t->history), trace_name(t->trace, hop->first_attempt->src), from, to);
+
+	return downtime != NULL && downtimes_overlap(downtime, from, to) > (to - from) / 2
+		   ? downtimes_words(arena, downtime)
+		   : NULL;
+}
+
 /*
  * Says what has ended the time for which a hop was kept. The node before it may have waited for a message that its own
  * did not lead to.
@@ -142,6 +156,8 @@ kept_words(struct arena *arena, const struct transcript *t, const struct cost_ho
 	if (m->cause == TRACE_TIMER)
 		return arena_printf(arena, "%suntil a timer%s", kept,
 		    hop->before->dest != m->src ? arena_printf(arena, " of %s", sender) : "");
+	if (cause == NULL && downtime_words(arena, t, hop) != NULL)
+		return arena_printf(arena, "%swhile %s", kept, downtime_words(arena, t, hop));
 	if (cause == NULL)
 		return words_join(
 		    arena, arena_printf(arena, "%sfor an unknown reason", kept), "; ", meanwhile_words(arena, t, hop));

@@ -69,6 +69,10 @@ struct generator_progress {
 	int64_t started; /* when the generator started, on the loop's clock */
 	uint64_t invoked, ok, fail, info;
 	size_t final_from; /* index in the history where the final phase begins; SIZE_MAX: it has not begun */
+
+	/* Maelstrom's final phase ends after a failed or late operation, and ours goes on. These note that moment. */
+	bool is_past_maelstrom;
+	const char *asker, *service; /* of a request to a service that was in flight then; NULL: none was */
 };
 
 /* How many operations of one node's workers ended with and without an answer. */

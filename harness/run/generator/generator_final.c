@@ -1,4 +1,6 @@
 /* The final phase: each worker does one operation, a sequence of its own, an audit, or what is listed. */
+#include <sys/param.h>
+
 #include "generator_internal.h"
 #include "harness/check/final_reads.h"
 
@@ -92,12 +94,36 @@ is_cut_off(struct generator *g, int64_t when)
 	return when >= g->final_cutoff;
 }
 
+/* Returns whether a worker would be done under Maelstrom, which repeats no operation and never extends the time. */
+static bool
+is_done_for_maelstrom(struct generator *g, const struct worker *worker)
+{
+	if (worker->final_failures > 0 && g->options->workload->generator.final.due == NULL)
+		return true;
+	return g->is_free[worker->index] && MAX(final_due(g, worker), generator_elapsed(g)) >= g->first_cutoff;
+}
+
+static void
+note_maelstroms_end(struct generator *g)
+{
+	struct generator_progress *progress = &g->progress;
+
+	if (progress->is_past_maelstrom)
+		return;
+	for (int i = 0; i < g->options->concurrency; i++)
+		if (!is_done_for_maelstrom(g, &g->workers[i]))
+			return;
+	progress->is_past_maelstrom = true;
+	net_find_service_request(g->net, &progress->asker, &progress->service);
+}
+
 /*
  * Does everything that is due. Returns whether the final phase is over. A busy worker may have more to do afterwards.
  */
 bool
 final_is_over(struct generator *g)
 {
+	note_maelstroms_end(g);
 	for (;;) {
 		int64_t when;
 		int place = next_final(g, &when);
@@ -118,6 +144,6 @@ final_begin(void *arg)
 
 	g->progress.phase = PHASE_FINAL;
 	g->progress.final_from = g->history->count;
-	g->final_cutoff = limit_s > 0 ? generator_elapsed(g) + limit_s * S_NS : NEVER;
+	g->first_cutoff = g->final_cutoff = limit_s > 0 ? generator_elapsed(g) + limit_s * S_NS : NEVER;
 	generator_advance(g);
 }

@@ -53,6 +53,7 @@ struct generator {
 	int64_t cutoff, gap_ns, due;
 	int64_t reaction_due; /* NEVER: no reaction waits */
 	int64_t recovery_began, final_cutoff;
+	int64_t first_cutoff;    /* of the final phase, before any extension */
 	uint64_t message_budget; /* of the main phase; 0: it has none */
 	bool advancing;          /* generator_advance() is running */
 	unsigned healed;         /* the kinds of faults that have ended for good */

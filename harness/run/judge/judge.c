@@ -376,11 +376,14 @@ note_excused(struct run *run)
 {
 	struct arena *arena = &run->history.arena;
 
+	if (protocol_has_diverged(&run->protocol))
+		replace_workload_result(
+		    run, check_with(arena, value_get(run->results, "workload"), CHECK_OVERLOOKED, NULL));
 	for (size_t i = 0; run->protocol.lenient && i < run->protocol.entry_count; i++) {
 		const struct protocol_entry *entry = &run->protocol.entries[i];
 		const struct value *result = value_get(run->results, "workload");
 
-		if (entry->excused)
+		if (entry->excused && !entry->follows_stall)
 			replace_workload_result(run, check_beside_jepsen(arena, result, result,
 							 arena_printf(arena, "%s %.*s", entry->node,
 							     (int)strcspn(entry->cause, ":"), entry->cause)));

@@ -38,6 +38,12 @@ check 'which that cures' says 0 . "$bin/eddy" sim saved
 sed 's/--node g-counter/&-plain/' killed >plain
 check 'a node that stores nothing' says 1 . "$bin/eddy" sim plain
 check 'is not told to use a disk' lacks 'data-dir'
+sed 's/--node g-counter/&-plain -- --data-dir data/' killed >earlier
+check 'a scenario may give it the option' says 1 '<<counter-wrong>>' "$bin/eddy" sim earlier
+check 'a command may not' says 254 'node g-counter can' "$bin/eddy" sim g-counter-plain -- --data-dir data
+check 'a plain node refuses the option' says 2 'node kafka can' "$bin/kafka-plain" --data-dir data </dev/null
+check 'and its help' says 0 log-level "$bin/kafka-plain" --help
+check 'does not offer it' lacks data-dir
 
 # A counter fails this test in any case. With this seed the first kill comes at once.
 as_set() {
@@ -55,4 +61,9 @@ check 'a stored run without kills' says 0 . "$bin/eddy" why run
 check 'needs no disk' lacks 'data-dir'
 sed '4s/:f :start-partition.*/:f :kill, :value {"n1" :killed}}/' run/history.edn >edited && mv edited run/history.edn
 check 'one with a kill does' says 0 '<<no-disk nodes=n1>>' "$bin/eddy" why run
+sed '/^lein run test/s/$/ -- --data-dir data/' run/jepsen.log >edited && mv edited run/jepsen.log
+check 'unless it had one' says 0 . "$bin/eddy" why run
+check 'in its arguments' lacks '<<no-disk>>'
+cp "$bin/broadcast-plain" broadcast-plain
+check 'a disk would not help a plain node' says 0 '<<no-survival nodes=n1>>' "$bin/eddy" why run
 finish

@@ -205,7 +205,9 @@ check "one of eddy's" tells 254 'no run of the real Maelstrom' compare store/lat
 check 'no results' tells 2 'AGREE .* NO RESULTS' compare "$runs/kafka-offsets" "$runs/echo-crash"
 copy echo-values
 edit results.edn 's/:send-count 20/:send-count 21/'
-check 'another count' tells 1 'DISAGREE .* :net :servers :send-count Maelstrom 21 eddy 20' compare run "$runs/echo-crash"
+check 'another count' tells 0 'FIELDS DIFFER .* :net :servers :send-count Maelstrom 21 eddy 20' compare run
+edit results.edn '/^ :workload/s/true/false/'
+check 'another verdict' tells 1 'DISAGREE .* :workload :valid. Maelstrom false eddy true' compare run "$runs/echo-crash"
 copy echo-values
 edit results.edn '1s/true/:unknown :error "no gnuplot"/; 3s/true/:unknown/; /^ :valid/s/true/:unknown/'
 check 'without gnuplot' tells 0 ' AGREE .unknown for Maelstrom, which could not draw' compare run
@@ -215,7 +217,7 @@ rm -rf run && cp -R "$golden/txn-rw-register/staleread" run
 edit results.edn 's/:anomaly-types (.*)/:anomaly-types ()/; s/:anomalies {/:anomalies {} :eddy\/hidden {/'
 check 'a cycle that only eddy has' tells 0 'run: EDDY FINDS MORE .*not confirmed :G-single-item-realtime' compare run
 edit results.edn 's/:not #{/&:nonsense /'
-check 'excuses no model that only Elle rules out' tells 1 'DISAGREE .* only Maelstrom .:nonsense' compare run
+check 'excuses no model that only Elle rules out' tells 0 'These fields differ: .* only Maelstrom .:nonsense' compare run
 check 'a path is listed once' tells 0 ' .[0-9]+ times. ' compare "$golden/txn-list-append/lostupdate"
 copy kafka-offsets
 edit history.edn '/seek-to-beginning/s/"//g'

@@ -321,8 +321,10 @@ paths_divert(struct thread *t)
 			   quota_divert(t, from, name, to);
 		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
-		if (!diverted && name[0] != '\0')
+		if (!diverted && name[0] != '\0') {
+			spared_check(t, from, name);
 			inputs_note(t, from, name, kinds[i + 1] == '\0');
+		}
 		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {
 			t->args[i] = room;
 			room += PATH_MAX;

@@ -43,6 +43,10 @@ int paths_argument(const struct thread *, int which, char name[PATH_MAX]);
 bool paths_divert(struct thread *);
 /* For one of its paths that leads to the host: hands the file to watched.h and withheld.h, if they are in use. */
 void inputs_note(const struct thread *, int from, const char *name, bool is_last_path);
+/* For such a path: ends the command if the call would change a file that vtime_spare_old_files() protects. */
+void spared_check(const struct thread *, int from, const char *name);
+/* Returns whether that function has been called. */
+bool spared_files_exist(void);
 /* For such a path: if it opens the processor quota of a container, sets `to` to a file without a limit. */
 bool quota_divert(const struct thread *, int from, const char *name, char to[PATH_MAX]);
 

@@ -67,6 +67,8 @@ execute(struct progress *progress, const char *path, const struct node_options *
 	shell_words_add(&words, path);
 	shell_words_add_list(&words, options->args);
 	words.items[words.count] = NULL;
+	if (server_data_dir(options) != NULL && program_has_runtime(path))
+		server_confine_data_dir(&arena, words.items);
 	environment_choose(&environment, options);
 	if (options->no_files) /* a program that cooperates, under an observer */
 		os_forbid_files();

@@ -16,6 +16,14 @@ check 'a lease gets a warning' says 0 "$warning" sweep lin-kv-chain --latency 10
 check 'which does not fail --strict' says 0 "$warning" sweep lin-kv-chain --latency 100 --strict
 check 'another warning does not hide it' says 0 'a request from n. to .* was in flight' sweep lin-kv-bigtable --latency 50 --rate 20
 
+# A final read fails here. eddy's way repeats it, so that run ends later than Maelstrom's would.
+for way in '' --as-maelstrom; do
+	check "a slow service gets it ${way:-by default}" says 0 'a request from n. to seq-kv was in flight' sweep g-counter-seq-kv \
+		--node-count 5 --concurrency 2n --rate 10 --latency 250 --latency-dist exponential $way
+	grep -o '^warning in .*: a request' "$said" >"$scratch/runs$way"
+done
+check 'in the same runs' cmp "$scratch/runs" "$scratch/runs--as-maelstrom"
+
 for node in g-counter-seq-kv kafka-isr kafka-lin-kv lin-kv-proxy; do
 	for latency in 0 100 250 500; do
 		check "$node at $latency ms" is_quiet "$node" --concurrency 2n --rate 20 --latency "$latency"
