@@ -489,8 +489,6 @@ search(const struct marking *m, const struct mark *mark, bool is_explained)
 static void
 print_further_failure(const struct marking *m, const struct mark *mark, const struct glomers_run *run)
 {
-	closing_go_on();
-	closing_begin_window();
 	print_failure(m, run);
 	close_mark(m, mark, ", but a further test has failed");
 	if (screen_window_height(stdout) == 0) /* for scripts */
@@ -566,7 +564,6 @@ static void
 print_explanation(struct screen *screen)
 {
 	if (screen_has(screen, SCREEN_TITLE)) {
-		closing_go_on();
 		putchar('\n');
 		closing_show(screen);
 	}
@@ -590,7 +587,6 @@ print_valid(const struct marking *m, const struct mark *mark, const struct value
 		if (explained == NULL || screen_window_height(stdout) == 0)
 			print_explanation(&screen);
 	}
-	closing_go_on();
 	fflush(stdout);
 	if (mark->why == NULL)
 		glomers_costs(m->arena, mark->challenge, &mark->runs[0]);
@@ -599,8 +595,6 @@ print_valid(const struct marking *m, const struct mark *mark, const struct value
 		print_paths(mark);
 	if (mark->why == NULL && m->entrant->search_s > 0)
 		further = search(m, mark, explained != NULL);
-	if (screen_has(&screen, SCREEN_TITLE))
-		closing_begin_window();
 	print_explanation(&screen);
 	if (explained != NULL && mark->why == NULL)
 		close_mark(m, mark, ", with a warning");
@@ -836,7 +830,7 @@ glomers_mark(struct entrant *e, const char *stage)
 		printf("\n%s", m.warnings);
 	fflush(stdout);
 	if (advice != NULL)
-		closing_warn(arena_printf(m.arena, CHECKED_OPTIONS_UNCHECKED "%s", advice));
+		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
 	for (int i = 0; passed && stage == NULL && i < glomers->count; i++)
 		if (m.locked[i])
 			glomers_trim(

@@ -344,9 +344,7 @@ submission_print_screen(const struct submission *s, const char *store, bool is_l
 		return false;
 	if (is_last && s->confine == NULL)
 		shorten(s->arena, &screen, run);
-	(s->verbose ? closing_show_whole : closing_show)(&screen);
-	if (!is_last)
-		closing_go_on();
+	closing_show(&screen);
 	screen_free(&screen);
 	return true;
 }
@@ -358,7 +356,6 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 	const char *store = folder_path(s->arena, s->out, sheet->shown.has_error_in_c ? ATTEMPT_CHECKED : ATTEMPT_RUNS);
 	const char *run = folder_path(s->arena, store, "latest");
 
-	closing_go_on();
 	putchar('\n');
 	if (!s->verbose && submission_print_screen(s, store, true))
 		return;

@@ -8,7 +8,6 @@
 
 #include "harness/cluster/interrupt.h"
 #include "harness/exit.h"
-#include "harness/os/safe_output.h"
 #include "harness/os/status_line.h"
 #include "harness/os/stopwatch.h"
 #include "harness/os/trouble.h"
@@ -20,8 +19,6 @@
 #include "memory.h"
 #include "sweep.h"
 #include "sweep_journal.h"
-
-#define LAST_LINES 6 /* below the screen of a pass: the totals, notes on stderr, and the shell's prompt */
 
 struct sweep {
 	const struct options *options;
@@ -287,26 +284,9 @@ explain_unsuccessful(struct sweep *sweep, uint64_t seed, enum screen_mood mood, 
 		closing_set_verdict(&(struct screen_verdict){
 		    summary_subject(&sweep->series.totals.arena, &sweep->options->test), mood, word, ""});
 		putchar('\n');
-		(present_is_only_screen(sweep->options) ? closing_show : closing_show_whole)(&screen);
+		closing_show(&screen);
 	}
 	screen_free(&screen);
-}
-
-/* Prints as much of a screen as the window still has room for. At least that is its finding and its command. */
-static void
-print_in_window(struct arena *arena, struct screen *screen)
-{
-	const int window = screen_window_height(stdout), room = window - safe_output_lines() - LAST_LINES;
-	struct screen least = {0};
-
-	if (window > 0)
-		screen_fit(screen, room, false, stdout);
-	screen_add(&least, SCREEN_TITLE, screen_text(arena, screen, SCREEN_TITLE));
-	screen_add(&least, SCREEN_REPLAY, screen_text(arena, screen, SCREEN_REPLAY));
-	screen_print(window > 0 && screen_height(screen, stdout) > room ? &least : screen, stdout);
-	if (screen->lines.length > 0)
-		putchar('\n');
-	screen_free(&least);
 }
 
 /* A sweep that has passed also shows its first time-out that no fault explains. */
@@ -319,13 +299,11 @@ print_passed(struct sweep *sweep)
 
 	if (totals->silent.count > 0)
 		screen = render_unsuccessful(sweep, totals->silent.first);
-	if (present_is_only_screen(o)) {
+	screen_print_apart(&screen);
+	if (present_is_only_screen(o))
 		present_passed_sweep(o, &totals->tried, totals->warned.count > 0);
-		print_in_window(&totals->arena, &screen);
-	} else {
-		screen_print_apart(&screen);
+	else
 		tried_print(&totals->tried, &o->test);
-	}
 	screen_free(&screen);
 }
 
