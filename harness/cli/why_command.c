@@ -23,6 +23,7 @@
 #include "harness/source/source.h"
 #include "harness/value/value_file.h"
 #include "why_costs.h"
+#include "why_rows.h"
 
 #define ROWS_NAMED 30
 
@@ -44,6 +45,7 @@ static const char usage[] =
 struct request {
 	const char *store, *run, *value, *zipkin;
 	bool transcript, code;
+	bool is_whole;        /* it gets all rows, as with --transcript, but no replay */
 	int64_t row;          /* of --code; 0: all */
 	const char *workload; /* or a model; NULL: as the folder is called */
 };
@@ -152,7 +154,7 @@ print_failure(const struct screen *screen, const char *directory, const struct s
 	if (run != NULL && run->maelstrom != NULL)
 		verdict.rest = maelstrom_report_own_verdict(run->maelstrom);
 	closing_set_verdict(&verdict);
-	closing_show_whole(screen);
+	closing_show(screen);
 	if (screen_has(screen, SCREEN_DEBUG) && !screen_has(screen, SCREEN_NEXT))
 		closing_set_finding(NULL, next_command(&arena, "debug", directory, "a debugger there"));
 	else if (!closing_has_next() && screen_has(screen, SCREEN_EXTENT))
@@ -169,12 +171,18 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	bool told;
 
 	explanation_begin(&e, &run->history, &run->trace);
-	e.is_whole = request->transcript;
+	e.is_whole = request->transcript || request->is_whole;
 	if (run->maelstrom != NULL)
 		maelstrom_report_add_caveats(&screen, run->maelstrom);
-	if ((told = find(&e.finding, run, request->value) || (is_general && e.is_whole))) {
+	if (!(told = find(&e.finding, run, request->value)) && is_general && e.is_whole) {
+		why_rows_mark(&e, directory);
+		told = true;
+	}
+	if (told) {
 		explanation_finish(&e);
-		source_attach(&e, run->source);
+		source_attach(&e, request->transcript ? why_rows_watch(&e, run, directory,
+							    (const char *const[]){"--transcript", request->value, NULL})
+						      : run->source);
 		screen_add_explanation(&screen, &e, is_general && !is_valid ? run->workload : NULL);
 		screen_add(&screen, SCREEN_CAUSE, is_general ? run->cause : NULL);
 		if (is_general)
@@ -204,16 +212,24 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	return told || (is_general && is_valid) ? 0 : 1;
 }
 
-/* Returns the code of a row, or NULL after a line on stderr that names the rows with code. */
+/* Returns the code of a row in a map of source.json, or NULL. */
 static const char *
-code_of_row(const struct stored_run *run, int64_t row)
+listing_of(const struct value *source, int64_t row)
 {
-	const struct value *rows = value_get(run->source, "rows");
-	struct buffer known = {0};
+	const struct value *rows = value_get(source, "rows");
 
 	for (size_t i = 0; i < evidence_length(rows); i++)
 		if (evidence_number(evidence_item(rows, i), "row") == row)
 			return evidence_text(evidence_item(rows, i), "listing");
+	return NULL;
+}
+
+static void
+refuse_row(const struct value *source, int64_t row)
+{
+	const struct value *rows = value_get(source, "rows");
+	struct buffer known = {0};
+
 	for (size_t i = 0; i < evidence_length(rows) && i < ROWS_NAMED; i++)
 		buffer_printf(&known, "%s%" PRId64,
 		    i > 0 ? ", " : "Rows with code: ", evidence_number(evidence_item(rows, i), "row"));
@@ -221,7 +237,6 @@ code_of_row(const struct stored_run *run, int64_t row)
 	    known.length > 0 ? buffer_string(&known) : "Without a row, --code prints all functions",
 	    evidence_length(rows) > ROWS_NAMED ? ", ..." : "");
 	buffer_free(&known);
-	return NULL;
 }
 
 /* The row 0 stands for all. */
@@ -230,6 +245,7 @@ tell_code(const struct stored_run *run, const char *directory, int64_t row)
 {
 	const char *code = evidence_text(run->source, "code");
 	struct screen screen = {0};
+	struct explanation e = {0};
 
 	if (*code == '\0') {
 		fprintf(stderr,
@@ -237,11 +253,16 @@ tell_code(const struct stored_run *run, const char *directory, int64_t row)
 		    directory);
 		return 1;
 	}
-	if (row != 0 && (code = code_of_row(run, row)) == NULL)
+	if (row != 0 && (code = listing_of(run->source, row)) == NULL &&
+	    (code = listing_of(why_rows_watch_one(&e, run, directory, (size_t)row), row)) == NULL) {
+		refuse_row(run->source, row);
+		explanation_free(&e);
 		return 1;
+	}
 	screen_add(&screen, SCREEN_SOURCE, code);
 	screen_print(&screen, stdout);
 	screen_free(&screen);
+	explanation_free(&e);
 	return 0;
 }
 
@@ -334,7 +355,8 @@ why_main(int argc, char *argv[])
 		buffer_printf(&path, "%s/latest",
 		    request.store != NULL ? request.store : stored_test_default(&run.history.arena));
 	is_plain = request.value == NULL && !request.transcript && !request.code && request.zipkin == NULL;
-	if (is_plain && load_saved(&saved, buffer_string(&path))) {
+	request.is_whole = is_plain && why_rows_are_left_out(buffer_string(&path));
+	if (is_plain && !request.is_whole && load_saved(&saved, buffer_string(&path))) {
 		propose_simulation(&saved, buffer_string(&path));
 		print_failure(&saved, buffer_string(&path), NULL);
 	} else if (is_plain && is_of_jepsen(buffer_string(&path))) {

@@ -1,8 +1,6 @@
 /* Puts the results of experiments into words, and into JSON. */
 #include "cause.h"
 
-#include <sys/param.h>
-
 #include "words.h"
 
 static const struct {
@@ -22,19 +20,6 @@ relief(enum cause_outcome outcome)
 	return outcome == CAUSE_VALID ? "the run is valid" : "this failure is gone";
 }
 
-/* "the faults in rows 1 and 4" */
-static const char *
-needed(struct arena *arena, const struct cause_needs *needs, const char *noun)
-{
-	const size_t named = MIN(needs->count, CAUSE_ROWS_NAMED);
-	const char *rows[CAUSE_ROWS_NAMED], *plural = named > 1 ? "s" : "";
-
-	for (size_t i = 0; i < named; i++)
-		rows[i] = arena_printf(arena, "%zu", needs->rows[i]);
-	return arena_printf(arena, "the %s%s in row%s %s%s", noun, plural, plural, words_list(arena, rows, named),
-	    named < needs->count ? arena_printf(arena, ", and %zu more", needs->count - named) : "");
-}
-
 static void
 write_faults(struct buffer *to, struct arena *arena, const struct cause *cause)
 {
@@ -44,10 +29,7 @@ write_faults(struct buffer *to, struct arena *arena, const struct cause *cause)
 		buffer_append_string(to, "It fails without any fault.\n");
 	if (cause->without[CAUSE_FAULTS] == CAUSE_OTHER)
 		buffer_printf(to, "Without faults the run fails in another way (%s).\n", cause->other_failure);
-	if (faults->count > 0)
-		buffer_printf(to, "It needs %s: without %s %s.\n", needed(arena, faults, "fault"),
-		    faults->count > 1 ? "any one of them" : "it", relief(faults->least));
-	else if (cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
+	if (faults->count == 0 && cause->without[CAUSE_FAULTS] >= CAUSE_GONE)
 		buffer_printf(to, "It needs faults: without them %s.\n", relief(cause->without[CAUSE_FAULTS]));
 	if (faults->needless > 0)
 		buffer_printf(to, "It still fails after leaving out %s, one at a time.\n",
@@ -101,8 +83,6 @@ cause_words(struct arena *arena, const struct cause *cause)
 		buffer_printf(&text, "The choices are: %s.\n", cause->choices);
 	else if (cause->without[CAUSE_CHOICES] != CAUSE_UNTRIED)
 		buffer_append_string(&text, "The run fails without the choices of the search, too.\n");
-	if (cause->operations.count > 0)
-		buffer_printf(&text, "It needs %s.\n", needed(arena, &cause->operations, "operation"));
 	if (cause->parting.row != 0)
 		write_parting(&text, arena, cause);
 	if (point->row != 0)

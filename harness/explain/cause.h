@@ -4,9 +4,8 @@
 
 #include "harness/value/value.h"
 
-#define CAUSE_TRIED_MAX  40 /* more faults than these are not left out one at a time */
-#define CAUSE_ROWS_NAMED 6  /* faults or operations; further ones are only counted */
-#define CAUSE_FUTURES    8
+#define CAUSE_TRIED_MAX 40 /* more faults than these are not left out one at a time */
+#define CAUSE_FUTURES   8
 
 /* What became of the failure in a changed run. */
 enum cause_outcome {
@@ -32,7 +31,6 @@ enum cause_condition {
 struct cause_needs {
 	size_t rows[CAUSE_TRIED_MAX]; /* of those without which the failure is gone */
 	size_t count, needless, untried;
-	enum cause_outcome least; /* of the runs without the needed ones */
 };
 
 /* All zero: nothing is known. */
@@ -67,7 +65,10 @@ struct cause {
 	bool lacks_time;
 };
 
-/* Returns the cause in sentences, one a line, or NULL if nothing is known. The result is in the arena. */
+/*
+ * Returns the cause in sentences, one a line, or NULL if nothing is known. They leave the single faults and operations
+ * that are needed to needs.h. The result is in the arena.
+ */
 const char *cause_words(struct arena *, const struct cause *);
 /* The same as a map, for JSON. */
 const struct value *cause_value(struct arena *, const struct cause *);

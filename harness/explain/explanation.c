@@ -57,13 +57,12 @@ explanation_add_costs(struct explanation *e, const struct evidence *evidence)
 		e->costs = costs_make(&e->arena, &e->transcript, evidence);
 }
 
-void
-explanation_choose_rows(struct explanation *e, const bool *overwrites)
+static void
+choose_rows(struct explanation *e)
 {
 	const struct finding_moment *moment = e->finding.moments, *end = moment + e->finding.moment_count;
 
-	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, overwrites, e->is_whole);
-	e->row_count = 0;
+	e->slice = slice_make(&e->transcript, &e->finding, &e->trail, e->cause, &e->needs, e->is_whole);
 	e->rows = arena_zero(&e->arena, (e->slice.count + e->slice.step_count + FINDING_MOMENTS) * sizeof(*e->rows));
 	for (size_t shown = 0, step = 0; shown < e->slice.count || step < e->slice.step_count;) {
 		struct explanation_row row;
@@ -84,6 +83,7 @@ void
 explanation_finish(struct explanation *e)
 {
 	if (e->costs != NULL && !e->is_whole) {
+		e->needs = needs_find(&e->transcript, &e->finding, NULL);
 		e->slice.rows = arena_alloc(&e->arena, 0); /* loops add the counts to both, so they must not be NULL */
 		e->rows = arena_alloc(&e->arena, 0);
 		return;
@@ -91,7 +91,8 @@ explanation_finish(struct explanation *e)
 	finding_add_misdirected(&e->finding, &e->transcript);
 	finding_add_silent_nodes(&e->finding, &e->transcript);
 	e->trail = trail_follow(&e->transcript, &e->finding);
-	explanation_choose_rows(e, NULL);
+	e->needs = needs_find(&e->transcript, &e->finding, e->cause);
+	choose_rows(e);
 	e->advice = words_join(&e->arena, explanation_advice(e), "\n", e->advice);
 }
 
@@ -221,6 +222,8 @@ put_sources(struct arena *arena, struct value *map, const struct explanation *e,
 	struct value *repeats = value_collection(arena, VALUE_VECTOR);
 
 	value_put_int(arena, map, "row", (int64_t)shown->number);
+	if (shown->gap > 0)
+		value_put_int(arena, map, "gap", (int64_t)shown->gap);
 	put_value(arena, map, "messages", ids_of(arena, t, row, false));
 	put_value(arena, map, "replies", ids_of(arena, t, row, true));
 	if (row->op != NULL)
@@ -268,6 +271,27 @@ row_value(struct arena *arena, const struct explanation *e, const struct explana
 	return map;
 }
 
+/* Returns NULL if there are none. */
+static const struct value *
+needs_value(struct arena *arena, const struct needs *needs)
+{
+	struct value *list = value_collection(arena, VALUE_VECTOR);
+
+	for (const struct need *need = needs->items; need < needs->items + needs->count; need++) {
+		struct value *map = value_collection(arena, VALUE_MAP);
+
+		value_put_int(arena, map, "row", (int64_t)need->row);
+		put_text(arena, map, "kind", need_kind_name(need->kind));
+		if (need->message != NULL)
+			value_put_int(arena, map, "message", need->message->id);
+		put_text(arena, map, "text", need->text);
+		put_text(arena, map, "place", need->place);
+		put_value(arena, map, "state", changes_value(arena, need->changes));
+		value_push(arena, list, map);
+	}
+	return needs->count > 0 ? list : NULL;
+}
+
 void
 explanation_write(struct buffer *to, const struct explanation *e)
 {
@@ -288,6 +312,7 @@ explanation_write(struct buffer *to, const struct explanation *e)
 		value_put_int(&arena, map, "steps-left-out", (int64_t)e->slice.steps_left_out);
 	}
 	put_value(&arena, map, "cause", e->cause != NULL ? cause_value(&arena, e->cause) : NULL);
+	put_value(&arena, map, "needs", needs_value(&arena, &e->needs));
 	put_text(&arena, map, "state-note", e->state_note);
 	put_text(&arena, map, "trail", e->trail.words);
 	put_text(&arena, map, "advice", e->advice);

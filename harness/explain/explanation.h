@@ -3,7 +3,7 @@
  *
  *	history      -> checker      -> finding      finding.h
  *	message log  -> fold, slice  -> transcript   transcript.h, trail.h, slice.h
- *	reruns       -> experiments  -> cause        cause.h
+ *	reruns       -> experiments  -> cause        cause.h, needs.h
  *
  * The terminal, labs, JUnit and the page all show it as a screen (harness/screen/screen.h). No part knows an
  * algorithm or a typical mistake. If a screen does not help, find the fact that it lacks, and record that for every
@@ -22,7 +22,6 @@
 struct explanation_change {
 	const char *text;  /* "n0: logs[\"7\"] = [3, 3], was [3]" */
 	const char *place; /* "node.c:265"; NULL: unknown */
-	bool is_detail;    /* a tall screen may leave it out, together with the rest of its step */
 	const struct explanation_change *next;
 };
 
@@ -37,7 +36,7 @@ struct explanation_row {
 	const char *outcome; /* "read_ok {value: 3}", "lost (partition)" */
 	const char *notes;   /* "on a timer; 12 times until 3.200 s" */
 	const char *place;   /* "node.py:31" (harness/source/source.h); NULL: unknown */
-	const struct explanation_change *changes; /* they stand under it; NULL: there are none */
+	const struct explanation_change *changes; /* those between it and the next row; NULL: there are none */
 };
 
 /* It points into itself, so do not move it. */
@@ -56,6 +55,7 @@ struct explanation {
 
 	struct costs *costs; /* of explanation_add_costs(); NULL: there are none */
 	struct trail trail;
+	struct needs needs;
 	struct slice slice;
 	struct explanation_row *rows;
 	size_t row_count;
@@ -69,8 +69,6 @@ void explanation_begin(struct explanation *, const struct history *, const struc
 void explanation_add_costs(struct explanation *, const struct evidence *);
 /* Chooses the rows, words them, and adds the advice. */
 void explanation_finish(struct explanation *);
-/* Chooses the rows of a finished one again. `overwrites` is as for slice_make(). */
-void explanation_choose_rows(struct explanation *, const bool *overwrites);
 void explanation_free(struct explanation *);
 /* Returns whether a row is a witness or a moment of the finding. */
 bool explanation_is_witness(const struct explanation_row *);

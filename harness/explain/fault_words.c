@@ -22,9 +22,8 @@ or_nothing(const char *words)
 	return words != NULL ? words : "";
 }
 
-/* A map from each node to its parameters, or to the set of nodes that it does not hear. */
-static const struct value *
-targets_of(const struct op *op)
+const struct value *
+fault_targets(const struct op *op)
 {
 	return op->value->type == VALUE_VECTOR && op->value->count == 2 ? op->value->items[1] : op->value;
 }
@@ -42,7 +41,7 @@ fault_is_start(const struct op *op)
 
 	if (single_form_of(op) != FORM_OTHER)
 		return !single_is_stop(op);
-	if (fault_of(op) == NULL || fault_is_stop(op) || (targets = targets_of(op))->type != VALUE_MAP)
+	if (fault_of(op) == NULL || fault_is_stop(op) || (targets = fault_targets(op))->type != VALUE_MAP)
 		return false;
 	for (size_t i = 0; i < targets->count; i += 2)
 		if (targets->items[i]->type != VALUE_STRING)
@@ -135,7 +134,7 @@ fault_words(struct arena *arena, const struct history *history, const struct op 
 	if (fault_is_stop(op))
 		return fault->words.healing;
 	/* Only the intent, which is its partner, says that a partition lets some messages through. */
-	return words_join(arena, start_words(arena, fault, targets_of(op)), ", ",
+	return words_join(arena, start_words(arena, fault, fault_targets(op)), ", ",
 	    op->pair >= 0 && value_is_keyword(op_partner(history, op)->value, "flaky")
 		? "but lets some messages through"
 		: NULL);

@@ -14,6 +14,8 @@ bool fault_is_aftermath(const struct op *);
 bool fault_is_ended_by(const struct op *start, const struct op *);
 /* Whether it is a fault that acts on what has been sent already, or ends the sending. */
 bool fault_follows_sending(const struct op *);
+/* Returns the map of such a start, from each node to its parameters or to the set of nodes that it does not hear. */
+const struct value *fault_targets(const struct op *);
 /* Returns a clause for a start or a stop of this history, in the arena: "n1 is killed". */
 const char *fault_words(struct arena *, const struct history *, const struct op *);
 

@@ -98,7 +98,7 @@ note_arrival(struct wording *w, bool of_replies)
 	}
 	if (doubled != NULL)
 		note(w, "%sarrives %d times, last at %s", of_replies ? "reply " : "", doubled->copies,
-		    words_time(w->arena, w->t->trace->events[doubled->last_copy].time_ns));
+		    words_time(w->arena, trace_last_arrival(w->t->trace, doubled)));
 }
 
 /* A cause in the row above goes without saying. */

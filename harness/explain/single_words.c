@@ -81,6 +81,12 @@ single_is_at_service(const struct op *op)
 	       (net_service(op->value->items[SRC]->text) != NULL || net_service(op->value->items[DEST]->text) != NULL);
 }
 
+const struct value *
+single_message_id(const struct op *op)
+{
+	return op->value->items[ID];
+}
+
 bool
 single_ends(const struct op *op, const struct op *start)
 {

@@ -22,6 +22,8 @@ enum single_form single_form_of(const struct op *);
 bool single_is_stop(const struct op *);
 /* Whether it acts on a message from or to a service. */
 bool single_is_at_service(const struct op *);
+/* Returns the id of the message on which an operation of FORM_MESSAGE acts. */
+const struct value *single_message_id(const struct op *);
 /* Whether it ends all that `start` has begun. */
 bool single_ends(const struct op *, const struct op *start);
 /* Returns a clause in the arena: "n1 resumes". For FORM_OTHER it returns NULL. */

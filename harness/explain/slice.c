@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "distance.h"
+#include "harness/value/bisect.h"
 
 #define CYCLE_TIMES 10   /* a row that is repeated more often belongs to the cycle of a stall */
 #define STORM_ROWS  1000 /* among more, the neighbours of an example of traffic say little */
@@ -19,7 +20,6 @@ struct choosing {
 	const bool *is_eligible; /* the rows among which a large run chooses; NULL: all */
 	int64_t end_ns;          /* later rows are not shown, unless they are origins */
 	bool hides_background;
-	bool has_overwrites;
 	size_t count;
 	struct number_map all_kinds, kinds; /* how many different rows of each kind there are, and are shown */
 };
@@ -75,10 +75,7 @@ cost_of(struct choosing *c, size_t row)
 	       (fold->has_subject || (m != NULL && (m->untrue || m->copies > 1)) ? 1 : DETOUR) * (is_dull ? DETOUR : 1);
 }
 
-/*
- * Whether a node sent the row's message for a client's read that neither finding nor cause names. No read matters
- * once the step is known that has replaced the value.
- */
+/* Whether a node sent the row's message for a client's read that neither finding nor cause names. */
 static bool
 serves_other_read(const struct choosing *c, size_t row)
 {
@@ -86,7 +83,7 @@ serves_other_read(const struct choosing *c, size_t row)
 				   *cause = m != NULL ? trace_cause(c->t->trace, m) : NULL;
 
 	return cause != NULL && trace_is_client(c->t->trace, cause->src) && strcmp(cause->type, "read") == 0 &&
-	       (c->has_overwrites || !c->is_origin[transcript_entry(c->t, cause)->row]);
+	       !c->is_origin[transcript_entry(c->t, cause)->row];
 }
 
 /* Returns 0 if no row is left. The end of a fault needs no row, since its start can name the time. */
@@ -210,38 +207,6 @@ show_loss(struct choosing *c, const struct trace_message *lost)
 	}
 }
 
-/* Returns the row of the message that has caused a row's, or 0. */
-static size_t
-cause_of(const struct transcript *t, size_t row)
-{
-	const struct trace_message *m = t->rows[row].message, *cause = m != NULL ? trace_cause(t->trace, m) : NULL;
-
-	return cause != NULL ? transcript_entry(t, cause)->row : 0;
-}
-
-/* Shows the first such rows from the first witness on, each from the beginning of the exchange that has led to it. */
-static void
-show_overwrites(struct choosing *c, const bool *overwrites)
-{
-	size_t row = 1, count = 0;
-
-	while (row <= c->t->count && !c->is_witness[row])
-		row++;
-	for (; row <= c->t->count && c->t->rows[row].time_ns <= c->end_ns && count < SLICE_OVERWRITES; row++) {
-		size_t first = row, cause;
-
-		if (!overwrites[row])
-			continue;
-		count += !c->is_shown[row];
-		while ((cause = cause_of(c->t, first)) != 0 && cause < first && row - cause <= SLICE_LEAD_ROWS)
-			first = cause;
-		for (; first <= row; first++)
-			if (first == row || !is_mere_repeat(&c->folds[first]))
-				show(c, first);
-	}
-	c->has_overwrites = count > 0;
-}
-
 /* Returns how many further rows the run gets. */
 static size_t
 narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail, bool is_small)
@@ -265,7 +230,7 @@ choose(struct choosing *c, const struct finding *finding, const struct trail *tr
 	for (row = c->t->count; row > 0; row--) {
 		const size_t earlier = c->folds[row].repeats;
 
-		different += earlier == 0 && !is_hidden(c, row);
+		different += earlier == 0 && !is_hidden(c, row) && c->t->rows[row].time_ns <= c->end_ns;
 		*number_map_add(&c->all_kinds, c->folds[row].kind, 0) += earlier == 0;
 		c->distances[earlier] =
 		    MIN(c->distances[earlier], c->distances[row] * (c->folds[row].follows_news ? DETOUR : 1));
@@ -332,9 +297,14 @@ collect(struct arena *arena, const struct choosing *c)
 		slice.shown_as[row] = c->is_shown[row] ? row : slice.shown_as[c->folds[row].repeats];
 		slice.next[c->folds[row].repeats] = c->is_shown[row] ? 0 : row;
 		indices[row] = slice.count;
-		if (c->is_shown[row])
-			slice.rows[slice.count++] = (struct slice_row){
-			    .number = row, .is_witness = c->is_witness[row], .distance = c->distances[row]};
+		slice.last_gap += slice.shown_as[row] == 0 && !is_hidden(c, row);
+		if (!c->is_shown[row])
+			continue;
+		slice.rows[slice.count++] = (struct slice_row){.number = row,
+		    .is_witness = c->is_witness[row],
+		    .distance = c->distances[row],
+		    .gap = slice.last_gap};
+		slice.last_gap = 0;
 	}
 	for (size_t row = t->count; row > 0; row--) {
 		if (slice.shown_as[row] != 0) {
@@ -349,7 +319,7 @@ collect(struct arena *arena, const struct choosing *c)
 	}
 	if (later == slice.left_out) {
 		slice.later = later;
-		slice.left_out = slice.faults_left_out = 0;
+		slice.left_out = slice.faults_left_out = slice.last_gap = 0;
 	}
 	for (size_t i = 0; i < t->trace->message_count; i++)
 		slice.segments_left_out += is_hidden(c, t->entries[i].row) && slice.shown_as[t->entries[i].row] == 0;
@@ -358,7 +328,7 @@ collect(struct arena *arena, const struct choosing *c)
 
 struct slice
 slice_make(const struct transcript *t, const struct finding *finding, const struct trail *trail,
-    const struct cause *cause, const bool *overwrites, bool whole)
+    const struct cause *cause, const struct needs *needs, bool whole)
 {
 	struct arena *arena = finding->arena;
 	struct choosing c = {.t = t,
@@ -382,15 +352,10 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 		show(&c, cause->parting.row);
 		show(&c, cause->overtaking.first_row);
 		show(&c, cause->overtaking.second_row);
-		show(&c, cause->faults.count > 0 ? cause->faults.rows[cause->faults.count - 1] : 0);
 		show(&c, cause->no_return.row);
-		for (size_t i = 0; i < MIN(cause->faults.count, CAUSE_ROWS_NAMED); i++)
-			show(&c, cause->faults.rows[i]);
-		for (size_t i = 0; i < MIN(cause->operations.count, CAUSE_ROWS_NAMED); i++)
-			show(&c, cause->operations.rows[i]);
 	}
-	if (overwrites != NULL)
-		show_overwrites(&c, overwrites);
+	for (size_t i = 0; i < needs->count; i++)
+		show(&c, needs->items[i].row);
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
@@ -400,9 +365,21 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 			show(&c, row + 1);
 	for (size_t row = t->count; row > 0 && t->rows[row].time_ns > c.end_ns; row--)
 		c.is_shown[row] = c.is_origin[row];
+	for (size_t i = 0; i < needs->count; i++)
+		if (needs->items[i].message != NULL)
+			show(&c, transcript_entry(t, needs->items[i].message)->row);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
 	slice = collect(arena, &c);
 	slice_add_steps(arena, &slice, t, whole);
 	return slice;
+}
+
+bool
+slice_is_witness(const struct slice *slice, size_t number)
+{
+	size_t i;
+
+	BISECT(i, 0, slice->count, slice->rows[i].number >= number);
+	return i < slice->count && slice->rows[i].number == number && slice->rows[i].is_witness;
 }

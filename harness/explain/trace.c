@@ -505,6 +505,12 @@ trace_last_received(const struct trace *trace, const char *name)
 	return NULL;
 }
 
+int64_t
+trace_last_arrival(const struct trace *trace, const struct trace_message *m)
+{
+	return trace->events[m->last_copy].time_ns;
+}
+
 const struct trace_message *
 trace_cause(const struct trace *trace, const struct trace_message *m)
 {

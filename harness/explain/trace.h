@@ -147,6 +147,8 @@ struct exchange trace_exchange(const struct trace *, const struct history *, con
 const struct trace_message *trace_request(const struct trace *, const struct trace_message *reply);
 /* The last message that the node of this name (NULL: any node) has received, or NULL. */
 const struct trace_message *trace_last_received(const struct trace *, const char *name);
+/* Returns when a message was last received. It must have been. */
+int64_t trace_last_arrival(const struct trace *, const struct trace_message *);
 /* The message whose delivery has caused this one, or NULL. */
 const struct trace_message *trace_cause(const struct trace *, const struct trace_message *);
 

@@ -106,7 +106,9 @@ failure_answer(
 	    [SCREEN_EXPECTED] = "expected",
 	    [SCREEN_EXTENT] = "extent",
 	    [SCREEN_PRINTED] = "printed",
+	    [SCREEN_NEED] = "needs",
 	    [SCREEN_CAUSE] = "cause",
+	    [SCREEN_TRAIL] = "trail",
 	    [SCREEN_HINT] = "advice",
 	};
 	struct test_options logged = *test;

@@ -20,7 +20,6 @@
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/judge/failure.h"
-#include "harness/screen/closing.h"
 
 /* A brief check does the work of so many events. A larger cluster gets fewer, since each process has its own costs. */
 #define BRIEF_EVENTS 10000
@@ -399,11 +398,10 @@ checked_run_end(const struct options *o, int status)
 	fflush(stdout);
 	if ((status == 0 || has_failed) && tally == NULL && !o->test.quiet &&
 	    (advice = checked_options_advice_for(&arena, o)) != NULL)
-		closing_warn(arena_printf(&arena, CHECKED_OPTIONS_UNCHECKED "%s", advice));
+		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
 	if (status == 0 && tally != NULL && !lacks_verdict && !o->test.quiet)
 		warnx("%s", extent_words(&arena, o));
-	closing_put_warnings(
-	    checked_run_warnings(&arena, "eddy: warning: ", asks_compiler ? o->in_c : NULL, has_failed));
+	fputs(checked_run_warnings(&arena, "eddy: warning: ", asks_compiler ? o->in_c : NULL, has_failed), stderr);
 	if (lacks_verdict)
 		warnx("the verdict is UNKNOWN, since the checks could not run. That is no fault of the program. Try "
 		      "another compiler with CC, or leave out --checked");

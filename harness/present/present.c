@@ -58,7 +58,7 @@ print_after_report(struct shown_run *shown, bool is_noted)
 		last_failure_add_next(&screen);
 	closing_set_verdict(&verdict);
 	putchar('\n');
-	(shown->only_screen ? closing_show : closing_show_whole)(&screen);
+	closing_show(&screen);
 	screen_free(&screen);
 }
 

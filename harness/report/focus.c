@@ -5,6 +5,8 @@
 #include "harness/run/store/remarks.h"
 #include "harness/value/bisect.h"
 
+#define NEEDED_MAX 6 /* of the operations that the failure needs */
+
 size_t
 focus_place_at(const struct trace *trace, int64_t time_ns)
 {
@@ -178,7 +180,7 @@ focus_add_needed(struct focus *focus, const struct explanation *e)
 {
 	const struct cause_needs *needed = &e->cause->operations;
 
-	for (size_t i = 0; i < needed->count && i < CAUSE_ROWS_NAMED; i++) {
+	for (size_t i = 0; i < needed->count && i < NEEDED_MAX; i++) {
 		const struct trace_message *m = e->transcript.rows[needed->rows[i]].message;
 
 		if (include(focus, m))

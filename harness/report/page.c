@@ -77,6 +77,8 @@ write_explanation(const struct recording *r, FILE *out)
 	write_lines(out, r->screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_TRAIL, "<dt>Trail</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
 	write_handler(r->explanation, out);
@@ -116,7 +118,7 @@ write_transcript(const struct recording *r, FILE *out)
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
 		if (!screen_is_row(line->kind))
 			continue;
-		if (line->kind == SCREEN_CHANGE || line->kind == SCREEN_DETAIL) {
+		if (line->kind == SCREEN_CHANGE || line->kind == SCREEN_GAP) {
 			fputs("<div class=\"change\">", out);
 			write_row(&arena, line->text, out);
 			fputs("</div>\n", out);

@@ -333,8 +333,7 @@ store_replay(const struct run *run, const struct test_options *options, const ch
 	if (options->cluster.node.machine_model == MACHINE_STANDARD)
 		value_put_string(&arena, map, "machine-model", value_string(&arena, "standard"));
 	value_put_string(&arena, map, "hung", value_bool(has_hung(run)));
-	if (run_exit_status(run) == 0) /* a failure has its source lines already */
-		stored_run_note_own(map, directory);
+	stored_run_note_own(map, directory);
 	stored =
 	    output_json(directory, STORED_REPLAY, map, error) && output_json(directory, SOURCE_FILE, r->source, error);
 	arena_free(&arena);
@@ -345,7 +344,7 @@ static bool
 store_explanation(const struct recording *r, const char *directory, struct buffer *error)
 {
 	struct arena *arena = r->explanation->finding.arena;
-	const char *cause = r->explanation->cause != NULL ? cause_words(arena, r->explanation->cause) : NULL;
+	const char *cause = r->explanation->cause != NULL ? screen_cause_text(arena, r->screen) : NULL;
 	struct buffer json = {0};
 
 	explanation_write(&json, r->explanation);

@@ -1,28 +1,14 @@
-/* Keeps the end of a command's output, and shares the window between it and the code. */
+/* Keeps the end of a command's output. */
 #include "closing.h"
 
-#include <sys/param.h>
-
 #include <ctype.h>
-#include <err.h>
 #include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "harness/os/safe_output.h"
-
-#define PROMPT_LINES 1  /* the shell's, below the output */
-#define TALL_LINES   50 /* in a lower window a screen scrolls anyway, so it keeps the details that these would hold */
-#define AROUND_LINES 6  /* the verdict above a screen, and the last lines below it */
-
 static struct closing {
 	pid_t process;
 	struct arena arena;
-	int window_start;          /* so many lines may scroll out of the window */
-	struct screen code, paths; /* of a screen whose beginning has been printed */
-	bool is_stored;            /* `eddy why` has that screen */
-	struct buffer warnings;    /* for stderr, below that code */
-
 	struct screen_verdict verdict; /* without a word: there is none */
 	const char *title, *next;
 	struct buffer last_lines;
@@ -130,138 +116,20 @@ closing_write_gist(struct buffer *to, const struct screen_verdict *verdict, cons
 	screen_free(&gist);
 }
 
-/* The text may be NULL. */
-static int
-height_of(enum screen_kind kind, const char *text)
-{
-	struct screen screen = {0};
-	int height;
-
-	screen_add(&screen, kind, text);
-	height = screen_height(&screen, stdout);
-	screen_free(&screen);
-	return height;
-}
-
-static int
-last_lines_height(void)
-{
-	return 1 + height_of(SCREEN_TITLE, gist_words(&closing.verdict, closing.title)) +
-	       screen_height(&closing.paths, stdout) + height_of(SCREEN_NEXT, closing.next) +
-	       height_of(SCREEN_REPLAY, buffer_string(&closing.last_lines));
-}
-
 /* ---- screens ------------------------------------------------------------------------ */
-
-void
-closing_begin_window(void)
-{
-	closing.window_start = safe_output_lines();
-}
-
-/* Prints a screen below an empty line, unless it has nothing to print, and frees it. */
-static void
-print_part(struct screen *screen)
-{
-	if (screen_height(screen, stdout) > 0) {
-		putchar('\n');
-		screen_print(screen, stdout);
-	}
-	screen_free(screen);
-}
-
-/* So many lines will follow. */
-static void
-print_code(int following)
-{
-	const int warnings = height_of(SCREEN_REPLAY, buffer_string(&closing.warnings));
-	const int used = safe_output_lines() - closing.window_start + 1 + warnings + following + PROMPT_LINES;
-
-	screen_fit(&closing.code, screen_window_height(stdout) - used, closing.is_stored, stdout);
-	print_part(&closing.code);
-	fflush(stdout);
-	fputs(buffer_string(&closing.warnings), stderr);
-	buffer_free(&closing.warnings);
-}
-
-void
-closing_go_on(void)
-{
-	if (!closing_is_open())
-		return;
-	print_code(1 + screen_height(&closing.paths, stdout));
-	print_part(&closing.paths);
-}
-
-static void
-show(const struct screen *screen, bool fits_window)
-{
-	struct screen beginning = {0}, fitted = {0};
-	size_t count;
-	const struct screen_line *lines;
-
-	if (!closing_is_open()) {
-		screen_print(screen, stdout);
-		return;
-	}
-	closing_set_finding(title_of(screen), next_of(screen));
-	closing.is_stored = screen_has(screen, SCREEN_NEXT);
-	screen_add_all(&fitted, screen);
-	if (fits_window)
-		screen_fit_rows(&fitted, MAX(screen_window_height(stdout), TALL_LINES) - AROUND_LINES, stdout);
-	lines = screen_lines(&closing.arena, &fitted, &count);
-	screen_free(&fitted);
-	for (const struct screen_line *line = lines; line < lines + count; line++) {
-		if (fits_window && (line->kind == SCREEN_SOURCE || line->kind == SCREEN_OUTLINE))
-			screen_add_line(&closing.code, line);
-		else if (line->kind < SCREEN_NEXT)
-			screen_add_line(fits_window && line->kind > SCREEN_SOURCE ? &closing.paths : &beginning, line);
-	}
-	screen_print(&beginning, stdout);
-	screen_free(&beginning);
-}
 
 void
 closing_show(const struct screen *screen)
 {
-	show(screen, screen_window_height(stdout) > 0);
-}
+	struct screen shown = {0};
 
-void
-closing_show_whole(const struct screen *screen)
-{
-	show(screen, false);
-}
-
-/* ---- warnings ----------------------------------------------------------------------- */
-
-static bool
-has_waiting_code(void)
-{
-	return closing_is_open() && closing.code.lines.length > 0;
-}
-
-void
-closing_warn(const char *sentences)
-{
-	struct screen screen = {0};
-
-	if (!has_waiting_code()) {
-		warnx("%s", sentences);
-		return;
+	screen_add_all(&shown, screen);
+	if (closing_is_open()) {
+		closing_set_finding(title_of(screen), next_of(screen));
+		screen_remove(&shown, SCREEN_NEXT);
 	}
-	screen_add(&screen, SCREEN_SEEN, arena_printf(&closing.arena, "eddy: %s", sentences));
-	screen_write(&closing.warnings, &screen);
-	screen_free(&screen);
-}
-
-void
-closing_put_warnings(const char *lines)
-{
-	if (has_waiting_code())
-		buffer_append_string(&closing.warnings, lines);
-	else
-		fputs(lines, stderr);
+	screen_print(&shown, stdout);
+	screen_free(&shown);
 }
 
 /* ---- the end ------------------------------------------------------------------------ */
@@ -283,12 +151,13 @@ static void
 print_last_lines(void)
 {
 	const struct screen_verdict *v = &closing.verdict;
+	struct screen next = {0};
 
-	print_code(last_lines_height());
 	putchar('\n');
 	screen_print_verdict(v->subject, v->mood, v->word, rest_words(v, closing.title), stdout);
-	screen_add(&closing.paths, SCREEN_NEXT, closing.next);
-	screen_print(&closing.paths, stdout);
+	screen_add(&next, SCREEN_NEXT, closing.next);
+	screen_print(&next, stdout);
+	screen_free(&next);
 	fputs(buffer_string(&closing.last_lines), stdout);
 }
 
@@ -297,10 +166,6 @@ closing_print(void)
 {
 	if (closing_is_open() && closing.verdict.word != NULL)
 		print_last_lines();
-	else
-		closing_go_on();
-	screen_free(&closing.code);
-	screen_free(&closing.paths);
 	buffer_free(&closing.last_lines);
 	arena_free(&closing.arena);
 	closing = (struct closing){0};

@@ -1,8 +1,6 @@
 /*
  * The last lines of a command that has shown a failure: the verdict, the finding in one sentence, and the next command.
  * They wait until the command ends, so that no warning or table pushes them out of the window.
- *
- * On a terminal the code waits, too, since only then it is known how much of the window is left for it.
  */
 #ifndef CLOSING_H
 #define CLOSING_H
@@ -13,14 +11,8 @@
 void closing_open(void);
 bool closing_is_open(void);
 
-/* Prints a screen, and keeps any finding and next command of it. A terminal gets only as much code as has room. */
+/* Prints a screen, and keeps any finding and next command of it. */
 void closing_show(const struct screen *);
-/* The same with all of its code. */
-void closing_show_whole(const struct screen *);
-/* Prints the code that waits. Call it before another screen, or much else. The finding still comes last. */
-void closing_go_on(void);
-/* Gives the next screen the whole window. Otherwise it shares that with all that the command has printed. */
-void closing_begin_window(void);
 
 /* Sets the verdict. Without one there are no last lines. It copies the texts, as all these functions do. */
 void closing_set_verdict(const struct screen_verdict *);
@@ -31,10 +23,6 @@ void closing_print_verdict(const struct screen_verdict *);
 void closing_set_finding(const char *title, const char *next);
 /* Returns whether there is a next command. */
 bool closing_has_next(void);
-
-/* These print on stderr, but not into the middle of a screen: while code waits, so does their text. */
-void closing_warn(const char *sentences); /* as warnx(3) does */
-void closing_put_warnings(const char *lines);
 
 /* Prints lines that scripts expect at the very end. After a verdict they wait, and follow the next command. */
 void closing_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));

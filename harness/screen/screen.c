@@ -23,9 +23,11 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_EXTENT] = "extent",
     [SCREEN_WITNESS] = "witness",
     [SCREEN_CHANGE] = "change",
-    [SCREEN_DETAIL] = "detail",
+    [SCREEN_GAP] = "gap",
     [SCREEN_MESSAGE] = "message",
     [SCREEN_PRINTED] = "printed",
+    [SCREEN_NEED] = "need",
+    [SCREEN_TRAIL] = "trail",
     [SCREEN_CAUSE] = "cause",
     [SCREEN_HINT] = "hint",
     [SCREEN_SOURCE] = "source",
@@ -39,7 +41,6 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_NEXT] = "next",
     [SCREEN_SUMMARY] = "summary",
     [SCREEN_GIST] = "gist",
-    [SCREEN_OUTLINE] = "outline",
 };
 
 /* A title or a row is one line, whatever a node has put into it. */
@@ -121,6 +122,8 @@ screen_lines(struct arena *arena, const struct screen *screen, size_t *count)
 	for (*count = 0; (text = strsep(&rest, "\n")) != NULL;) {
 		const char *name = strsep(&text, "\t"), *time = strsep(&text, "\t");
 
+		if (strcmp(name, "detail") == 0) /* some changes have this kind in the files of earlier releases */
+			name = names[SCREEN_CHANGE];
 		for (int kind = 0; text != NULL && kind < SCREEN_KINDS; kind++)
 			if (strcmp(name, names[kind]) == 0)
 				lines[(*count)++] = (struct screen_line){(enum screen_kind)kind,

@@ -1,6 +1,6 @@
 /*
- * An explanation as text: what went wrong, the rows of the run, what it needs, and where to go on. Terminals, pipes,
- * labs, JUnit and the page all show these lines.
+ * An explanation as text: the code, the rows of the run, what the failure needs, the finding, and where to go on. A
+ * terminal shows the end and can scroll, so nothing is cut to fit. Pipes, labs, JUnit and the page show the same lines.
  *
  * A screen is a list of lines that each have a kind. They may be added in any order, since the kind decides where and
  * in which colour a line is printed. A stored run that has failed keeps its screen in SCREEN_FILE, so that another
@@ -16,8 +16,6 @@
 #define SCREEN_FILE    "screen.tsv"
 #define SCREEN_UNTIMED INT64_MAX
 
-#define SCREEN_CHANGE_MARGIN 18
-
 struct test_options;
 struct workload;
 
@@ -25,9 +23,7 @@ struct workload;
 enum screen_kind {
 	SCREEN_CAVEAT,
 
-	SCREEN_TITLE,
-	SCREEN_SEEN,
-	SCREEN_EXPECTED,
+	SCREEN_SOURCE, /* a line that begins with a blank is code: it is dimmed if it has not run */
 
 	/* Paragraphs with empty lines between them. A line that begins with a blank is laid out like a row. */
 	SCREEN_COST,
@@ -36,15 +32,18 @@ enum screen_kind {
 	SCREEN_FAULT,  /* the rows; a tab stands before the place in the source */
 	SCREEN_WITNESS,
 	SCREEN_CHANGE, /* of a node's variables, under its row */
-	SCREEN_DETAIL, /* one that a tall screen may leave out */
+	SCREEN_GAP,    /* stands for rows that are left out */
 	SCREEN_MESSAGE,
 
-	SCREEN_PRINTED, /* never broken into lines */
-
+	SCREEN_NEED,  /* a line that begins with a blank is laid out like a row */
 	SCREEN_CAUSE, /* all of them make one paragraph */
-	SCREEN_HINT,
 
-	SCREEN_SOURCE, /* a line that begins with a blank is code: it is dimmed if it has not run */
+	SCREEN_TITLE,
+	SCREEN_SEEN,
+	SCREEN_EXPECTED,
+	SCREEN_TRAIL,
+	SCREEN_PRINTED, /* never broken into lines */
+	SCREEN_HINT,
 
 	SCREEN_DIAGRAM, /* a path or a command, never broken either */
 	SCREEN_LOGS,
@@ -58,7 +57,6 @@ enum screen_kind {
 	/* These are not printed. */
 	SCREEN_SUMMARY, /* replaces the finding on a short screen */
 	SCREEN_GIST,    /* the finding in one sentence, for closing.h, if the title is gone or says less */
-	SCREEN_OUTLINE, /* tells screen_fit() what the lines of the source are (harness/source/code_listing.h) */
 	SCREEN_KINDS,
 };
 
@@ -103,6 +101,8 @@ bool screen_load(struct screen *, const char *folder);
 
 /* Adds a finished explanation. It names the page with the usual mistakes of the workload, unless that is NULL. */
 void screen_add_explanation(struct screen *, const struct explanation *, const struct workload *);
+/* Returns the needs and the other sentences of the cause as plain lines, in the arena, or NULL if there are none. */
+const char *screen_cause_text(struct arena *, const struct screen *);
 /*
  * Finds the source lines of a finished explanation. Unless the run's folder is NULL, it adds the command that debugs
  * the run.
@@ -116,20 +116,6 @@ void screen_add_costs(struct screen *, const struct costs *, enum costs_view);
 /* Returns a clause about the repeats that go on while the clients are quiet, or NULL if there are none. */
 const char *screen_endless_repeats(struct arena *, const struct costs *);
 
-/* ---- screen_fit.c ---- */
-
-/*
- * Removes code until the screen takes no more than `room` lines of this stream, and lists the functions that it has
- * removed. The line of a failure that is in one step stays, with its stack, and so do all other kinds of line. If the
- * run `is_stored`, the list refers to `eddy why`.
- */
-void screen_fit(struct screen *, int room, bool is_stored, FILE *);
-/*
- * Does that for a screen that is too tall even without the code that can go. It then also drops the list of functions,
- * and the earliest details until it takes no more than `room` lines, and says so. Any other screen stays as it is.
- */
-void screen_fit_rows(struct screen *, int room, FILE *);
-
 /* ---- screen_print.c ---- */
 
 /*
@@ -137,8 +123,6 @@ void screen_fit_rows(struct screen *, int room, FILE *);
  * nodes may have written, become '?'.
  */
 void screen_print(const struct screen *, FILE *);
-/* Returns how many lines that would fill. */
-int screen_height(const struct screen *, FILE *);
 /* Returns how many lines the window of a stream has. 0: it is no terminal, or does not tell. */
 int screen_window_height(FILE *);
 /* Appends what a pipe would get. */

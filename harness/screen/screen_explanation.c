@@ -15,6 +15,8 @@
 #define WHO_WIDTH  14
 #define WHAT_WIDTH 42
 
+#define CHANGE_MARGIN 18
+
 struct columns {
 	int number, who, what;
 };
@@ -93,13 +95,70 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		screen_add_at(screen, is_event ? SCREEN_FAULT : SCREEN_MESSAGE, row->time_ns, text);
 }
 
+/* The place may be NULL. */
 static void
-add_changes(struct screen *screen, struct arena *arena, const struct explanation_row *row)
+add_indented(struct screen *screen, struct arena *arena, struct screen_line line, int margin, const char *place)
 {
-	for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
-		screen_add_at(screen, change->is_detail ? SCREEN_DETAIL : SCREEN_CHANGE, row->time_ns,
-		    words_join(arena, arena_printf(arena, "%*s%s", SCREEN_CHANGE_MARGIN, "", change->text), "\t",
-			change->place));
+	char *text = arena_printf(arena, "%*s%s", margin, "", line.text);
+
+	for (char *tab = text; (tab = strchr(tab, '\t')) != NULL;)
+		*tab = ' ';
+	screen_add_at(screen, line.kind, line.time, words_join(arena, text, "\t", place));
+}
+
+static void
+add_gap(struct screen *screen, struct arena *arena, size_t count, struct columns widths)
+{
+	if (count > 0)
+		screen_add(screen, SCREEN_GAP,
+		    arena_printf(
+			arena, "%*s  %s left out", widths.number + 2, "...", words_count(arena, count, "row")));
+}
+
+static void
+add_rows(struct screen *screen, struct arena *arena, const struct explanation *e)
+{
+	const struct columns widths = measure(e);
+	const char *last_place = "";
+
+	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
+		add_gap(screen, arena, row->shown != NULL ? row->shown->gap : 0, widths);
+		add_row(screen, arena, row, widths, short_place(arena, row, &last_place));
+		for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
+			add_indented(screen, arena, (struct screen_line){SCREEN_CHANGE, row->time_ns, change->text},
+			    CHANGE_MARGIN, change->place);
+	}
+	add_gap(screen, arena, e->slice.last_gap, widths);
+}
+
+static void
+add_needs(struct screen *screen, struct arena *arena, const struct needs *needs)
+{
+	const int width = needs->count > 0 ? snprintf(NULL, 0, "row %zu", needs->items[needs->count - 1].row) : 0;
+
+	screen_add(screen, SCREEN_NEED, needs->count > 0 ? "It needs:" : NULL);
+	for (const struct need *need = needs->items; need < needs->items + needs->count; need++) {
+		const bool is_first = need == needs->items || need[-1].row != need->row;
+		const char *text = arena_printf(
+		    arena, "%-*s  %s", width, is_first ? arena_printf(arena, "row %zu", need->row) : "", need->text);
+
+		add_indented(screen, arena, (struct screen_line){SCREEN_NEED, SCREEN_UNTIMED, text}, 2, need->place);
+		for (const struct explanation_change *change = need->changes; change != NULL; change = change->next)
+			add_indented(screen, arena, (struct screen_line){SCREEN_NEED, SCREEN_UNTIMED, change->text},
+			    width + 4, change->place);
+	}
+}
+
+const char *
+screen_cause_text(struct arena *arena, const struct screen *screen)
+{
+	const char *text =
+	    words_join(arena, screen_text(arena, screen, SCREEN_NEED), "\n", screen_text(arena, screen, SCREEN_CAUSE));
+	char *plain = text != NULL ? arena_printf(arena, "%s", text) : NULL;
+
+	for (char *tab = plain; tab != NULL && (tab = strchr(tab, '\t')) != NULL;)
+		*tab = ' ';
+	return plain;
 }
 
 /* Returns what a run with steps has beside its rows, or NULL. */
@@ -159,8 +218,6 @@ seen_below_title(const struct finding *finding)
 void
 screen_add_explanation(struct screen *screen, const struct explanation *e, const struct workload *workload)
 {
-	const struct columns widths = measure(e);
-	const char *last_place = "";
 	struct arena arena = {0};
 
 	screen_add(screen, SCREEN_CAVEAT, e->caveat);
@@ -177,16 +234,13 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_EXTENT, omission_words(&arena, &e->slice));
 	if (e->transcript.count > 0 && (e->costs == NULL || e->is_whole))
 		screen_add(screen, SCREEN_EXTENT, extent_words(&arena, e));
-	for (size_t i = 0; i < e->row_count; i++) {
-		add_row(screen, &arena, &e->rows[i], widths, short_place(&arena, &e->rows[i], &last_place));
-		add_changes(screen, &arena, &e->rows[i]);
-	}
+	add_rows(screen, &arena, e);
+	add_needs(screen, &arena, &e->needs);
 	screen_add(screen, SCREEN_PRINTED, e->finding.printed);
 	screen_add(screen, SCREEN_CAUSE, e->cause != NULL ? cause_words(&arena, e->cause) : NULL);
-	screen_add(screen, SCREEN_CAUSE, e->trail.words);
+	screen_add(screen, SCREEN_TRAIL, e->trail.words);
 	screen_add(screen, SCREEN_HINT, e->advice);
 	screen_add(screen, SCREEN_SOURCE, evidence_text(e->source, "listing"));
-	screen_add(screen, SCREEN_OUTLINE, evidence_text(e->source, "outline"));
 	for (const struct workload *const *own = workloads; *own != NULL; own++) {
 		const char *page = arena_printf(&arena, "%s/%s/README.md", home_path(HOME_WORKLOADS), (*own)->name);
 

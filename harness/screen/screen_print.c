@@ -34,27 +34,29 @@
 #define PLAIN  "\033[0m"
 
 /* An empty line stands between two parts. */
-enum part { PART_CAVEAT, PART_WHAT, PART_COST, PART_ROWS, PART_PRINTED, PART_WHY, PART_SOURCE, PART_NEXT };
+enum part { PART_CAVEAT, PART_SOURCE, PART_COST, PART_ROWS, PART_NEEDS, PART_CAUSE, PART_WHAT, PART_NEXT };
 
 static const struct {
 	enum part part;
 	const char *label, *label_colour, *text_colour;
 } styles[SCREEN_KINDS] = {
     [SCREEN_CAVEAT] = {PART_CAVEAT, "", NULL, YELLOW},
-    [SCREEN_TITLE] = {PART_WHAT, "", NULL, BOLD},
-    [SCREEN_SEEN] = {PART_WHAT, "", NULL, NULL},
-    [SCREEN_EXPECTED] = {PART_WHAT, "Expected: ", FAINT, FAINT},
+    [SCREEN_SOURCE] = {PART_SOURCE, "", NULL, NULL},
     [SCREEN_COST] = {PART_COST, "", NULL, NULL},
     [SCREEN_EXTENT] = {PART_ROWS, "", NULL, FAINT},
     [SCREEN_FAULT] = {PART_ROWS, "", NULL, YELLOW},
     [SCREEN_WITNESS] = {PART_ROWS, "", NULL, BOLD},
     [SCREEN_CHANGE] = {PART_ROWS, "", NULL, CYAN},
-    [SCREEN_DETAIL] = {PART_ROWS, "", NULL, CYAN},
+    [SCREEN_GAP] = {PART_ROWS, "", NULL, FAINT},
     [SCREEN_MESSAGE] = {PART_ROWS, "", NULL, NULL},
-    [SCREEN_PRINTED] = {PART_PRINTED, "  | ", FAINT, NULL},
-    [SCREEN_CAUSE] = {PART_WHY, "", NULL, NULL},
-    [SCREEN_HINT] = {PART_WHY, "Hint: ", CYAN, NULL},
-    [SCREEN_SOURCE] = {PART_SOURCE, "", NULL, NULL},
+    [SCREEN_NEED] = {PART_NEEDS, "", NULL, NULL},
+    [SCREEN_CAUSE] = {PART_CAUSE, "", NULL, NULL},
+    [SCREEN_TITLE] = {PART_WHAT, "", NULL, BOLD},
+    [SCREEN_SEEN] = {PART_WHAT, "", NULL, NULL},
+    [SCREEN_EXPECTED] = {PART_WHAT, "Expected: ", FAINT, FAINT},
+    [SCREEN_TRAIL] = {PART_WHAT, "", NULL, NULL},
+    [SCREEN_PRINTED] = {PART_WHAT, "  | ", FAINT, NULL},
+    [SCREEN_HINT] = {PART_WHAT, "Hint: ", CYAN, NULL},
     [SCREEN_DIAGRAM] = {PART_NEXT, "Diagram  ", BOLD, NULL},
     [SCREEN_LOGS] = {PART_NEXT, "Logs     ", BOLD, NULL},
     [SCREEN_MISTAKES] = {PART_NEXT, "Mistakes ", BOLD, NULL},
@@ -244,7 +246,8 @@ may_end_in_command(const struct screen_line *line)
 static bool
 is_in_table(const struct screen_line *line)
 {
-	return screen_is_row(line->kind) || (line->kind == SCREEN_COST && *line->text == ' ');
+	return screen_is_row(line->kind) ||
+	       ((line->kind == SCREEN_COST || line->kind == SCREEN_NEED) && *line->text == ' ');
 }
 
 static void
@@ -263,7 +266,7 @@ print_line(const struct printer *p, const struct screen_line *line, bool continu
 		print_code(p, line->text);
 	else if (line->kind == SCREEN_NEXT)
 		print_commands(p, line->text, (int)strlen(label));
-	else if (part == PART_PRINTED || part == PART_NEXT || may_end_in_command(line))
+	else if (line->kind == SCREEN_PRINTED || part == PART_NEXT || may_end_in_command(line))
 		screen_print_plain(p->out, line->text, strlen(line->text));
 	else
 		screen_print_wrapped(p->out, line->text, (int)strlen(label), (int)strlen(label), p->width);
@@ -308,8 +311,8 @@ screen_print(const struct screen *screen, FILE *out)
 	print_screen(printer_for(out), screen);
 }
 
-static void
-write_screen(struct buffer *to, const struct screen *screen, int width)
+void
+screen_write(struct buffer *to, const struct screen *screen)
 {
 	char *text = NULL;
 	size_t length = 0;
@@ -317,29 +320,10 @@ write_screen(struct buffer *to, const struct screen *screen, int width)
 
 	if (stream == NULL)
 		trouble_err("memory");
-	print_screen((struct printer){.out = stream, .width = width}, screen);
+	print_screen((struct printer){.out = stream, .width = WIDTH_MAX}, screen);
 	fclose(stream);
 	buffer_append(to, text, length);
 	free(text);
-}
-
-void
-screen_write(struct buffer *to, const struct screen *screen)
-{
-	write_screen(to, screen, WIDTH_MAX);
-}
-
-int
-screen_height(const struct screen *screen, FILE *out)
-{
-	const struct printer p = printer_for(out);
-	struct safe_output_cursor cursor = {.columns = p.window.ws_col};
-	struct buffer text = {0};
-
-	write_screen(&text, screen, p.width);
-	safe_output_advance(&cursor, text.bytes, text.length);
-	buffer_free(&text);
-	return cursor.line;
 }
 
 void

@@ -1,40 +1,54 @@
 /*
- * Prints source as it stands in its file. A star marks each line that ran, and a dot one without code of its own:
+ * Prints functions as they stand in their files. A star marks each line that ran, and a dot one without code of its
+ *own:
  *
- *	n1 ran the lines with * for row 3, in handle_broadcast (node.py:34):
  *	   30 * | def handle_broadcast(value):
  *	   31 . |     global seen
  *	   32 * |     seen.add(value)  => seen = {2}
  *	   33 * |     for peer in peers:
  *	   34 * |         send(peer, type="gossip", message=value)  <- sends row 3
+ *
+ * code_steps.h and code_ran.h choose the functions, and write their headings.
  */
 #ifndef CODE_LISTING_H
 #define CODE_LISTING_H
 
-#include "passage.h"
+#include "execution.h"
 
-/* A line that explains a mark begins with one of these. The mark follows the first. */
-#define CODE_LISTING_LEGEND     "The lines with "
-#define CODE_LISTING_DOT_LEGEND "A line with a dot "
+#define CODE_LISTING_LINES 200 /* a screen lists no more, but for the function of a line that eddy knows */
 
-/*
- * Appends the passages to an empty buffer, each below a heading. `outline` gets a line for each piece of that text,
- *from which a screen chooses what fits. It has these fields, with tabs between them:
- *
- *	ROLE		needed: the failure is in this function, so it is always shown
- *			function: any other passage
- *			also: another step that has run the passage before it
- *			named: a function without code
- *			note: a remark about the marks
- *	5 NUMBERS	the piece's first line, its first line of code, the one that its step points at, the line behind
- *			the code, and the line behind the piece. They count from 0
- *	STEP		"n1 for row 3"
- *	FUNCTION	"handle_broadcast (node.py:34)"
- */
-void code_listing_write(struct buffer *, struct buffer *outline, struct execution *, const struct passages *);
-/* Appends where the strands of a silent node wait. */
-void code_listing_write_waits(struct buffer *, struct execution *);
-/* Appends every function that eddy saw running, below the rows for which it ran. */
-void code_listing_write_all(struct buffer *, const struct episodes *);
+/* A function from its head to its end, with the closures in it. */
+struct passage {
+	const struct code_line *line; /* the first one that was marked */
+	int first, last;              /* the numbers of lines in that file */
+};
+
+/* Set `execution`, and zero the rest. Nothing is freed, as in an execution. */
+struct code_listing {
+	struct execution *execution;
+	struct passage *passages; /* in the order in which they were first marked */
+	size_t count, capacity;
+	struct number_map marks; /* by files and lines */
+	bool has_dot;            /* among the lines that were written */
+};
+
+/* What stands beside a line that ran. */
+struct code_mark {
+	const char *values, *label; /* NULL: none */
+};
+
+/* Marks a line, and adds its function. Returns the mark, for the caller to fill in. */
+struct code_mark *code_listing_mark(struct code_listing *, const struct code_line *);
+/* Returns whether a line of a file is marked. */
+bool code_listing_has(const struct code_listing *, const struct code_file *, int number);
+/* Returns how many lines all its functions have. */
+size_t code_listing_length(const struct code_listing *);
+/* Returns whether a line is a part of a passage. */
+bool passage_has(const struct passage *, const struct code_line *);
+
+/* Appends the lines of one of its passages. */
+void code_listing_write(struct buffer *, struct code_listing *, const struct passage *);
+/* Appends the sentences that explain stars which may be missing, and dots. */
+void code_listing_write_legend(struct buffer *, bool is_partial, bool has_dot);
 
 #endif

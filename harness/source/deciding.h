@@ -1,6 +1,6 @@
 /*
- * The steps of a run that bear on its failure. A witness is only the symptom, so the steps that have passed on a value
- * or written the state weigh more than one that only answers. This decides what the screen shows, never what it claims.
+ * The steps of a run that a failure points at. The screen shows the code of those in which the failure is known to be,
+ * and `eddy debug` stops at the first one that has any code.
  */
 #ifndef DECIDING_H
 #define DECIDING_H
@@ -18,18 +18,11 @@ struct deciding_point {
 	const char *printed; /* what the node wrote at that moment; may be NULL */
 	const char *claim;   /* what it claimed then; may be NULL */
 	int access;          /* 1 or 2: `printed` reports a data race, and this is that access of it; 0: it does not */
-	enum point_weight {
-		WEIGHT_ANSWER, /* a witness that only answers */
-		WEIGHT_STATE,  /* any other witness, what the failure needs, and what has written the state */
-		WEIGHT_ORIGIN, /* it has accepted what is missing later, or has rejected an operation that matters */
-		WEIGHT_TRAIL, /* where the trail ends, or the run diverges from one that passes; what a stall repeats */
-		WEIGHT_EXACT, /* the failure is in this very step: a crash, a hang, a bad message, no reply */
-	} weight;
-	bool is_open;    /* the finding is that this request got no reply */
-	bool is_witness; /* it is an end of the finding, so the screen must show it */
+	bool is_known; /* the failure is in this step: a crash, a claim, a bad message, a request without a reply */
+	bool is_open;  /* the finding is that this request got no reply */
 };
 
-/* Lists the points of an explanation in the arena, the heaviest first. */
+/* Lists the points of an explanation in the arena. Those that are known come first. */
 struct deciding_point *deciding_points(struct arena *, const struct explanation *, size_t *count);
 /*
  * Returns the first witness that is a request without a reply in time, or else the request with which a node fell

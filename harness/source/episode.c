@@ -98,7 +98,7 @@ anchor_at_end(struct episode *e, struct execution *x, size_t number, bool is_las
 			times += x->visits[i].line == last && x->visits[i].values == NULL;
 		e->anchor = last;
 		e->stack = NULL;
-		e->is_stuck = false;
+		e->is_stuck = crash->step == number;
 		e->label = times >= EXECUTION_REPEATS ? "runs again and again" : "gets as far as here";
 		if (crash->step == number)
 			e->label = "is your last line before the crash";
@@ -116,6 +116,14 @@ follows_its_like(const struct execution *x, const struct code_step *step, const 
 	       strcmp(step->turn.after->type, m->type) == 0;
 }
 
+const char *
+episode_sending_label(const struct episodes *all, const struct trace_message *m)
+{
+	return arena_printf(&all->execution->arena,
+	    all->senders[m - all->execution->trace->messages].is_before ? "then it sends %s" : "sends %s",
+	    row_words(all, m));
+}
+
 struct episode
 episode_of_sending(const struct episodes *all, const struct trace_message *m)
 {
@@ -130,7 +138,7 @@ episode_of_sending(const struct episodes *all, const struct trace_message *m)
 	own = &x->steps[sender->step];
 	e = (struct episode){
 	    .node = m->src, .anchor = sender->line, .stack = &execution_sending(x, m)->stack, .step = sender->step};
-	e.label = arena_printf(&x->arena, sender->is_before ? "then it sends %s" : "sends %s", row_words(all, m));
+	e.label = episode_sending_label(all, m);
 	e.occasion = arena_printf(&x->arena, "for row %zu", transcript_entry(all->transcript, m)->row);
 	if (follows_its_like(x, own, m) ||
 	    (!own->strand->is_lasting && follows_its_like(x, &x->steps[own->strand->first_step], m))) {
@@ -415,7 +423,7 @@ episode_point_at_error(const struct execution *x, struct episode *e, const char 
 		if (!names_line(report, x->visits[e->visits[i]].line))
 			continue;
 		e->anchor = x->visits[e->visits[i]].line;
-		e->label = "is the line of the error above";
+		e->label = "is the line of the error below";
 		e->stack = NULL;
 		e->is_stuck = false;
 		return;
@@ -464,51 +472,7 @@ episode_of_race(const struct episodes *all, int node, int64_t time_ns, const cha
 	return e;
 }
 
-/* ---- their lines -------------------------------------------------------------------- */
-
-static void
-add_line(struct episode_lines *lines, struct number_map *known, const struct code_line *line)
-{
-	if ((*number_map_add(known, (uintptr_t)line, 0))++ == 0)
-		lines->items[lines->count++] = line;
-}
-
-struct episode_lines
-episode_lines(struct execution *x, const struct episode *e)
-{
-	struct episode_lines lines = {
-	    .items = arena_alloc(&x->arena, (e->count + EXECUTION_FRAMES + 1) * sizeof(struct code_line *))};
-	struct number_map known = {0};
-
-	for (size_t i = 0; i < e->count; i++)
-		add_line(&lines, &known, x->visits[e->visits[i]].line);
-	for (size_t i = e->stack != NULL ? e->stack->count : 0; i-- > 0;)
-		add_line(&lines, &known, e->stack->frames[i]);
-	add_line(&lines, &known, e->anchor);
-	number_map_free(&known);
-	return lines;
-}
-
-size_t
-episode_anchor_frame(const struct episode *e)
-{
-	for (size_t i = 0; e->stack != NULL && i < e->stack->count; i++)
-		if (e->stack->frames[i] == e->anchor)
-			return i;
-	return SIZE_MAX;
-}
-
-bool
-episode_has_run(const struct execution *x, const struct episode *e, const struct code_line *line)
-{
-	for (size_t i = 0; i < e->count; i++)
-		if (x->visits[e->visits[i]].line == line)
-			return true;
-	for (size_t i = 0; e->stack != NULL && i < e->stack->count; i++)
-		if (e->stack->frames[i] == line)
-			return true;
-	return line == e->anchor;
-}
+/* ---- where a debugger stops --------------------------------------------------------- */
 
 /* A function's arguments cannot be read at its head yet. */
 static bool

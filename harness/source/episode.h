@@ -28,6 +28,8 @@ struct episodes {
 	const struct sender *senders;
 };
 
+/* Returns the label of the line that has sent a message: "sends row 3". */
+const char *episode_sending_label(const struct episodes *, const struct trace_message *);
 /* Returns what the sender of a message ran for it. The message may be NULL. */
 struct episode episode_of_sending(const struct episodes *, const struct trace_message *);
 /*
@@ -55,18 +57,6 @@ struct episode episode_of_race(const struct episodes *, int node, int64_t time_n
 
 /* Points an episode at the last of its lines that a node's report of an error names, if there is one. */
 void episode_point_at_error(const struct execution *, struct episode *, const char *report);
-
-struct episode_lines {
-	const struct code_line **items;
-	size_t count;
-};
-
-/* Returns the lines that an episode with an anchor has run or stood at, each once and in that order, in the arena. */
-struct episode_lines episode_lines(struct execution *, const struct episode *);
-/* Returns the place of the anchor in the stack, or SIZE_MAX if it is not there. */
-size_t episode_anchor_frame(const struct episode *);
-/* Returns whether it has run a line. */
-bool episode_has_run(const struct execution *, const struct episode *, const struct code_line *);
 
 /* Returns the visit at which a debugger is to stop: where the episode enters the first function that is no routine. */
 size_t episode_beginning(const struct execution *, const struct episode *);

@@ -22,6 +22,7 @@ execution_begin(struct execution *x, const struct trace *trace)
 	*x = (struct execution){.trace = trace, .strand_word = "thread"};
 	x->nodes = arena_zero(&x->arena, trace->endpoint_count * sizeof(*x->nodes));
 	x->sendings = arena_zero(&x->arena, trace->message_count * sizeof(struct code_sending *));
+	x->is_watched = arena_zero(&x->arena, trace->message_count * sizeof(*x->is_watched));
 }
 
 void *
@@ -134,10 +135,8 @@ execution_line(struct execution *x, const char *path, int64_t number, const char
 		*function =
 		    (struct code_function){.file = file, .name = arena_printf(&x->arena, "%s", name), .first = first};
 	line = execution_object(x, digest_number(key, (uint64_t)number), sizeof(*line));
-	if (line->function == NULL) {
-		*line = (struct code_line){.function = function, .number = (int)number, .next = file->known};
-		file->known = line;
-	}
+	if (line->function == NULL)
+		*line = (struct code_line){.function = function, .number = (int)number};
 	return line;
 }
 
@@ -329,11 +328,19 @@ execution_push(struct code_stack *stack, struct code_line *line)
 		stack->frames[stack->count++] = line;
 }
 
+static void
+note_watched(struct execution *x, const struct code_turn *turn)
+{
+	if (turn->is_arrival && turn->after != NULL)
+		x->is_watched[turn->after - x->trace->messages] = turn->is_watched;
+}
+
 void
 execution_turn(struct execution *x, int node, struct code_turn turn)
 {
 	if (!x->nodes[node].turn.is_watched)
 		x->nodes[node].printing.length = 0;
+	note_watched(x, &turn);
 	turn.number = ++x->epoch;
 	turn.gaps = x->nodes[node].gaps;
 	x->nodes[node].gaps += !turn.is_watched;
@@ -366,42 +373,24 @@ note_routine(const struct code_turn *turn, struct code_line *line)
 		line->is_routine = line->function->is_routine = true;
 }
 
-static uint64_t
-key_of_run(int node, const struct code_line *line)
-{
-	return digest_number(fnv_mix((uintptr_t)line), (uint64_t)node);
-}
-
-bool
-execution_has_run(const struct execution *x, int node, const struct code_line *line)
-{
-	return number_map_has(&x->ran, key_of_run(node, line));
-}
-
 void
-execution_visit(struct execution *x, struct strand *strand, struct code_line *line, const char *values, int64_t depth)
+execution_visit(struct execution *x, struct strand *strand, struct code_line *line, const char *values)
 {
 	struct code_turn *turn = &x->nodes[strand->node].turn;
 	struct code_step *step = current_step(x, strand);
 
 	ARRAY_GROW(x->visits, x->visit_count, x->visit_capacity);
 	x->visits[x->visit_count++] =
-	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL, depth};
+	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL};
 	step->end++;
 	if (x->nodes[strand->node].is_dispatching && step->handler == NULL)
 		step->handler = line->function;
-	number_map_add(&x->ran, key_of_run(strand->node, line), 0);
-	if (turn->after != NULL && trace_is_client(x->trace, turn->after->src) &&
-	    strcmp(turn->after->type, "init") != 0) {
-		line->requests |= UINT64_C(1) << trace_type(turn->after) % 64;
-		line->function->requests |= line->requests;
-		x->requests |= line->requests;
-	}
 	if (turn->is_watched)
 		note_routine(turn, line);
 	if (++turn->visits == EXECUTION_TURN_VISITS && (x->detail != WATCH_SENDS || turn->has_lines)) {
 		step->turn.is_watched = turn->is_watched = false;
 		x->nodes[strand->node].gaps++;
+		note_watched(x, turn);
 	}
 }
 

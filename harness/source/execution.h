@@ -18,30 +18,26 @@ struct code_file {
 	const char *path, *name;
 	const char **lines; /* by their numbers, from 1 */
 	int count;
-	int64_t changed;         /* in seconds since 1970 */
-	size_t number;           /* in the order in which files were met */
-	struct code_line *known; /* those of its lines that were met, the newest first */
+	int64_t changed; /* in seconds since 1970 */
+	size_t number;   /* in the order in which files were met */
 	struct code_file *next;
 };
 
 struct code_function {
 	const struct code_file *file;
 	const char *name;
-	int first;         /* the line of its head; 0: unknown */
-	bool is_routine;   /* one of its lines is */
-	bool is_helper;    /* it sends messages for others (senders.h) */
-	bool is_common;    /* the reply to init was sent through it */
-	bool is_copied;    /* it is a part of a library for nodes, in the user's folder */
-	uint64_t requests; /* those of all its lines */
+	int first;       /* the line of its head; 0: unknown */
+	bool is_routine; /* one of its lines is */
+	bool is_helper;  /* it sends messages for others (senders.h) */
+	bool is_common;  /* the reply to init was sent through it */
+	bool is_copied;  /* it is a part of a library for nodes, in the user's folder */
 };
 
 /* A line of a function. There is only one struct for each, and likewise for functions and files. */
 struct code_line {
 	struct code_function *function;
 	int number;
-	uint64_t requests;      /* a bit for each type of the clients' requests after which it has run, but for init */
-	bool is_routine;        /* init has run it too, as it does the main loop and the helpers that send */
-	struct code_line *next; /* in its file */
+	bool is_routine; /* init has run it too, as it does the main loop and the helpers that send */
 };
 
 /* The user's frames, the innermost first. */
@@ -65,7 +61,6 @@ struct strand {
 struct code_visit {
 	struct code_line *line;
 	const char *values; /* NULL: the line begins. Otherwise it has ended, and has changed these: "term = 2" */
-	int64_t depth;      /* of its strand's stack. Only the order of two depths means anything */
 };
 
 /* A node's work on a message or a timer, until all its threads wait. */
@@ -138,6 +133,7 @@ struct execution {
 	const struct trace *trace;
 	struct code_node *nodes;              /* by endpoints */
 	const struct code_sending **sendings; /* by the indices of messages; NULL: unknown */
+	bool *is_watched;                     /* the same: whether eddy has watched its arrival to the end */
 	struct code_step *steps;              /* by their numbers, from 1 */
 	struct code_visit *visits;
 	size_t step_count, step_capacity, visit_count, visit_capacity;
@@ -153,9 +149,7 @@ struct execution {
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */
-	uint64_t requests;                   /* those of all lines */
 	struct number_map coded;             /* see execution_note_code() */
-	struct number_map ran;               /* see execution_has_run() */
 	struct number_map numbers;
 	void **objects;
 	size_t object_capacity;
@@ -184,7 +178,7 @@ void execution_push(struct code_stack *, struct code_line *);
 /* Begins a turn, and sets its number. */
 void execution_turn(struct execution *, int node, struct code_turn);
 /* Notes that a strand runs a line. It copies `values`. The arguments are as in struct code_visit. */
-void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values, int64_t depth);
+void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values);
 /* Notes that a strand with this stack calls node_defer(). */
 void execution_defer(struct execution *, struct strand *, const struct code_stack *);
 /* Notes that a strand with this stack gets a fatal signal. A handler may turn it into another one, or survive it. */
@@ -206,8 +200,6 @@ void execution_kill(struct execution *, int node);
 
 /* Returns how a message was sent, or NULL. The message may be NULL. */
 const struct code_sending *execution_sending(const struct execution *, const struct trace_message *);
-/* Returns whether a node has run a line in any step. */
-bool execution_has_run(const struct execution *, int node, const struct code_line *);
 /* Returns the text of a line. */
 const char *execution_text(const struct code_line *);
 /* Return such a text without its indentation, and the width of that. */

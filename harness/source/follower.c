@@ -44,6 +44,8 @@ follower_watch_message(struct follower *f, const struct trace_message *m)
 		follower_watch(f, m->src, m->sent_ns, m->sent_ns);
 	if (m != NULL && m->copies > 0)
 		follower_watch(f, m->dest, m->ended_ns, m->ended_ns);
+	if (m != NULL && m->copies > 1)
+		follower_watch(f, m->dest, trace_last_arrival(f->trace, m), trace_last_arrival(f->trace, m));
 }
 
 /* ---- departures ------------------------------------------------------------------- */

@@ -54,7 +54,7 @@ struct follower {
 void follower_watch(struct follower *, int endpoint, int64_t from_ns, int64_t to_ns);
 /* The same for the turn in which a message is sent, with `has_lines`. Of two windows, the earlier one decides that. */
 void follower_watch_lines(struct follower *, const struct trace_message *);
-/* The same for the sending and the arrival of a message, which may be NULL. */
+/* The same for the sending of a message and for its first and last arrival. The message may be NULL. */
 void follower_watch_message(struct follower *, const struct trace_message *);
 /* To be given to the run, with the follower as its argument. */
 net_onlooker_fn follower_see;

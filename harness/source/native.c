@@ -194,14 +194,6 @@ note_log(struct image *image, const struct thread *t, int node)
 		native_claim(image, t, node, format);
 }
 
-static int64_t
-depth_of(const struct image *image, const struct thread *t)
-{
-	const uint64_t base = image->language->stack_base != NULL ? image->language->stack_base(t) : 0;
-
-	return (int64_t)(base - thread_get(t, CPU_STACK));
-}
-
 static void
 note_address(struct native *n, const struct thread *t, int node, uint64_t address)
 {
@@ -232,7 +224,7 @@ note_address(struct native *n, const struct thread *t, int node, uint64_t addres
 	} else if (!n->is_checking && (line = image_line(image, address)) != NULL) {
 		if (image->execution->detail == WATCH_ALL)
 			c_watch_line(image, t, node, line, n->out_count == 0);
-		execution_visit(image->execution, strand_of(image, t, node), line, NULL, depth_of(image, t));
+		execution_visit(image->execution, strand_of(image, t, node), line, NULL);
 	}
 }
 

@@ -130,7 +130,7 @@ note_event(struct execution *x, const struct thread *t, int node, const struct v
 		probe_of(x, t->tracee->id)->tells_output = true;
 		execution_print(x, strand, &stack, text, strlen(text));
 	} else if (line != NULL && strcmp(kind, "at") != 0) {
-		execution_visit(x, strand, line, strcmp(kind, "set") == 0 ? text : NULL, (int64_t)stack.count);
+		execution_visit(x, strand, line, strcmp(kind, "set") == 0 ? text : NULL);
 	}
 }
 

@@ -1,11 +1,9 @@
-/* Lists the steps of each row as a screen would, but in their own order, and with the functions that lie deeper. */
+/* Lists the steps of each row in their order: the sending and the arrival of its message, and then of the reply. */
 #include "row_code.h"
 
 #include <sys/param.h>
 
-#include <stdlib.h>
-
-#include "code_listing.h"
+#include "code_steps.h"
 
 #define ROWS_MAX 500 /* of the explanation */
 
@@ -13,26 +11,17 @@ static const char *
 listing_of(const struct episodes *all, const struct trace_message *request)
 {
 	const struct trace_message *const messages[] = {request, transcript_entry(all->transcript, request)->reply};
-	struct buffer listing = {0}, outline = {0};
-	struct deciding_point points[4];
-	struct passages passages;
+	struct buffer listing = {0};
+	struct episode episodes[4];
 	size_t count = 0;
 
 	for (size_t i = 0; i < 2 && messages[i] != NULL; i++) {
-		points[count++] = (struct deciding_point){
-		    .kind = POINT_SENDING, .message = messages[i], .weight = WEIGHT_EXACT, .is_witness = true};
-		if (deciding_kind_of(all->transcript->trace, messages[i]) == POINT_ARRIVAL) {
-			points[count] = points[count - 1];
-			points[count++].kind = POINT_ARRIVAL;
-		}
+		episodes[count++] = episode_of_sending(all, messages[i]);
+		if (deciding_kind_of(all->transcript->trace, messages[i]) == POINT_ARRIVAL)
+			episodes[count++] = episode_of_arrival(all, messages[i]);
 	}
-	passages = passages_choose(all, points, count);
-	for (size_t i = 0; i < passages.count; i++)
-		passages.items[i].is_only_named = false;
-	code_listing_write(&listing, &outline, all->execution, &passages);
-	free(passages.items);
-	buffer_free(&outline);
-	return passages.count > 0 ? words_take(&all->execution->arena, &listing) : NULL;
+	code_steps_write(&listing, all->execution, episodes, count, SIZE_MAX);
+	return listing.length > 0 ? words_take(&all->execution->arena, &listing) : NULL;
 }
 
 static void

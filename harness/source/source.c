@@ -7,7 +7,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "code_listing.h"
+#include "code_ran.h"
+#include "code_steps.h"
+#include "code_waits.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/explain/finding_run.h"
 #include "harness/options/checked_options.h"
@@ -27,10 +29,12 @@
 #include "source_data.h"
 #include "source_replay.h"
 
-/* All steps are watched in a run with no more messages. Linked nodes are so fast that watching them costs most. */
+/*
+ * All steps are watched if there are no more messages up to the last row. Linked nodes are so fast that watching them
+ * costs most.
+ */
 #define SMALL_RUN        500
 #define SMALL_LINKED_RUN 50
-#define SMALL_SLICED_RUN 250  /* of these, if a row that is left out may have overwritten a value of the finding */
 #define SMALL_WHOLE_RUN  3000 /* with --transcript */
 #define ROWS_WATCHED_MAX 500
 #define HUNG_LIMIT_S     1           /* in place of --turn-limit, for a run that is known to hang */
@@ -217,7 +221,7 @@ all_code(const struct source_replay *r, const struct episodes *all)
 	else
 		buffer_append_string(
 		    &code, "This run is long. Around the rows that are shown, the nodes ran the lines with *.\n");
-	code_listing_write_all(&code, all);
+	code_ran_write_all(&code, all);
 	return words_take(&all->execution->arena, &code);
 }
 
@@ -239,6 +243,31 @@ has_lines(struct plan *p, struct value *map)
 	return obstacle == NULL;
 }
 
+/* Appends the code for the screen, and notes the step at which a debugger is to stop. */
+static void
+write_code(struct buffer *listing, struct value *map, const struct plan *p, const struct episodes *all)
+{
+	struct execution *x = all->execution;
+	struct episode *known = arena_alloc(&x->arena, p->point_count * sizeof(*known));
+	size_t count = 0;
+
+	for (const struct deciding_point *point = p->points; point < p->points + p->point_count; point++) {
+		const struct episode e = deciding_episode(all, *point);
+
+		if (e.anchor == NULL)
+			continue;
+		if (value_get(map, "deciding") == NULL && x->visit_count > 0 && !x->lacks_debugger)
+			value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+		if (point->is_known || e.is_stuck)
+			known[count++] = e;
+	}
+	if (count > 0)
+		code_steps_write(listing, x, known, count, CODE_LISTING_LINES);
+	else
+		code_ran_write_rows(listing, all, &p->explanation->slice);
+	code_waits_write(listing, x);
+}
+
 static void
 finish_observing(struct source_replay *r)
 {
@@ -246,24 +275,16 @@ finish_observing(struct source_replay *r)
 	struct execution *x = &r->execution;
 	const struct episodes all = {x, &p->explanation->transcript, senders_find(x)};
 	struct value *map = value_collection(&x->arena, VALUE_MAP);
-	struct buffer listing = {0}, outline = {0};
-	struct passages passages;
+	struct buffer listing = {0};
 
 	if (r->is_stand_in && (r->difference != NULL || x->step_count == 0 || find_obstacle(r) != NULL))
 		return;
 	if (!has_lines(p, map))
 		return;
 	source_data_put(map, &all);
-	state_rows_choose(p->explanation, map);
 	open_request_put(map, x, &p->explanation->finding);
-	passages = passages_choose(&all, p->points, p->point_count);
-	if (passages.count > 0 && x->visit_count > 0 && !x->lacks_debugger)
-		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, passages.items[0].point));
-	code_listing_write(&listing, &outline, x, &passages);
-	value_put_string(&x->arena, map, "outline", value_string(&x->arena, words_take(&x->arena, &outline)));
+	write_code(&listing, map, p, &all);
 	value_put_string(&x->arena, map, "rows", row_code_of(&all, p->explanation, p->points, p->point_count));
-	code_listing_write_waits(&listing, x);
-	free(passages.items);
 	if (r->difference != NULL)
 		buffer_append_string(&listing,
 		    "These lines are from a replay with the same rows and failure, but with some other values.\n");
@@ -306,9 +327,9 @@ watch_rows(struct plan *p)
 {
 	const struct explanation *e = p->explanation;
 	struct source_replay *r = &p->replay;
-	const bool may_lack_rows = r->is_stand_in && e->slice.left_out > 0 && r->values.values.count > 0;
-	const size_t linked = may_lack_rows ? SMALL_SLICED_RUN : SMALL_LINKED_RUN;
-	const size_t small = r->test.cluster.node.program != NULL ? linked : SMALL_RUN;
+	const struct trace *trace = r->follower.trace;
+	const size_t small = r->test.cluster.node.program != NULL && !r->is_stand_in ? SMALL_LINKED_RUN : SMALL_RUN;
+	size_t count;
 
 	for (size_t i = 0; i < MIN(e->slice.count, ROWS_WATCHED_MAX); i++) {
 		const struct transcript_row *row = &e->transcript.rows[e->slice.rows[i].number];
@@ -317,7 +338,11 @@ watch_rows(struct plan *p)
 	}
 	if ((r->unanswered = deciding_unanswered(e, &r->waits_ns)) != NULL)
 		r->follower.end_ns = MAX(r->follower.end_ns, r->waits_ns);
-	r->follower.watches_all = r->follower.trace->message_count <= (e->is_whole ? SMALL_WHOLE_RUN : small);
+	if (e->is_whole || e->slice.left_out + e->slice.later == 0)
+		count = trace->message_count;
+	else
+		BISECT(count, 0, trace->message_count, trace->messages[count].sent_ns > r->follower.end_ns);
+	r->follower.watches_all = count <= (e->is_whole ? SMALL_WHOLE_RUN : small);
 	if (r->follower.watches_all && e->slice.left_out + e->slice.later == 0)
 		r->follower.end_ns = INT64_MAX;
 }
@@ -387,7 +412,6 @@ observe(struct explanation *e, const struct test_options *test, bool is_stand_in
 	const struct value *source = NULL;
 
 	p.points = deciding_points(&e->arena, e, &p.point_count);
-	p.replay.values = state_values_of(&e->finding);
 	begin_plan(&p, test);
 	if (e->finding.is_of_traffic && e->transcript.trace->message_count > SMALL_WHOLE_RUN)
 		watch_only_examples(&p);
@@ -467,7 +491,6 @@ source_attach(struct explanation *e, const struct value *source)
 
 	e->source = source;
 	finding_name_handler(&e->finding, evidence_text(source, "handler"), evidence_text(source, "deferred-at"));
-	state_rows_choose(e, source);
 	state_rows_attach(e, source);
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;
@@ -483,6 +506,9 @@ source_attach(struct explanation *e, const struct value *source)
 		if (*request != '\0' || e->transcript.trace->endpoints[own->message->src].kind != ENDPOINT_NODE)
 			row->place = words_join(&e->arena, request, " -> ", reply);
 	}
+	for (struct need *need = e->needs.items; need < e->needs.items + e->needs.count; need++)
+		if (need->kind != NEED_OPERATION && need->kind != NEED_RESTART)
+			need->place = evidence_text(sender_of(senders, need->message), "place");
 }
 
 /* ---- costs ------------------------------------------------------------------------ */

@@ -6,7 +6,8 @@
  *	native.h, probe.h watch the user's code, with what source_language.h knows
  *	execution.h       keeps what they see
  *	state/            reads the nodes' variables, and finds what each step changes (state_steps.h)
- *	senders.h, episode.h, deciding.h, calls.h, passage.h, code_listing.h   choose and word the part that people get
+ *	senders.h, episode.h, deciding.h   find the steps of a row, and those that a failure points at
+ *	code_steps.h, code_ran.h           list their code
  */
 #ifndef SOURCE_H
 #define SOURCE_H
@@ -27,7 +28,7 @@ bool source_is_observable(const struct test_options *);
 /*
  * Replays the simulation of a finished explanation. Returns a map in the explanation's arena, or NULL if there is
  * nothing to say. Its "listing" has the lines for the screen, or says why there are none. Its "code" has
- * all functions that ran, its "rows" are those of row_code.h, and its "outline" is that of code_listing.h.
+ * all functions that ran, and its "rows" are those of row_code.h.
  */
 const struct value *source_observe(struct explanation *, const struct test_options *);
 /* Adds such a map to the explanation, and gives the rows their places and changes. It may be NULL, or come from a

@@ -109,6 +109,17 @@ source_data_put_senders(struct value *map, struct execution *x, const struct sen
 	value_put_string(&x->arena, map, "senders", list);
 }
 
+static const struct value *
+watched_value(struct execution *x)
+{
+	struct value *ids = value_collection(&x->arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < x->trace->message_count; i++)
+		if (x->is_watched[i])
+			value_push(&x->arena, ids, value_int(&x->arena, x->trace->messages[i].id));
+	return ids;
+}
+
 void
 source_data_put(struct value *map, const struct episodes *all)
 {
@@ -120,6 +131,7 @@ source_data_put(struct value *map, const struct episodes *all)
 		value_push(&x->arena, steps, step_value(x, &x->steps[i]));
 	value_put_string(&x->arena, map, "files", files_value(x));
 	value_put_string(&x->arena, map, "steps", steps);
+	value_put_string(&x->arena, map, "watched", watched_value(x));
 	state_steps_put(x, map);
 }
 

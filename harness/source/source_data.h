@@ -6,7 +6,7 @@
 
 #define SOURCE_DATA_VISITS_MAX 200000 /* later steps are left out */
 
-/* Adds "senders", "files", "steps" and "changes" to a map. */
+/* Adds "senders", "files", "steps", "watched" and "changes" to a map. */
 void source_data_put(struct value *map, const struct episodes *);
 /* The same for only the "senders", from senders_find(). */
 void source_data_put_senders(struct value *map, struct execution *, const struct sender *);

@@ -20,7 +20,6 @@ struct source_language {
 	const char *strand_word;
 	uint64_t (*strand)(struct image *, const struct thread *);           /* returns the key of the running one */
 	struct code_stack (*stack)(struct image *, const struct thread *);   /* returns its stack */
-	uint64_t (*stack_base)(const struct thread *);                       /* returns where that begins at present */
 	void (*note_waits)(struct image *, const struct thread *, int node); /* sets `wait` for each in the process */
 
 	/* Of an interpreted language. */

@@ -321,7 +321,6 @@ observe(void)
 	x->is_stand_in = replay->is_stand_in;
 	x->detail = replay->detail;
 	x->needs_lines = replay->unanswered != NULL;
-	state_steps_look_for(x, &replay->values);
 	observer = &watching;
 	replay->follower.tell = take_news;
 	test->onlooker = (struct net_onlooker){.see = follower_see, .arg = &replay->follower};

@@ -7,7 +7,6 @@
 
 #include "follower.h"
 #include "harness/run/test.h"
-#include "harness/source/state/state_values.h"
 
 #define SOURCE_REPLAY_NO_STOP SIZE_MAX
 
@@ -20,7 +19,6 @@ struct source_replay {
 	struct follower follower;               /* without `tell` */
 	const struct trace_message *unanswered; /* eddy looks where its receiver waits; NULL: it does not look */
 	int64_t waits_ns;                       /* when it does so, unless the node ends before */
-	struct state_values values;             /* by which the changes of variables are weighed */
 	bool is_stand_in;                       /* as in struct execution */
 	enum watch_detail detail;
 	size_t stop;                            /* the visit at which a debugger takes over */

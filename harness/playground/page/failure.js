@@ -10,7 +10,8 @@
  * }} FailureRow
  * @typedef {{ time?: string, node?: string, text?: string }} LogLine
  * @typedef {Partial<Record<
- *   "caveat" | "title" | "seen" | "expected" | "extent" | "printed" | "cause" | "advice" | "logExtent" | "cycle",
+ *   "caveat" | "title" | "seen" | "expected" | "extent" | "trail" | "printed" | "needs" | "cause" | "advice" |
+ *   "logExtent" | "cycle",
  *   string
  * >> & { rows?: FailureRow[], log?: LogLine[] }} Failure
  */
@@ -80,7 +81,7 @@ class FailureView {
 
   /** @param {Failure} failure An empty one removes the last. */
   show(failure) {
-    const { caveat, title, seen, expected, printed, cause, advice, extent, cycle, rows = [] } = failure;
+    const { caveat, title, seen, expected, trail, printed, needs, cause, advice, extent, cycle, rows = [] } = failure;
     this.#showLog(failure);
     byId("exam-finding").replaceChildren(
       drawIfAny("h3", title),
@@ -89,6 +90,8 @@ class FailureView {
       drawIfAny("p", expected && `Expected: ${expected}`),
       cycle ? new DOMParser().parseFromString(cycle, "text/html").body.children[0] : "",
       drawIfAny("pre", printed),
+      drawIfAny("p", trail, "cause"),
+      drawIfAny("pre", needs, "cause"),
       drawIfAny("p", cause, "cause"),
       drawIfAny("p", advice, "advice"),
       drawIfAny("p", extent, "dim"),

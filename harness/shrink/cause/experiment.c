@@ -226,14 +226,12 @@ try_item(struct experiment *e, struct cause_needs *needs, enum part part, size_t
 	const size_t row = may_try ? observation_row(&e->failing, &e->parts, part, index) : 0;
 	const enum cause_outcome outcome = row != 0 ? try_parts(e, without_item(e, part, index)) : CAUSE_UNTRIED;
 
-	if (outcome == CAUSE_UNTRIED) {
+	if (outcome == CAUSE_UNTRIED)
 		needs->untried++;
-	} else if (outcome < CAUSE_GONE) {
+	else if (outcome < CAUSE_GONE)
 		needs->needless++;
-	} else {
-		needs->least = needs->count == 0 ? outcome : MIN(outcome, needs->least);
+	else
 		needs->rows[needs->count++] = row;
-	}
 	return outcome >= CAUSE_GONE;
 }
 

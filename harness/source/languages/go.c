@@ -158,13 +158,6 @@ stack(struct image *image, const struct thread *t)
 	return stack_from(image, t, thread_get(t, CPU_FRAME));
 }
 
-/* A `struct g` begins with the two ends of its stack, which moves when it grows. */
-static uint64_t
-stack_base(const struct thread *t)
-{
-	return word_at(t, running_g(t) + sizeof(uint64_t));
-}
-
 static void
 note_waits(struct image *image, const struct thread *t, int node)
 {
@@ -191,6 +184,5 @@ const struct source_language go_language = {.strand_word = "goroutine",
     .debugger = DEBUGGER_DELVE,
     .strand = strand,
     .stack = stack,
-    .stack_base = stack_base,
     .note_waits = note_waits};
 #endif

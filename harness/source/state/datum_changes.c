@@ -14,18 +14,16 @@
 
 #define ITEM_CHANGES 3  /* an item with more is shown whole, if it is short or is another object */
 #define SHORT        28 /* bytes of a short collection */
-#define ROOM         56 /* for a new value */
-#define OLD_ROOM     32 /* for the one that it replaces */
+#define SHORT_ITEM   56 /* and of a short item */
+#define LONG_TEXT    32 /* a longer one may lose its beginning */
+#define ROOM         96 /* for a new value */
+#define OLD_ROOM     64 /* for the one that it replaces */
 
 struct finder {
 	struct arena *arena;
-	const struct state_values *values, *due; /* the second has only the values that are due */
 	const struct datum_path *path;
 	bool is_restart;
-	bool is_message;  /* the present variable holds one */
-	bool held, holds; /* the item around the present datum has a value of the finding, before and after */
-	const struct datum_path *handle; /* one that has changed; NULL: none has */
-	uint64_t hidden;                 /* of the last such change, which other pointers may lead to as well */
+	uint64_t hidden; /* of the last such change, which other pointers may lead to as well */
 	struct datum_changes changes;
 };
 
@@ -35,26 +33,6 @@ static size_t
 count_changes(const struct finder *f)
 {
 	return f->changes.count + f->changes.more;
-}
-
-/* Both data may be NULL. Freeing what a slot points to is how programs tidy up, so that overwrites nothing. */
-static enum datum_weight
-weigh(const struct finder *f, const struct datum *new, const struct datum *old)
-{
-	const char *key = f->path->key;
-
-	if (f->is_message)
-		return CHANGE_ROUTINE;
-	if (new != NULL &&new->text != NULL && strcmp(new->text, DATUM_FREED) == 0)
-		return CHANGE_PLAIN;
-	if ((f->held ? state_values_touch : state_values_hold)(f->due, key, old) &&
-	    (new == NULL || new->text != NULL || !state_values_hold(f->due, key, new)))
-		return CHANGE_OVERWRITES;
-	if ((f->holds ? state_values_touch : state_values_hold)(f->values, key, new))
-		return CHANGE_HOLDS;
-	if (f->held && !f->holds)
-		return CHANGE_ENTRY;
-	return new != NULL &&new->text == NULL && (old == NULL || old->text != NULL) ? CHANGE_ENTRY : CHANGE_PLAIN;
 }
 
 /* The text is the name, the verb and the value, and what that `was`. Both data may be NULL. */
@@ -71,12 +49,9 @@ note(struct finder *f, enum datum_aspect aspect, const char *verb, const struct 
 	}
 	name = datum_name(f->arena, f->path);
 	text = arena_printf(f->arena, "%s%s%s%s%s%s", aspect == ASPECT_HIDDEN ? "memory behind " : "",
-	    *name != '\0' ? name : "the state", verb,
-	    has_value ? datum_words(f->arena, f->values, value, ROOM, focus) : "", was != NULL ? ", was " : "",
-	    was != NULL ? datum_words(f->arena, f->values, was, OLD_ROOM, focus) : "");
-	f->changes.items[f->changes.count++] = (struct datum_change){f->path, aspect,
-	    aspect == ASPECT_LOSES ? weigh(f, NULL, value) : weigh(f, has_value ? value : NULL, was), f->is_message,
-	    value, name, text};
+	    *name != '\0' ? name : "the state", verb, has_value ? datum_words(f->arena, value, ROOM, focus) : "",
+	    was != NULL ? ", was " : "", was != NULL ? datum_words(f->arena, was, OLD_ROOM, focus) : "");
+	f->changes.items[f->changes.count++] = (struct datum_change){f->path, aspect, value, name, text};
 }
 
 static void
@@ -93,7 +68,15 @@ is_better_whole(struct finder *f, const struct datum *before, const struct datum
 		return false;
 	if (after->is_behind_pointer && before->address != after->address && !f->is_restart)
 		return true;
-	return f->path->key == NULL && strstr(datum_words(f->arena, f->values, after, ROOM, 0), "...") == NULL;
+	return f->path->key == NULL && strstr(datum_words(f->arena, after, SHORT_ITEM, 0), "...") == NULL;
+}
+
+/* The number of a handle says nothing, and least of all across a restart. */
+static void
+note_handle(struct finder *f)
+{
+	if (!f->is_restart)
+		note(f, ASPECT_VALUE, " changed", NULL, NULL, 0);
 }
 
 /* `before` is NULL for a new item, and `after` for one that is gone. */
@@ -102,7 +85,6 @@ compare_item(struct finder *f, const struct datum *in, const char *key, size_t i
     const struct datum *after)
 {
 	const size_t count = f->changes.count;
-	const bool held = f->held, holds = f->holds;
 
 	if (before != NULL && after != NULL && before->digest == after->digest)
 		return;
@@ -111,10 +93,8 @@ compare_item(struct finder *f, const struct datum *in, const char *key, size_t i
 	if ((before == NULL && (after == NULL || after->is_unset)) || (after != NULL && after->kind == DATUM_UNREAD))
 		return;
 	f->path = datum_path_to(f->arena, f->path, in, key, index);
-	f->held |= in->kind != DATUM_RECORD && state_values_hold(f->due, key, before);
-	f->holds |= in->kind != DATUM_RECORD && state_values_hold(f->values, key, after);
 	if ((before != NULL && before->is_handle) || (after != NULL && after->is_handle))
-		f->handle = f->path;
+		note_handle(f);
 	else if (after == NULL || after->is_unset)
 		note(f, ASPECT_VALUE, after == NULL ? " is gone" : " changed", after, before, 0);
 	else if (before == NULL)
@@ -126,8 +106,6 @@ compare_item(struct finder *f, const struct datum *in, const char *key, size_t i
 		note_value(f, after, before);
 	}
 	f->path = f->path->before;
-	f->held = held;
-	f->holds = holds;
 }
 
 /* ---- collections with keys or addresses ---------------------------------------------- */
@@ -162,19 +140,6 @@ only_in(struct finder *f, const struct datum *d, const struct datum *other)
 	return only;
 }
 
-static bool
-is_message(const struct datum *d)
-{
-	size_t keys = 0;
-
-	if (d->text != NULL)
-		return strstr(d->text, "\"dest") != NULL && strstr(d->text, "\"body") != NULL;
-	for (size_t i = 0; d->kind == DATUM_MAP && i < d->count; i++)
-		keys += strlen(d->items[i].key) == strlen("'body'") &&
-			(strncmp(d->items[i].key + 1, "dest", 4) == 0 || strncmp(d->items[i].key + 1, "body", 4) == 0);
-	return keys == 2;
-}
-
 /* Compares the items that both have, and new ones with a key. Returns the first that has moved, or SIZE_MAX. */
 static size_t
 compare_common(struct finder *f, const struct datum *before, const struct datum *after)
@@ -187,8 +152,6 @@ compare_common(struct finder *f, const struct datum *before, const struct datum 
 		const struct datum_item *item = &after->items[i];
 		const int64_t place = *number_map_add(&places, identity_of(item), -1);
 
-		if (f->path->before == NULL)
-			f->is_message = is_message(item->value);
 		if (place != -1 || (item->key != NULL && !before->is_cut))
 			compare_item(
 			    f, after, item->key, i, place != -1 ? before->items[place].value : NULL, item->value);
@@ -325,10 +288,10 @@ note_texts(struct finder *f, const struct datum *before, const struct datum *aft
 
 	while (before->text[same] != '\0' && before->text[same] == after->text[same])
 		same++;
-	if (same < OLD_ROOM / 2 || MAX(strlen(before->text), strlen(after->text)) <= OLD_ROOM)
+	if (same < LONG_TEXT / 2 || MAX(strlen(before->text), strlen(after->text)) <= LONG_TEXT)
 		same = 0;
 	else
-		same = utf8_start(after->text, same - OLD_ROOM / 4);
+		same = utf8_start(after->text, same - LONG_TEXT / 4);
 	note_value(f, datum_leaf(f->arena, arena_printf(f->arena, "%s%s", same > 0 ? "..." : "", after->text + same)),
 	    is_truth(before) && is_truth(after)
 		? NULL
@@ -343,7 +306,7 @@ is_short(struct finder *f, const struct datum *d)
 	for (size_t i = 0; i < d->count; i++)
 		if (i > SHORT || d->items[i].value->kind != DATUM_LEAF)
 			return false;
-	return !d->is_cut && strlen(datum_words(f->arena, f->values, d, 2 * SHORT, 0)) <= SHORT;
+	return !d->is_cut && strlen(datum_words(f->arena, d, 2 * SHORT, 0)) <= SHORT;
 }
 
 static bool
@@ -420,30 +383,21 @@ compare(struct finder *f, const struct datum *before, const struct datum *after)
 	}
 }
 
-/* A timer's handle gets a line only in a step that would have none. */
 struct datum_changes
-datum_changes_find(struct arena *arena, const struct state_values *values, const struct state_reading *before,
-    const struct state_reading *after, bool is_restart)
+datum_changes_find(
+    struct arena *arena, const struct state_reading *before, const struct state_reading *after, bool is_restart)
 {
-	const struct state_values due = {values->due, values->keys, .fields = values->fields};
-	struct finder f = {arena, values, &due, arena_zero(arena, sizeof(*f.path)), .is_restart = is_restart};
+	struct finder f = {arena, arena_zero(arena, sizeof(*f.path)), .is_restart = is_restart};
 
 	compare(&f, before->variables, after->variables);
-	if (f.changes.count == 0 && f.handle != NULL && !is_restart) {
-		f.path = f.handle;
-		f.is_message = false;
-		note(&f, ASPECT_VALUE, " changed", NULL, NULL, 0);
-		f.changes.items[0].weight = CHANGE_ROUTINE;
-	}
 	return f.changes;
 }
 
 bool
 datum_changes_any(struct arena *arena, const struct datum *before, const struct datum *after)
 {
-	static const struct state_values none;
-	struct finder f = {arena, &none, &none, &(struct datum_path){0}, .changes.count = DATUM_CHANGES_MAX};
+	struct finder f = {arena, &(struct datum_path){0}, .changes.count = DATUM_CHANGES_MAX};
 
 	compare_item(&f, &(struct datum){.kind = DATUM_RECORD}, "", 0, before, after);
-	return f.changes.more > 0 || f.handle != NULL;
+	return f.changes.more > 0;
 }

@@ -2,7 +2,7 @@
 #ifndef DATUM_CHANGES_H
 #define DATUM_CHANGES_H
 
-#include "state_values.h"
+#include "datum.h"
 
 #define DATUM_CHANGES_MAX 40 /* further ones are only counted */
 
@@ -13,20 +13,9 @@ enum datum_aspect {
 	ASPECT_HIDDEN, /* it leads to changed bytes of an unknown type */
 };
 
-/* How much a short screen wants a change. source.json has these numbers. */
-enum datum_weight {
-	CHANGE_ROUTINE = -1, /* its variable holds a timer's handle, or a message */
-	CHANGE_PLAIN,
-	CHANGE_ENTRY,      /* a new item that is more than a plain value, or the rest of one that is overwritten */
-	CHANGE_HOLDS,      /* it stores a value of the finding */
-	CHANGE_OVERWRITES, /* it replaces or removes one that is due */
-};
-
 struct datum_change {
 	const struct datum_path *path;
 	enum datum_aspect aspect;
-	enum datum_weight weight;
-	bool is_message;           /* its variable holds a message of the protocol, as text or parsed */
 	const struct datum *value; /* NULL: it is gone */
 	const char *name;          /* "logs[\"7\"]" */
 	const char *text;          /* "logs[\"7\"] = [3, 3], was [3]" */
@@ -41,8 +30,8 @@ struct datum_changes {
  * Returns the changes in the order of the variables, in the arena. They borrow from the readings. A part that either
  * reading lacks has none. With `is_restart` the readings are of two incarnations, so addresses mean nothing.
  */
-struct datum_changes datum_changes_find(struct arena *, const struct state_values *, const struct state_reading *before,
-    const struct state_reading *after, bool is_restart);
+struct datum_changes datum_changes_find(
+    struct arena *, const struct state_reading *before, const struct state_reading *after, bool is_restart);
 /* Returns whether two parts of such readings would have any change. */
 bool datum_changes_any(struct arena *, const struct datum *before, const struct datum *after);
 

@@ -3,11 +3,13 @@
 
 #include <sys/param.h>
 
+#include <string.h>
+
+#include "harness/explain/words.h"
 #include "harness/value/excerpt.h"
 
 #define ROOM_MIN    12 /* for an item */
 #define SMALL_SLOTS 8  /* an array with no more numbers is written whole */
-#define ROUNDS      4  /* in which items get their room */
 #define ITEMS_MAX   64 /* among which it chooses */
 
 /* ---- values ------------------------------------------------------------------------- */
@@ -65,56 +67,36 @@ list_items(struct arena *arena, struct choice *c, const struct datum *d, size_t 
 	}
 }
 
-/* The first member of a record mostly says what kind of record it is, and a null pointer says least. */
-static int
-round_of(const struct state_values *values, const struct chosen *item, bool is_first)
-{
-	const bool is_wanted = item->key != NULL && state_values_touch(values, item->key, item->value);
-
-	if (item->value->text != NULL && (is_wanted || is_first))
-		return 0;
-	if (item->key != NULL && item->value->text != NULL && strcmp(item->value->text, "NULL") == 0)
-		return ROUNDS - 1;
-	return is_wanted ? 1 : 2;
-}
-
 /* In a list, no item may follow one that is left out. A collection shortens itself, so it stays if it has some room. */
 static void
-choose_items(struct arena *arena, const struct state_values *values, struct choice *c, size_t room)
+choose_items(struct arena *arena, struct choice *c, size_t room)
 {
 	size_t used = 0;
 
-	for (int round = 0; round < ROUNDS; round++) {
-		for (struct chosen *item = c->items; item < c->items + c->count; item++) {
-			const size_t taken = used + strlen(item->label);
-			const char *words;
+	for (struct chosen *item = c->items; item < c->items + c->count; item++) {
+		const size_t taken = used + strlen(item->label);
+		const char *words = datum_words(arena, item->value, MAX(room - MIN(taken, room), ROOM_MIN), 0);
 
-			if (round_of(values, item, item == c->items) != round)
-				continue;
-			words = datum_words(arena, values, item->value, MAX(room - MIN(taken, room), ROOM_MIN), 0);
-			if (used > 0 && taken + strlen(words) > room + ROOM_MIN / 2 &&
-			    (item->value->text != NULL || taken + 2 * ROOM_MIN > room)) {
-				if (item->key == NULL)
-					return;
-				continue;
-			}
+		if (used == 0 || taken + strlen(words) <= room + ROOM_MIN / 2 ||
+		    (item->value->text == NULL && taken + 2 * ROOM_MIN <= room)) {
 			item->words = words;
 			used = taken + strlen(words) + strlen(", ");
+		} else if (item->key == NULL) {
+			return;
 		}
 	}
 }
 
 /* Returns whether all items have found room. */
 static bool
-write_items(struct arena *arena, const struct state_values *values, struct buffer *to, const struct datum *d,
-    size_t room, size_t first)
+write_items(struct arena *arena, struct buffer *to, const struct datum *d, size_t room, size_t first)
 {
 	struct choice c = {.has_more = d->is_cut};
 	bool is_whole;
 
 	list_items(arena, &c, d, first, room);
 	is_whole = !c.has_more;
-	choose_items(arena, values, &c, room);
+	choose_items(arena, &c, room);
 	buffer_append_string(to, first > 0 ? "..." : "");
 	for (size_t i = 0; i < c.count; i++) {
 		is_whole &= c.items[i].words != NULL;
@@ -130,7 +112,7 @@ write_items(struct arena *arena, const struct state_values *values, struct buffe
 
 /* An array of char that only begins with a zero holds no string, but small numbers. */
 const char *
-datum_words(struct arena *arena, const struct state_values *values, const struct datum *d, size_t room, size_t focus)
+datum_words(struct arena *arena, const struct datum *d, size_t room, size_t focus)
 {
 	const bool is_sequence = d->kind == DATUM_LIST || d->kind == DATUM_SLOTS || d->kind == DATUM_LINKED;
 	struct buffer items = {0};
@@ -140,9 +122,9 @@ datum_words(struct arena *arena, const struct state_values *values, const struct
 	if (d->text != NULL &&
 	    (d->kind == DATUM_LEAF || strcmp(d->text, "\"\"") != 0 || (d->count <= 1 && !datum_slot(d, 0)->is_unset)))
 		return excerpt_of(arena, d->text, room);
-	if (!write_items(arena, values, &items, d, room, 0) && focus > 0 && d->count > 0) {
+	if (!write_items(arena, &items, d, room, 0) && focus > 0 && d->count > 0) {
 		items.length = 0;
-		write_items(arena, values, &items, d, room, MIN(focus, d->count - 1));
+		write_items(arena, &items, d, room, MIN(focus, d->count - 1));
 	}
 	return arena_printf(arena, is_sequence && !needs_indices(d) ? "[%s]" : "{%s}", words_take(arena, &items));
 }

@@ -2,13 +2,13 @@
 #ifndef DATUM_WORDS_H
 #define DATUM_WORDS_H
 
-#include "state_values.h"
+#include "datum.h"
 
 /*
- * Returns a datum in about `room` bytes. Of a longer list it keeps the items from the index `focus` on. Of a longer
- * record or map it keeps those first that have one of the values. What has no value to show becomes "...", too.
+ * Returns a datum in about `room` bytes. Of a longer list it keeps the items from the index `focus` on. What has no
+ * value to show becomes "...", too.
  */
-const char *datum_words(struct arena *, const struct state_values *, const struct datum *, size_t room, size_t focus);
+const char *datum_words(struct arena *, const struct datum *, size_t room, size_t focus);
 /* Returns a path as the language writes it, such as "log[3].term". That to all variables is empty. */
 const char *datum_name(struct arena *, const struct datum_path *);
 /* The same for the variable to which it belongs, without indices and keys: "log[].term", or "log" for "log[3]". */

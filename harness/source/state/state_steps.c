@@ -31,7 +31,6 @@ struct node_states {
 };
 
 struct state_log {
-	struct state_values values;
 	size_t numbers;
 	struct finished {
 		size_t number;
@@ -148,10 +147,6 @@ changes_value(
 		value_put_string(
 		    &x->arena, map, "variable", value_string(&x->arena, datum_variable(scratch, change->path)));
 		value_put_string(&x->arena, map, "text", value_string(&x->arena, change->text));
-		if (change->is_message)
-			value_put_string(&x->arena, map, "holds-message", &value_true);
-		if (change->weight != CHANGE_PLAIN)
-			value_put_int(&x->arena, map, "weight", change->weight);
 		if (!step->turn.is_start)
 			put_place(x, map, state_lines_find(scratch, change, step->readings, step->count));
 		value_push(&x->arena, list, map);
@@ -221,8 +216,7 @@ static void
 record(struct execution *x, struct arena *scratch, const struct state_step *step, const struct state_reading *before)
 {
 	const struct state_reading *after = step->readings[step->count - 1].reading;
-	const struct datum_changes changes =
-	    datum_changes_find(scratch, &log_of(x)->values, before, after, step->turn.is_start);
+	const struct datum_changes changes = datum_changes_find(scratch, before, after, step->turn.is_start);
 	const struct trace_message *m = message_of(step);
 	struct state_log *log = log_of(x);
 	struct value *map;
@@ -280,12 +274,6 @@ state_steps_end(struct execution *x, int node)
 }
 
 /* ---- readings ------------------------------------------------------------------------ */
-
-void
-state_steps_look_for(struct execution *x, const struct state_values *values)
-{
-	log_of(x)->values = *values;
-}
 
 void
 state_steps_kill(struct execution *x, int node)

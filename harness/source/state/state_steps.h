@@ -4,18 +4,16 @@
  *
  *	c_watch.h, probe.h   take readings (datum.h): between steps, and after each line while the state is small
  *	state_steps.h        compares them (datum_changes.h), and finds the lines (state_lines.h)
- *	state_rows.h         puts the changes under the rows of an explanation, but for the noise (state_noise.h)
+ *	state_rows.h         puts the changes under the rows of an explanation, at their times (state_places.h)
  */
 #ifndef STATE_STEPS_H
 #define STATE_STEPS_H
 
+#include "datum.h"
 #include "state_inputs.h"
-#include "state_values.h"
 
 #define STATE_STEPS_MAX 20000 /* later ones are left out */
 
-/* Sets the values by which changes are weighed. It borrows their words. */
-void state_steps_look_for(struct execution *, const struct state_values *);
 /* Notes that the node's incarnation has ended. The next one is compared with its last variables. */
 void state_steps_kill(struct execution *, int node);
 /* Begins a step in the node's turn, and ends the one before. */

@@ -1,12 +1,10 @@
-/* The file of a screen: any bytes are fitted and printed without a crash, and none of them controls a terminal. */
+/* The file of a screen: any bytes are printed without a crash, and none of them controls a terminal. */
 #include <assert.h>
 #include <ctype.h>
 #include <stdint.h>
 #include <stdlib.h>
 
 #include "harness/screen/screen.h"
-
-#define ROOM_MAX 40 /* lines */
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 
@@ -20,8 +18,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (size > 0)
 		buffer_append(&screen.lines, (const char *)data, size);
-	screen_print(&screen, out);
-	screen_fit(&screen, (int)(size % ROOM_MAX), true, out);
 	screen_print(&screen, out);
 	fclose(out);
 	for (size_t i = 0; i < length; i++)

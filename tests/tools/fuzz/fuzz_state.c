@@ -117,14 +117,11 @@ read_description(struct input input)
 static void
 compare(struct state_reading *(*read)(struct input), struct input first, struct input second)
 {
-	static const struct state_values values = {{{"1"}, 1}, {{"0"}, 1}, {{"count"}, 1}, {{"1"}, 1}};
 	struct state_reading *before = read(first), *again = read(first), *after = read(second);
-	const struct datum_changes changes =
-	    datum_changes_find(&after->arena, &values, before, after, first.size % 4 == 3);
+	const struct datum_changes changes = datum_changes_find(&after->arena, before, after, first.size % 4 == 3);
 	const struct line_reading readings[] = {{before, NULL}, {again, NULL}, {after, NULL}};
 
-	if (datum_changes_find(&again->arena, &values, before, again, false).count > 0 ||
-	    before->digest != again->digest)
+	if (datum_changes_find(&again->arena, before, again, false).count > 0 || before->digest != again->digest)
 		abort();
 	for (size_t i = 0; i < changes.count; i++) {
 		if (read == read_memory && strpbrk(changes.items[i].text, "\t\n") != NULL)
