@@ -2,10 +2,8 @@
 #include "safe_output.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdbool.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "common/json/utf8.h"
@@ -23,36 +21,11 @@ struct filter {
 	size_t begun_length;
 	char text[4096]; /* escaped, and not yet written */
 	size_t length;
-	bool is_terminal;
 };
-
-static struct safe_output_cursor terminal;
-
-void
-safe_output_advance(struct safe_output_cursor *cursor, const char *text, size_t length)
-{
-	for (size_t i = 0; i < length; i++) {
-		if (utf8_continues(text[i]))
-			continue;
-		if (text[i] == '\n' || (cursor->columns > 0 && cursor->column == cursor->columns)) {
-			cursor->line += cursor->line < INT_MAX;
-			cursor->column = 0;
-		}
-		cursor->column += text[i] != '\n' && cursor->columns > 0;
-	}
-}
-
-int
-safe_output_lines(void)
-{
-	return terminal.line;
-}
 
 static void
 flush(struct filter *f)
 {
-	if (f->is_terminal)
-		safe_output_advance(&terminal, f->text, f->length);
 	for (size_t done = 0; done < f->length && !f->failed;) {
 		const ssize_t written = write(f->fd, f->text + done, f->length - done);
 
@@ -197,13 +170,10 @@ static FILE *
 open_stream(struct filter *f, int fd, int buffering)
 {
 	FILE *stream = new_stream(f);
-	struct winsize window;
 
 	if (stream == NULL)
 		memory_exhausted();
 	f->fd = fd;
-	if ((f->is_terminal = ioctl(fd, TIOCGWINSZ, &window) == 0))
-		terminal.columns = window.ws_col;
 	setvbuf(stream, NULL, buffering, 0);
 	return stream;
 }

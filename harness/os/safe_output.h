@@ -24,15 +24,4 @@ void safe_output_control(FILE *, const char *sequence);
 /* Writes a whole text to a descriptor, with escapes, and ignores errors. It is safe in a signal handler. */
 void safe_output_write(int fd, const char *text, size_t length);
 
-/* Where a terminal goes on. Both numbers count from 0. */
-struct safe_output_cursor {
-	int columns; /* of the terminal, which breaks longer lines; 0: it never does */
-	int line, column;
-};
-
-/* Moves a cursor over a text. */
-void safe_output_advance(struct safe_output_cursor *, const char *text, size_t length);
-/* Returns how many lines of a terminal stdout and stderr have filled. */
-int safe_output_lines(void);
-
 #endif
