@@ -58,6 +58,10 @@ typedef json_t *task_answer_fn(struct node *, json_t *arg);
  * Steals `arg`. If no task can be started, the request gets error 11.
  */
 void node_answer_by_task(struct node *, const struct message *, task_answer_fn *, json_t *arg);
+#ifdef CHECKED_CALLER /* a report of the checked build names this call */
+#define node_answer_by_task(n, m, fn, ...) \
+	node_answer_by_task(n, m, fn, checked_hand_over(CHECKED_SITE(node_answer_by_task), __VA_ARGS__))
+#endif
 
 /* ---- only inside a task ------------------------------------------------- */
 

@@ -243,6 +243,15 @@ checked_json_dumps(const char *site, const json_t *value, size_t flags)
 	return text;
 }
 
+json_t *
+checked_hand_over(const char *site, json_t *value)
+{
+	checked_enter(site);
+	notes(value, EVENT_HANDED_OVER);
+	checked_leave();
+	return value;
+}
+
 void
 checked_json_decrefp(json_t **variable)
 {

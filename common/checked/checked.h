@@ -136,7 +136,8 @@ bool checked_node_unpack(
     const char *site, const unsigned char *types, struct node *, const struct message *, const char *format, ...);
 json_t *checked_json_sprintf(const char *site, const char *format, ...) __attribute__((format(printf, 2, 3)));
 char *checked_json_dumps(const char *site, const json_t *, size_t flags);
-void checked_json_decrefp(json_t **); /* at the end of a json_auto_t */
+json_t *checked_hand_over(const char *site, json_t *); /* for task.h, which this file must not include */
+void checked_json_decrefp(json_t **);                  /* at the end of a json_auto_t */
 void checked_node_cancel(struct node *, uint64_t handle);
 void checked_request_error(const char *site, struct request *, enum error, const char *format, ...)
     __attribute__((format(printf, 4, 5)));

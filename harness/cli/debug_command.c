@@ -18,7 +18,7 @@ static const char usage[] =
     "usage: eddy debug [--store DIR] [--reply] [--sender | --timer] [--port N] [RUN] [ROW]\n"
     "Repeats a simulation, and opens gdb, Delve or pdb in the node that is about to handle a row.\n"
     "  RUN           the folder of a run (default: the last failure, or a newer run in the store)\n"
-    "  ROW           its number in the transcript (default: the step whose source the screen shows first)\n"
+    "  ROW           its number in the transcript (default: the step that the failure points at)\n"
     "  --store DIR   the folder with all runs (default store)\n"
     "  --sender      stop in the node that sends the row\n"
     "  --reply       take the row's reply in place of its request\n"

@@ -31,7 +31,8 @@ build(struct options *options, const char *path, const struct workload *workload
 }
 
 bool
-why_replay_prepare(struct scenario *test, const struct stored_run *run, const char *directory, const char *const *arguments)
+why_replay_prepare(
+    struct scenario *test, const struct stored_run *run, const char *directory, const char *const *arguments)
 {
 	struct buffer error = {0};
 	char path[PATH_MAX];

@@ -13,6 +13,7 @@
  * A node that is linked in may need another eddy. That takes over the command, with these further arguments up to NULL.
  * So print nothing before.
  */
-bool why_replay_prepare(struct scenario *, const struct stored_run *, const char *directory, const char *const *arguments);
+bool why_replay_prepare(
+    struct scenario *, const struct stored_run *, const char *directory, const char *const *arguments);
 
 #endif

@@ -33,7 +33,7 @@ why_rows_mark(struct explanation *e, const char *directory)
 		if (!value_equal(evidence_field(row, "witness"), &value_true))
 			continue;
 		if (number == 0)
-			finding_moment(&e->finding, evidence_number(row, "time"), NULL, evidence_text(row, "what"));
+			finding_moment(&e->finding, evidence_number(row, "time"), "", evidence_text(row, "what"));
 		else if (number > 0 && (size_t)number <= e->transcript.count)
 			finding_message(&e->finding, e->transcript.rows[number].message);
 	}
@@ -47,7 +47,8 @@ has_unwatched(const struct stored_run *run)
 
 	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
 		arrived += m->copies > 0 && trace->endpoints[m->dest].kind == ENDPOINT_NODE;
-	return value_get(run->source, "watched") != NULL && evidence_length(value_get(run->source, "watched")) < arrived;
+	return value_get(run->source, "watched") != NULL &&
+	       evidence_length(value_get(run->source, "watched")) < arrived;
 }
 
 /* Returns NULL if the replay has seen nothing. */
@@ -86,5 +87,6 @@ why_rows_watch_one(struct explanation *e, const struct stored_run *run, const ch
 		return NULL;
 	finding_message(&e->finding, e->transcript.rows[row].message);
 	explanation_finish(e);
-	return watch_again(e, run, directory, (const char *const[]){"--code", arena_printf(&e->arena, "%zu", row), NULL});
+	return watch_again(
+	    e, run, directory, (const char *const[]){"--code", arena_printf(&e->arena, "%zu", row), NULL});
 }

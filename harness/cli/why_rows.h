@@ -16,6 +16,7 @@ void why_rows_mark(struct explanation *, const char *directory);
 const struct value *why_rows_watch(
     struct explanation *, const struct stored_run *, const char *directory, const char *const *arguments);
 /* Begins the explanation, and returns such a map for a row that the screen has left out. NULL: there is none. */
-const struct value *why_rows_watch_one(struct explanation *, const struct stored_run *, const char *directory, size_t row);
+const struct value *why_rows_watch_one(
+    struct explanation *, const struct stored_run *, const char *directory, size_t row);
 
 #endif

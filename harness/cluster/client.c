@@ -23,6 +23,7 @@ struct client {
 
 	/* The request under way. */
 	bool waiting;
+	bool continues; /* see client_continue() */
 	int64_t msg_id, sent;
 	uint64_t timeout;
 	struct arena *arena;
@@ -321,10 +322,19 @@ receive(void *arg, const struct envelope *envelope)
 /* ---- requests ------------------------------------------------------------------ */
 
 void
+client_continue(struct client *client)
+{
+	client->continues = true;
+}
+
+void
 client_request(struct client *client, const char *dest, struct arena *arena, const struct value *body,
     int64_t timeout_ms, answer_fn *answer, void *arg)
 {
+	const bool continues = client->continues;
+
 	assert(!client->waiting && body->type == VALUE_MAP);
+	client->continues = false;
 	client->waiting = true;
 	client->msg_id = ++client->next_msg_id;
 	client->sent = client_now(client);
@@ -341,7 +351,9 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	if (client->endpoint == NULL)
 		return;
 	client->timeout = loop_after(client->all->loop, timeout_ms * MS_NS, timed_out, client);
+	net_mark_sequel(client->all->net, continues);
 	net_send(client->all->net, client_id(client), dest, client->line.bytes, client->line.length);
+	net_mark_sequel(client->all->net, false);
 	endpoint_resume(client->endpoint);
 }
 

@@ -82,6 +82,8 @@ typedef void answer_fn(void *arg, enum answer, const struct value *body);
  */
 void client_request(struct client *, const char *dest, struct arena *, const struct value *body, int64_t timeout_ms,
     answer_fn *, void *arg);
+/* Says that the next request belongs to the same operation as the last one. The log of messages records that. */
+void client_continue(struct client *);
 
 /* ---- without a network, the owner does its work ---- */
 

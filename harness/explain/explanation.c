@@ -177,6 +177,20 @@ unanswered_value(struct arena *arena, const struct explanation *e)
 	return map;
 }
 
+/* Returns NULL if the finding follows no value. */
+static const struct value *
+followed_value(struct arena *arena, const struct finding_followed *followed)
+{
+	struct value *map = followed->value != NULL ? value_collection(arena, VALUE_MAP) : NULL;
+
+	if (map == NULL)
+		return NULL;
+	put_value(arena, map, "value", followed->value);
+	put_value(arena, map, "write", followed->write != NULL ? value_int(arena, followed->write->index) : NULL);
+	put_value(arena, map, "read", followed->read != NULL ? value_int(arena, followed->read->index) : NULL);
+	return map;
+}
+
 static const struct value *
 finding_value(struct arena *arena, const struct explanation *e)
 {
@@ -191,6 +205,8 @@ finding_value(struct arena *arena, const struct explanation *e)
 	for (size_t i = 0; i < finding->op_count; i++)
 		value_push(arena, ops, value_int(arena, finding->ops[i]->index));
 	put_value(arena, map, "witnesses", ops);
+	put_value(arena, map, "wrong", finding->wrong != NULL ? value_int(arena, finding->wrong->index) : NULL);
+	put_value(arena, map, "followed", followed_value(arena, &finding->followed));
 	put_text(arena, map, "printed", finding->printed);
 	put_value(arena, map, "unanswered", unanswered_value(arena, e));
 	put_value(arena, map, "silent", request_value(arena, &e->transcript, finding->silent));

@@ -34,7 +34,8 @@ hits_link(const struct trace *trace, const struct transcript_row *fault, const s
 	const struct value *senders = target_of(trace, fault, m->dest);
 
 	if (single_form_of(fault->op) == FORM_MESSAGE)
-		return single_message_id(fault->op)->type == VALUE_INT && single_message_id(fault->op)->integer == m->id;
+		return single_message_id(fault->op)->type == VALUE_INT &&
+		       single_message_id(fault->op)->integer == m->id;
 	for (size_t i = 0; i < evidence_length(senders); i++)
 		if (value_is_string(evidence_item(senders, i), trace_name(trace, m->src)))
 			return true;
@@ -184,5 +185,6 @@ fault_effect(const struct transcript *t, const struct transcript_row *fault, con
 		return NEED_FAULT;
 	if (is_of_kind(fault, FAULT_DUPLICATE) && m->copies > 1 && hits_either_end(t->trace, fault, m))
 		return NEED_DOUBLED;
-	return is_of_kind(fault, FAULT_LIE) && m->untrue && fault_hits(t->trace, fault, m->src) ? NEED_FORGED : NEED_FAULT;
+	return is_of_kind(fault, FAULT_LIE) && m->untrue && fault_hits(t->trace, fault, m->src) ? NEED_FORGED
+												: NEED_FAULT;
 }

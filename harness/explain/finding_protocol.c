@@ -77,6 +77,22 @@ first_time_out(const struct history *h, const char *node)
 	return NULL;
 }
 
+/* Returns whether no request before that of a reply has named its key, except for others of the same type. */
+static bool
+is_first_use(const struct transcript *t, const struct trace_message *reply)
+{
+	const struct trace_message *request = reply != NULL ? transcript_entry(t, reply)->request : NULL;
+
+	for (size_t i = 1; request != NULL && i <= t->count && t->rows[i].place < reply->sent; i++) {
+		const struct trace_message *m = t->rows[i].message;
+
+		if (m != NULL && t->rows[i].op != NULL && strcmp(m->type, request->type) != 0 &&
+		    value_equal(evidence_field(m->body, "key"), evidence_field(request->body, "key")))
+			return false;
+	}
+	return request != NULL && trace_is_whole(t->trace);
+}
+
 static void
 tell_entry(struct finding *finding, const struct evidence *evidence, const struct value *entry)
 {
@@ -95,6 +111,8 @@ tell_entry(struct finding *finding, const struct evidence *evidence, const struc
 	if (reply == NULL && value_get(entry, "time") != NULL)
 		finding_moment(
 		    finding, evidence_number(entry, "time"), node, SENTENCE("breaks-the-rule", "breaks the rule"));
+	if (strcmp(ranks_kind_of_violation(entry), RANKS_UNWRITTEN) == 0 && is_first_use(finding->transcript, reply))
+		finding->fact = "first-read";
 	if (has_rule(entry, "late-reply"))
 		finding_op(finding, first_time_out(evidence->history, node));
 }

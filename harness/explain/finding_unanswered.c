@@ -334,11 +334,23 @@ is_given_up(const struct transcript *t, const struct op *op)
 	return request != NULL && trace_is_whole(t->trace) && !sequel_of(t, request, op->time).is_busy;
 }
 
+/* Returns whether each operation of a client has ended without an answer. */
+static bool
+has_no_answer(const struct history *h)
+{
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++)
+		if (op_is_client(op) && op->type != OP_INVOKE && unanswered_way_of(op) == UNANSWERED_NOT)
+			return false;
+	return true;
+}
+
+/* A request explains only what has become of the operations of its kind. */
 void
 finding_prefer_unanswered(struct finding *finding, const struct evidence *evidence)
 {
 	const struct op *op = finding->failed != NULL ? blamed_op(finding, evidence) : warned_op(evidence);
 	const char *consequence = consequence_of(finding, evidence);
+	const bool is_result = op != NULL && (finding->failed == NULL || strcmp(finding->failed->f, op->f) == 0);
 
 	if (op == NULL || unanswered_way_of(op) == UNANSWERED_NOT || finding->message_count + finding->moment_count > 0)
 		return;
@@ -346,6 +358,9 @@ finding_prefer_unanswered(struct finding *finding, const struct evidence *eviden
 	if (op == NULL || !is_given_up(finding->transcript, op) || !finding_of_unanswered(finding, op) ||
 	    consequence == NULL)
 		return;
+	if (!is_result && has_no_answer(evidence->history))
+		consequence = SENTENCE("none-answered", "no request was answered");
 	finding->unanswered.consequence = consequence;
-	finding_printf(finding, seen, "%s\nAs a result, %s.", finding->seen, finding->unanswered.consequence);
+	finding_printf(
+	    finding, seen, "%s\n%s, %s.", finding->seen, is_result ? "As a result" : "In this run", consequence);
 }

@@ -92,10 +92,11 @@ effect_words(const struct finder *f, const struct transcript_row *fault, const s
 	case NEED_HELD:
 		if (m->ended == TRACE_NEVER)
 			return arena_printf(f->arena, "%s holds %s to the end", agent, message);
-		return arena_printf(f->arena, "%s holds %s until %s%s", agent, message, words_time(f->arena, m->ended_ns),
-		    m->copies == 0 ? ", when it is lost" : "");
+		return arena_printf(f->arena, "%s holds %s until %s%s", agent, message,
+		    words_time(f->arena, m->ended_ns), m->copies == 0 ? ", when it is lost" : "");
 	case NEED_DELAYED:
-		return arena_printf(f->arena, "%s delays %s until %s", agent, message, words_time(f->arena, m->ended_ns));
+		return arena_printf(
+		    f->arena, "%s delays %s until %s", agent, message, words_time(f->arena, m->ended_ns));
 	case NEED_DOUBLED:
 		return arena_printf(f->arena, "%s delivers %s again at %s", agent, message,
 		    words_time(f->arena, trace_last_arrival(f->t->trace, m)));

@@ -132,6 +132,15 @@ add_changes(const struct wording *w, const char *list, const struct value *chang
 	return list;
 }
 
+static bool
+has_other_receivers(const struct wording *w)
+{
+	for (size_t row = w->shown->number; row != 0; row = w->e->slice.next[row])
+		if (w->t->rows[row].message->dest != w->row->message->dest)
+			return true;
+	return false;
+}
+
 static void
 note_repeats(struct wording *w)
 {
@@ -140,7 +149,7 @@ note_repeats(struct wording *w)
 	const char *changes = add_changes(w, add_changes(w, client, s->changes, ""), s->reply_changes, "the reply's ");
 
 	if (trace_is_client(w->t->trace, w->row->message->src) && w->row->op == NULL)
-		note(w, "%zu times over all nodes", s->times);
+		note(w, "%zu times%s", s->times, has_other_receivers(w) ? " over all nodes" : "");
 	else
 		note(w, "%zu times until %s%s%s", s->times, words_time(w->arena, w->t->rows[s->last].time_ns),
 		    changes != NULL ? ", the same but for " : "", changes != NULL ? changes : "");

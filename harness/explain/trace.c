@@ -269,6 +269,7 @@ add_sent(struct trace *trace, int64_t id, int64_t time, struct sending sending)
 	    .untrue = why != NULL && value_is_string(why, "lie"),
 	    .is_segment = why != NULL && value_is_string(why, "socket"),
 	    .old = why != NULL && value_is_string(why, "old"),
+	    .is_sequel = why != NULL && value_is_string(why, "sequel"),
 	    .cause = read_cause(trace, sending.cause),
 	    .sent_ns = bounded(time),
 	    .ended_ns = bounded(time),

@@ -45,6 +45,7 @@ struct trace_message {
 	bool untrue;     /* the fault `lie` has made it up */
 	bool is_segment; /* it is one of TCP or UDP, and its body is eddy's description of that */
 	bool old;        /* a service has answered from an old state, and its newest one would have done otherwise */
+	bool is_sequel;  /* it is a further request of the operation that its client has begun */
 	uint32_t step_count;
 	uint32_t bytes; /* of its body; 0 in a brief trace */
 };

@@ -55,14 +55,27 @@ joins_row(const struct transcript *t, const struct transcript_row *row, const st
 	return exchange_hash(t, first) == exchange_hash(t, m);
 }
 
+/* A node may print its input again. Such a copy of an init has the same client and id, and follows no kill. */
+static bool
+restarts(const struct transcript *t, const struct trace_message *init, const struct trace_message *last)
+{
+	return last != NULL &&
+	       (init->src != last->src ||
+		   !value_equal(evidence_field(init->body, "msg_id"), evidence_field(last->body, "msg_id")) ||
+		   evidence_kill(&(struct evidence){.history = t->history}, trace_name(t->trace, init->dest),
+		       last->sent_ns, init->sent_ns) != NULL);
+}
+
+/* `inits` has the last one of each endpoint, or NULL. */
 static void
-add_message(struct transcript *t, const struct trace_message *m, bool *has_started)
+add_message(struct transcript *t, const struct trace_message *m, const struct trace_message **inits)
 {
 	struct transcript_entry *entry = transcript_entry(t, m);
 	const bool is_init = trace_is_client(t->trace, m->src) && strcmp(m->type, "init") == 0;
-	const bool is_restart = is_init && has_started[m->dest];
+	const bool is_restart = is_init && restarts(t, m, inits[m->dest]);
 
-	has_started[m->dest] |= is_init;
+	if (is_init)
+		inits[m->dest] = m;
 	if (entry->request != NULL) {
 		entry->row = transcript_entry(t, entry->request)->row;
 		return;
@@ -166,7 +179,7 @@ struct caller {
 static bool
 has_moved_on(const struct caller *c, const struct trace_message *request)
 {
-	if (c->next == NULL || c->next->time > request->sent_ns)
+	if (c->next == NULL || c->next->time > request->sent_ns || request->is_sequel)
 		return false;
 	return c->current == NULL || c->has_asked || c->current->time < request->sent_ns ||
 	       (strcmp(c->current->f, request->type) != 0 && strcmp(c->next->f, request->type) == 0);
@@ -239,14 +252,14 @@ transcript_make(struct arena *arena, const struct history *h, const struct trace
 	    .trace = trace,
 	    .rows = arena_zero(arena, (1 + trace->message_count + h->count) * sizeof(*t.rows)),
 	    .entries = arena_zero(arena, trace->message_count * sizeof(*t.entries))};
-	bool *has_started = arena_zero(arena, trace->endpoint_count * sizeof(*has_started));
+	const struct trace_message **inits = arena_zero(arena, trace->endpoint_count * sizeof(struct trace_message *));
 	size_t next = 0;
 
 	transcript_pair(arena, &t);
 	for (size_t i = 0; i < trace->message_count; i++) {
 		while (next < h->count && precedes(trace, &h->ops[next], &trace->messages[i]))
 			add_op(&t, &h->ops[next++], true);
-		add_message(&t, &trace->messages[i], has_started);
+		add_message(&t, &trace->messages[i], inits);
 	}
 	while (next < h->count)
 		add_op(&t, &h->ops[next++], trace_is_whole(trace));

@@ -122,6 +122,8 @@ remark_on(const struct message_log *log, const struct envelope *envelope)
 {
 	if (envelope->cargo != NULL)
 		return "socket";
+	if (log->is_sequel)
+		return "sequel";
 	return envelope->untrue ? "lie" : log->old ? "old" : NULL;
 }
 

@@ -245,6 +245,8 @@ void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, cons
 void net_stored(struct net *, const char *service, const char *key, const char *json);
 /* While it is set, the log of messages marks what is sent as a service's answer from an old state. */
 void net_mark_old(struct net *, bool);
+/* The same for a further request of an operation that a client has begun. */
+void net_mark_sequel(struct net *, bool);
 /* Why a simulated node has got a turn. A zeroed one is unknown. */
 struct net_trigger {
 	enum { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER } kind;

@@ -362,6 +362,12 @@ net_mark_old(struct net *net, bool old)
 	net->message_log.old = old;
 }
 
+void
+net_mark_sequel(struct net *net, bool is_sequel)
+{
+	net->message_log.is_sequel = is_sequel;
+}
+
 struct net_trigger
 net_delivery_trigger(const struct net *net)
 {

@@ -2,6 +2,7 @@
 #include "maelstrom_report.h"
 
 #include "finding_crash.h"
+#include "harness/cluster/bad_line.h"
 #include "harness/explain/finding_run.h"
 #include "harness/run/node_data.h"
 #include "harness/run/workload/workload.h"
@@ -88,6 +89,31 @@ add_other_silent(struct finding *finding, const struct mishap *mishap)
 			words_list(finding->arena, others, count)));
 }
 
+/*
+ * A client sends nothing while it waits for its answer. So the node itself has written any further message with that
+ * src and dest. Returns whether there is one.
+ */
+static bool
+tell_unswapped(struct finding *finding, const char *node)
+{
+	const struct transcript *t = finding->transcript;
+	const struct trace_message *request = first_unanswered(t, trace_endpoint(t->trace, node));
+	const char *client = request != NULL ? trace_name(t->trace, request->src) : "";
+	struct buffer cause = {0};
+
+	for (const struct trace_message *m = request;
+	     m != NULL && ++m < t->trace->messages + t->trace->message_count;) {
+		if (m->src != request->src || m->dest != request->dest)
+			continue;
+		finding_message(finding, m);
+		finding_printf(finding, seen, SENTENCE("unswapped-at-set-up cause row", "It %s (row %zu)."),
+		    bad_line_address(&cause, BAD_SELF, client, strlen(client)).cause, transcript_entry(t, m)->row);
+		buffer_free(&cause);
+		return true;
+	}
+	return false;
+}
+
 static void
 find_crash(struct finding *finding, const struct run *run, const struct evidence *evidence)
 {
@@ -98,7 +124,9 @@ find_crash(struct finding *finding, const struct run *run, const struct evidence
 	if (mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED) {
 		tell_silence(finding, mishap->node);
 	} else if (mishap->ending.kind == ENDING_NO_ANSWER) {
-		if (mishap->remains.lines == 0) { /* it may have written a part of a line */
+		if (protocol_first(&run->protocol, mishap->node) != NULL || tell_unswapped(finding, mishap->node)) {
+			finding->fact = NULL;
+		} else if (mishap->remains.lines == 0) { /* it may have written a part of a line */
 			finding->seen = "Maelstrom got no message from it.";
 			finding->fact = finding->fact != NULL ? "no-line" : NULL;
 		}

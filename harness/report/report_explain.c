@@ -157,7 +157,8 @@ is_plain_log(const struct trace *trace, const struct remark *r)
 	return r->kind == REMARK_PRINT && (trace->step_count == 0 || !step_line_parse(&step, r->text, strlen(r->text)));
 }
 
-/* Gives each message the last line that its receiver printed right after it, and before the next one arrived. */
+/* Gives each message the first line of the last entry that its receiver logged right after it, and before the next one.
+ */
 static void
 add_logs(struct explanation *e, const struct remarks *remarks)
 {
@@ -174,7 +175,8 @@ add_logs(struct explanation *e, const struct remarks *remarks)
 				last[trace->messages[trace->events[place].message].dest] = &trace->events[place];
 		if (node >= 0 && last[node] != NULL &&
 		    r->at.time - remarks->origin - last[node]->time_ns <= EXPLANATION_SOON_NS &&
-		    isgraph((unsigned char)r->text[0]) && !traceback_logs_message(&e->arena, r->text))
+		    isgraph((unsigned char)r->text[0]) && strchr("}])", r->text[0]) == NULL &&
+		    !traceback_logs_message(&e->arena, r->text))
 			e->transcript.entries[last[node]->message].logged = r->text;
 	}
 }

@@ -33,11 +33,13 @@ row_of(const struct gathering *g, const struct trace_message *m)
 	return g->slice != NULL ? g->slice->shown_as[row] : row;
 }
 
-/* The row 0 stands for none. Outside of the rows, a screen lists no statement that lacks a function, as an import does. */
+/* The row 0 stands for none. Outside of the rows, a screen lists no statement that lacks a function, as an import does.
+ */
 static void
 note_line(struct gathering *g, const struct code_line *line, size_t row, bool is_start)
 {
-	const uint64_t key = digest_number(digest_number((uintptr_t)line->function, row), (uint64_t)execution_head(line));
+	const uint64_t key =
+	    digest_number(digest_number((uintptr_t)line->function, row), (uint64_t)execution_head(line));
 
 	if (g->slice != NULL && (line->function->is_copied || (is_start && line->function->first == 0)))
 		return;
@@ -130,7 +132,7 @@ write_heading(struct buffer *to, const struct gathering *g, const struct passage
 	for (size_t i = 0; i < g->use_count; i++) {
 		const struct use *use = &g->uses[i];
 
-		if (passage_has(p, use->line) && execution_head(use->line) < execution_head(named))
+		if (passage_has(p, use->line) && execution_head(use->line) <= execution_head(named))
 			named = use->line;
 		if (!passage_has(p, use->line) || use->row == last)
 			continue;

@@ -9,8 +9,8 @@
 #include "harness/explain/slice.h"
 
 /*
- * Appends the user's functions that ran in the rows of a slice, and on timers that sent nothing. Those of init join them
- * if there is room. If they have more than CODE_LISTING_LINES, it only says how to get them.
+ * Appends the user's functions that ran in the rows of a slice, and on timers that sent nothing. Those of init join
+ * them if there is room. If they have more than CODE_LISTING_LINES, it only says how to get them.
  */
 void code_ran_write_rows(struct buffer *, const struct episodes *, const struct slice *);
 /* Appends every function that eddy saw running. */

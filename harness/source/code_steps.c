@@ -31,7 +31,8 @@ listing_of(struct execution *x, const struct episode *e)
 	return l;
 }
 
-/* Returns whether an earlier step has all marks of a passage. The anchor's must also be that of the same node and line. */
+/* Returns whether an earlier step has all marks of a passage. The anchor's must also be that of the same node and line.
+ */
 static bool
 repeats(const struct step *step, const struct passage *p, const struct step *earlier)
 {
@@ -41,7 +42,8 @@ repeats(const struct step *step, const struct passage *p, const struct step *ear
 	    (earlier->episode->node != step->episode->node || earlier->episode->anchor != step->episode->anchor))
 		return false;
 	for (int number = p->first; number <= p->last; number++)
-		if (code_listing_has(&step->listing, file, number) && !code_listing_has(&earlier->listing, file, number))
+		if (code_listing_has(&step->listing, file, number) &&
+		    !code_listing_has(&earlier->listing, file, number))
 			return false;
 	return true;
 }
@@ -61,7 +63,8 @@ total_length(const struct step *steps, size_t count)
 	size_t length = 0;
 
 	for (const struct step *step = steps; step < steps + count; step++)
-		for (const struct passage *p = step->listing.passages; p < step->listing.passages + step->listing.count; p++)
+		for (const struct passage *p = step->listing.passages; p < step->listing.passages + step->listing.count;
+		     p++)
 			length += is_new(steps, step, p) ? (size_t)(p->last - p->first + 1) : 0;
 	return length;
 }

@@ -1,4 +1,5 @@
-/* The code of single steps. Each has its own stack and its own marks, so a star is always one of the node that is named. */
+/* The code of single steps. Each has its own stack and its own marks, so a star is always one of the node that is
+ * named. */
 #ifndef CODE_STEPS_H
 #define CODE_STEPS_H
 

@@ -34,15 +34,29 @@ count_wait(struct execution *x, const struct strand *strand, struct value_table 
 	++*number_map_add(counts, value_table_add(places, value_string(&x->arena, wait_words(x, strand))), 0);
 }
 
+static void
+write_ended_reader(struct buffer *to, const struct episodes *all)
+{
+	const struct execution *x = all->execution;
+	const size_t step = execution_ended_reader(x);
+	const struct trace_message *last = step != 0 ? x->steps[step].turn.after : NULL;
+
+	if (last != NULL && transcript_entry(all->transcript, last)->row != 0)
+		buffer_printf(to, "No %s of %s reads stdin since row %zu.\n", x->strand_word,
+		    trace_name(x->trace, last->dest), transcript_entry(all->transcript, last)->row);
+}
+
 /* All that wait for a lock come first, in the order in which they began to wait. Then come the oldest of the others. */
 void
-code_waits_write(struct buffer *to, struct execution *x)
+code_waits_write(struct buffer *to, const struct episodes *all)
 {
+	struct execution *x = all->execution;
 	struct value_table places = {0}; /* in the reverse order */
 	struct number_map counts = {0};
 	size_t others, shown;
 	int node = -1;
 
+	write_ended_reader(to, all);
 	for (const struct strand *s = x->strands; s != NULL; s = s->next) {
 		if (execution_wait(s) == NULL)
 			continue;

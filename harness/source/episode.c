@@ -194,6 +194,21 @@ anchor_at_any_wait(struct episode *e, struct execution *x)
 		anchor_at_wait(e, x, oldest, oldest->wait.frames[0]);
 }
 
+/* The node cannot have read the request, so the episode is that of the last message which it has read. */
+static void
+anchor_at_ended_reader(struct episode *e, const struct episodes *all, size_t number)
+{
+	struct execution *x = all->execution;
+	const struct trace_message *last = x->steps[number].turn.after;
+
+	add_step(e, x, number);
+	anchor_at_end(e, x, number, false);
+	if (last != NULL)
+		e->occasion = arena_printf(&x->arena, "after %s arrived", row_words(all, last));
+	e->label = arena_printf(&x->arena, "is the last line of the %s that read stdin", x->strand_word);
+	e->is_stuck = true;
+}
+
 /* A strand that has been there from the start may just be idle. The first one to wait for a lock matters more. */
 static void
 anchor_at_lock(struct episode *e, struct execution *x)
@@ -250,6 +265,8 @@ gather_arrival(const struct episodes *all, const struct trace_message *m, bool i
 		e.stack = reply.stack;
 		e.step = reply.step;
 		e.is_stuck = false;
+	} else if (m == x->awaited && execution_ended_reader(x) != 0) {
+		anchor_at_ended_reader(&e, all, execution_ended_reader(x));
 	} else if (m == x->awaited && !e.is_stuck &&
 		   (e.anchor == NULL || e.anchor->is_routine || answers_another(all, &e))) {
 		anchor_at_any_wait(&e, x);

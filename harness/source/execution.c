@@ -286,6 +286,25 @@ execution_wait(const struct strand *strand)
 	return strand->wait.count > 0 && !strand->is_lasting ? strand->wait.frames[0] : NULL;
 }
 
+/* The strand that reads a message is the first to run in its turn. */
+size_t
+execution_ended_reader(const struct execution *x)
+{
+	const struct code_step *reading = NULL;
+
+	for (size_t i = 1; x->awaited != NULL && !x->awaits_input && i <= x->step_count; i++) {
+		const struct code_step *step = &x->steps[i];
+
+		if (step->strand->node == x->awaited->dest && step->turn.is_arrival &&
+		    (reading == NULL || reading->turn.number != step->turn.number))
+			reading = step;
+	}
+	if (reading == NULL || reading->turn.after->ended >= x->awaited->ended || !reading->strand->is_lasting ||
+	    reading->strand->wait.count > 0)
+		return 0;
+	return reading->strand->last_step;
+}
+
 bool
 execution_waits_for_lock(const struct strand *strand)
 {

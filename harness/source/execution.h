@@ -149,6 +149,7 @@ struct execution {
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */
+	bool awaits_input;                   /* a thread of its receiver waited for stdin then */
 	struct number_map coded;             /* see execution_note_code() */
 	struct number_map numbers;
 	void **objects;
@@ -220,6 +221,11 @@ bool execution_is_bare(const struct code_line *);
  * where it has since init, as the one that reads stdin does.
  */
 const struct code_line *execution_wait(const struct strand *);
+/*
+ * Returns the last step of the strand that has read the node's input from the start, if that strand has ended before
+ * the awaited request came, and no other one waits for input. Otherwise it returns 0.
+ */
+size_t execution_ended_reader(const struct execution *);
 /* Returns whether a strand waits at a line that seems to take a lock. That decides only what is shown first. */
 bool execution_waits_for_lock(const struct strand *);
 /* Returns "node.py:31". */

@@ -116,6 +116,19 @@ is_alike(const struct trace *trace, const struct envelope *e, const struct value
 	       strcmp(evidence_text(body, "type"), evidence_text(m->body, "type")) == 0;
 }
 
+/* No row shows the ids of a message. They are often random, and another build of the program may draw others. */
+static bool
+has_same_fields(const struct value *body, const struct trace_message *m)
+{
+	if (body->type != VALUE_MAP || body->count != 2 * trace_field_count(m))
+		return value_equal(body, m->body);
+	for (size_t i = 0; i < trace_field_count(m); i++)
+		if (!trace_is_envelope(trace_field_name(m, i)->text) &&
+		    !value_equal(evidence_field(body, trace_field_name(m, i)->text), trace_field(m, i)))
+			return false;
+	return true;
+}
+
 /* ---- events ----------------------------------------------------------------------- */
 
 static void
@@ -129,7 +142,7 @@ see_sending(struct follower *f, int64_t time_ns, const struct envelope *e, const
 	}
 	if (m == NULL || !is_alike(f->trace, e, body, m))
 		tell_parting(f, true, time_ns, e, m);
-	else if (!f->has_differed && !value_equal(body, m->body))
+	else if (!f->has_differed && !has_same_fields(body, m))
 		tell_parting(f, false, time_ns, e, m);
 	if (m != NULL && !f->has_departed && f->trace->endpoints[m->src].kind == ENDPOINT_NODE) {
 		f->nodes[m->src].has_started |= trace_is_client(f->trace, m->dest);

@@ -49,13 +49,15 @@ is_in_helper(struct execution *x, const struct code_line *line)
 	return false;
 }
 
+/* The quotes may be escaped, as in JSON that is written by hand. */
 static bool
 names_type(const struct code_line *line, const char *type)
 {
 	const char *text = execution_text(line);
 
 	for (const char *at = text; *type != '\0' && (at = strstr(at, type)) != NULL; at++)
-		if (at > text && strchr("\"'", at[-1]) != NULL && at[strlen(type)] == at[-1])
+		if (at > text && strchr("\"'", at[-1]) != NULL &&
+		    at[strlen(type) + (at[strlen(type)] == '\\')] == at[-1])
 			return true;
 	return false;
 }

@@ -265,7 +265,7 @@ write_code(struct buffer *listing, struct value *map, const struct plan *p, cons
 		code_steps_write(listing, x, known, count, CODE_LISTING_LINES);
 	else
 		code_ran_write_rows(listing, all, &p->explanation->slice);
-	code_waits_write(listing, x);
+	code_waits_write(listing, all);
 }
 
 static void

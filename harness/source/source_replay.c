@@ -47,8 +47,11 @@ note_waits(int64_t time_ns)
 	for (struct strand *strand = x->strands; strand != NULL; strand = strand->next)
 		if (strand->node == node_of(stuck) && !TAILQ_EMPTY(&stuck->threads))
 			strand->wait = strand->stack;
-	TAILQ_FOREACH (t, &stuck->threads, link)
+	x->awaits_input = TAILQ_EMPTY(&stuck->threads); /* nothing is known of a process that has ended */
+	TAILQ_FOREACH (t, &stuck->threads, link) {
 		native_note_waits(x, t, node_of(stuck));
+		x->awaits_input |= t->state == THREAD_HELD && t->hold.awaits_input;
+	}
 	x->waits_ns = time_ns;
 	x->awaited = replay->unanswered;
 	replay->unanswered = NULL;

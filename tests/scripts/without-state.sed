@@ -2,6 +2,8 @@
 /^ {18}[^ ]/,/^( {0,17}[^ ]|$)/{
 /^ {18}/d
 }
-# The note on those that change in most steps.
-/^Only --transcript follows /d
-/^Minor changes are left out /d
+# The same under the needs.
+/^It needs:$/,/^$/{
+/^ +(when it arrives, )?n[0-9]+( \(for this or [^)]*\))?: /d
+/^ {13}/d
+}

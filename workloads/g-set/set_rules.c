@@ -125,21 +125,31 @@ tell_missing(struct review *r, const struct value *element, const struct op *rea
 	    r, SENTENCE("set-missing-value", "value %s is missing at %s"), review_text(r, element), read->node);
 	while (!witness_element(r, op, element))
 		op++;
-	review_witness(r, read, "A read at %s still lacked it at %s", read->node, words_time(&r->arena, read->time));
+	if (op < read)
+		review_witness(r, read, SENTENCE("set-still-lacked node time", "A read at %s still lacked it at %s"),
+		    read->node, words_time(&r->arena, read->time));
+	else
+		review_witness(r, read, "The last read at %s had ended without it, at %s", read->node,
+		    words_time(&r->arena, read->time));
 	if (is_acknowledged_add(op))
 		review_accepted_in(r, op->f);
 }
 
-/* Adds the elements of a read to the set. Returns the lowest number that none of them has there. */
+/*
+ * Adds the elements of a read to the set, as far as clients have tried to add them. Returns the lowest number that none
+ * of them has there.
+ */
 static size_t
-add_until_gap(struct review *r, struct value_table *set, const struct op *read)
+add_until_gap(struct review *r, struct value_table *set, const struct value_table *tried, const struct op *read)
 {
 	const size_t size = size_of(read);
 	bool *has = review_array(r, size + 1, sizeof(*has));
 	size_t gap = 0;
 
 	for (size_t i = 0; i < size; i++) {
-		const size_t number = value_table_add(set, value_at(read->value, i));
+		const struct value *element = value_at(read->value, i);
+		const size_t number =
+		    value_table_find(tried, element) != VALUE_TABLE_NONE ? value_table_add(set, element) : size;
 
 		if (number < size)
 			has[number] = true;
@@ -154,15 +164,18 @@ set_judge_end(struct review *r)
 {
 	const struct op **last = review_last_answers(r, "read");
 	size_t *gaps = review_array(r, r->nodes.count, sizeof(*gaps));
-	struct value_table all = {0};
+	struct value_table all = {0}, tried = {0};
 
 	if (!r->can_ask) /* the checker compares the final reads of a file */
 		return;
 	for (size_t i = 0; i < r->from; i++)
 		if (is_acknowledged_add(&r->history->ops[i]))
 			value_table_add(&all, r->history->ops[i].value);
+	for (const struct op *op = r->history->ops; op < r->history->ops + r->history->count; op++)
+		if (op_is_client(op) && op->type == OP_INVOKE && strcmp(op->f, "read") != 0)
+			value_table_add(&tried, op->value);
 	for (size_t node = 0; node < r->nodes.count; node++)
-		gaps[node] = add_until_gap(r, &all, last[node]);
+		gaps[node] = add_until_gap(r, &all, &tried, last[node]);
 	for (size_t node = 0; node < r->nodes.count; node++) {
 		const struct value *element = gaps[node] < all.count ? all.values[gaps[node]] : NULL;
 
@@ -173,4 +186,5 @@ set_judge_end(struct review *r)
 			tell_missing(r, element, last[node]);
 	}
 	value_table_free(&all);
+	value_table_free(&tried);
 }

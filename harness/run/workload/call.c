@@ -304,18 +304,18 @@ call_has_read(struct call *call, const struct value *reply, const struct value *
 	if (key == NULL) {
 		breach.signature = "answered-a-read-with";
 		breach.cause = arena_printf(call->arena,
-		    SENTENCE("unwritten-value value again", "answered a read with %s, but %s was never written"), text,
-		    text);
+		    SENTENCE("unwritten-value value again", "answered a read with %s, but %s had not been written yet"),
+		    text, text);
 	} else {
 		breach.signature = "answered-a-read-of-key-with";
 		breach.cause = arena_printf(call->arena,
 		    SENTENCE("unwritten-value-of-key key value again",
-			"answered a read of key %s with %s, but %s was never written to it"),
+			"answered a read of key %s with %s, but %s had not been written to it yet"),
 		    call_text(call, key), text, text);
 	}
 	if (spells_written(call, key, value))
 		breach.cause = arena_printf(call->arena,
-		    SENTENCE("number-as-string before number", "%s: the number %s was, and came back as a string"),
+		    SENTENCE("number-as-string before number", "%s: the number %s had been, and came back as a string"),
 		    breach.cause, value->text);
 	client_report(call->client, call->dest, reply, breach);
 }
@@ -419,6 +419,8 @@ answered(void *arg, enum answer answer, const struct value *body)
 void
 call_rpc(struct call *call, const struct rpc *rpc, const struct value *fields, int64_t timeout_ms, call_fn *reply)
 {
+	if (call->rpc != NULL)
+		client_continue(call->client);
 	call->rpc = rpc;
 	call->request = rpc_body(call->arena, rpc, fields);
 	call->reply = reply;

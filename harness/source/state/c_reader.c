@@ -133,6 +133,7 @@ read_bytes(struct reader *r, struct datum *d, struct object o)
 	*d = (struct datum){.kind = DATUM_LEAF, .text = o.type->kind == C_UNION ? "<union>" : "<value>"};
 	d->own = c_reach_scan(&r->reach, d, o.address, o.type->size);
 	d->is_unset = o.block->is_filled && c_memory_is_all(r->memory, JOURNAL_FILLING, o.address, o.type->size);
+	d->is_partial |= o.type->kind == C_UNKNOWN && r->heap->extent != HEAP_ALL; /* it may have pointers */
 }
 
 /* `offset` and `count` are in bits. An integer may hold a pointer, or a handle of the runtime. */

@@ -124,6 +124,8 @@ kind_of(const struct image *image, const char *word, const char *name, const cha
 	if (image->uses_runtime && (is_declared || strstr(path, "common/runtime/") != NULL) &&
 	    matches_any(runtime_types, name))
 		return C_MACHINE;
+	if (strcmp(name, "max_align_t") == 0) /* it only reserves room for a value of any type */
+		return C_UNKNOWN;
 	for (enum c_kind kind = C_SIGNED; kind <= C_FUNCTION; kind++)
 		if (strcmp(word, kinds[kind]) == 0)
 			return kind;
@@ -289,8 +291,10 @@ gets_state(const char *line, const char *variable)
 	return false;
 }
 
-/* Looks for `struct kafka *k = node_state(n)`. With `is_array` the state may hold several such items. With the size 0
- * any struct will do. */
+/*
+ * Looks for `struct kafka *k = node_state(n)`. With `is_array` the state may hold several such items. With the size 0
+ * any struct will do.
+ */
 static struct c_variable
 find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, bool is_array)
 {
@@ -313,11 +317,11 @@ find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, 
 	return (struct c_variable){0};
 }
 
-/* Returns whether the source has `.state_size = sizeof(struct kafka)` with this name, which may be a typedef's. */
+/* Returns whether a source has `.state_size = sizeof(struct kafka)` with this name, which may be a typedef's. */
 static bool
-sets_state_size(struct image *image, const char *type)
+sets_state_size(struct image *image, const char *source, const char *type)
 {
-	for (const char *at = source_of(image); (at = behind_name(at, "state_size")) != NULL;) {
+	for (const char *at = source; (at = behind_name(at, "state_size")) != NULL;) {
 		const char *end = behind_name(arena_copy(&image->execution->arena, at, strcspn(at, ",;}")), type);
 
 		if (end != NULL && *end == ')')
@@ -327,12 +331,12 @@ sets_state_size(struct image *image, const char *type)
 }
 
 static struct c_variable
-find_named_type(struct image *image, const struct image_unit *unit, uint64_t size)
+find_named_type(struct image *image, const struct image_unit *unit, const char *source, uint64_t size)
 {
 	const char *fields[IMAGE_FIELDS];
 
 	for (char *answer = image_ask(image, "types %" PRIu64, unit->number); image_next(&answer, fields);) {
-		if (number(fields[1]) == size && sets_state_size(image, fields[2])) {
+		if (number(fields[1]) == size && sets_state_size(image, source, fields[2])) {
 			const struct c_type *type = type_of(image, number(fields[0]));
 
 			return (struct c_variable){.name = type->kind == C_STRUCT ? "" : "state", .type = type};
@@ -341,23 +345,53 @@ find_named_type(struct image *image, const struct image_unit *unit, uint64_t siz
 	return (struct c_variable){0};
 }
 
-/* What is no struct has the name of its pointer. */
-struct c_variable
-c_symbols_state(struct image *image, uint64_t size)
+/* Returns the unit that defines the variable at an address, or NULL. */
+static const struct image_unit *
+unit_with(struct image *image, uint64_t address)
 {
-	struct c_type *bytes = arena_alloc(&image->execution->arena, sizeof(*bytes));
+	const char *fields[IMAGE_FIELDS];
+
+	for (const struct image_unit *unit = image->units; unit < image->units + image->unit_count; unit++)
+		for (char *answer = image_ask(image, "variables %" PRIu64, unit->number); image_next(&answer, fields);)
+			if (number(fields[1]) == address)
+				return unit;
+	return NULL;
+}
+
+/* Returns the type that the source names in .state_size, or else one that any of these units gets from node_state(). */
+static struct c_variable
+find_state(struct image *image, const struct image_unit *units, size_t count, const char *source, uint64_t size)
+{
 	struct c_variable named = {0}, pointer = {0};
 
-	*bytes = (struct c_type){.kind = C_UNKNOWN, .name = "", .size = size};
-	for (size_t i = 0; i < image->unit_count && named.type == NULL; i++)
-		named = find_named_type(image, &image->units[i], size);
+	for (size_t i = 0; i < count && named.type == NULL; i++)
+		named = find_named_type(image, &units[i], source, size);
 	if (named.type != NULL && named.type->kind == C_STRUCT)
 		return named;
-	for (size_t i = 0; i < 2 * image->unit_count && pointer.type == NULL; i++)
-		pointer = find_pointer(image, &image->units[i % image->unit_count], size, i >= image->unit_count);
-	if (pointer.type != NULL || named.type != NULL)
-		return pointer.type != NULL ? pointer : named;
-	return (struct c_variable){.name = "node_state()", .type = bytes};
+	for (size_t i = 0; i < 2 * count && pointer.type == NULL; i++)
+		pointer = find_pointer(image, &units[i % count], size, i >= count);
+	return pointer.type != NULL ? pointer : named;
+}
+
+/*
+ * What is no struct has the name of its pointer. The image of a linked node also has other programs, whose structs may
+ * have the same name and size. So there only the unit of its struct program counts.
+ */
+struct c_variable
+c_symbols_state(struct image *image, uint64_t program, uint64_t size)
+{
+	struct c_type *bytes = arena_alloc(&image->execution->arena, sizeof(*bytes));
+	const struct image_unit *own = image->execution->linked != NULL ? unit_with(image, program) : NULL;
+	struct c_variable state = {0};
+	struct buffer source = {0};
+
+	if (image->execution->linked == NULL)
+		state = find_state(image, image->units, image->unit_count, source_of(image), size);
+	else if (own != NULL && file_read(&source, own->path, EXECUTION_FILE_BYTES))
+		state = find_state(image, own, 1, buffer_string(&source), size);
+	buffer_free(&source);
+	*bytes = (struct c_type){.kind = C_UNKNOWN, .name = "", .size = size};
+	return state.type != NULL ? state : (struct c_variable){.name = "node_state()", .type = bytes};
 }
 
 /* Returns NULL if a type has no such member. */

@@ -14,9 +14,9 @@ struct c_type *c_symbols_globals(struct image *);
 /*
  * Returns the type and the name of what node_state() returns. That is a void pointer,
  * so the source has to tell: the type has `size` bytes, and is named with node_state() or with .state_size.
- * If none is, the type is C_UNKNOWN, with that size.
+ * If none is, the type is C_UNKNOWN, with that size. `program` is the address of the node's struct program.
  */
-struct c_variable c_symbols_state(struct image *, uint64_t size);
+struct c_variable c_symbols_state(struct image *, uint64_t program, uint64_t size);
 
 /*
  * A program may have a runtime of its own, as the tutorial builds one: a global struct with a `void *state`, which its

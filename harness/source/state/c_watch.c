@@ -145,7 +145,7 @@ find_state(struct layout *layout, const struct watched *w, struct c_memory *memo
 			layout->state_pointer = c_symbols_own_runtime(w->image, layout->globals, &layout->state);
 	}
 	if (runtime.size != 0 && layout->state.type == NULL)
-		layout->state = c_symbols_state(w->image, runtime.size);
+		layout->state = c_symbols_state(w->image, runtime.program, runtime.size);
 	state = layout->state;
 	state.address = layout->state_pointer != 0 ? c_memory_word(memory, layout->state_pointer) : runtime.state;
 	return state;

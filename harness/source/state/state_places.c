@@ -73,7 +73,8 @@ find_row(const struct placing *g, struct placed_step *p)
 	p->role = ROLE_SENDS;
 	for (size_t i = 0; i < evidence_length(sent); i++) {
 		p->message = state_places_message(t->trace, evidence_item(sent, i));
-		if ((p->row = index_of(g, p->message)) != STATE_NO_ROW && transcript_entry(t, p->message)->request == NULL)
+		if ((p->row = index_of(g, p->message)) != STATE_NO_ROW &&
+		    transcript_entry(t, p->message)->request == NULL)
 			return true;
 	}
 	*p = (struct placed_step){p->step, p->node, p->time_ns, ROLE_TIMER, .row = STATE_NO_ROW, .times = 1};
@@ -90,7 +91,8 @@ static size_t
 place_of(const struct trace *trace, const struct placed_step *p)
 {
 	const struct trace_message *m = p->message;
-	const struct trace_message *first = state_places_message(trace, evidence_item(evidence_field(p->step, "sent"), 0));
+	const struct trace_message *first =
+	    state_places_message(trace, evidence_item(evidence_field(p->step, "sent"), 0));
 
 	if (m != NULL && p->role != ROLE_SENDS && m->copies > 0 && p->time_ns == m->ended_ns && !p->is_repeat)
 		return m->ended;
@@ -136,8 +138,8 @@ static uint64_t
 series_key(const struct placed_step *p)
 {
 	const struct value *changes = evidence_field(p->step, "changed");
-	uint64_t key = digest_number(digest_number(fnv_text(FNV_BASIS, p->node), p->role),
-	    p->role == ROLE_TIMER ? p->under : p->row);
+	uint64_t key = digest_number(
+	    digest_number(fnv_text(FNV_BASIS, p->node), p->role), p->role == ROLE_TIMER ? p->under : p->row);
 
 	for (size_t i = 0; i < evidence_length(changes); i++)
 		key = fnv_text(fnv_text(key, evidence_text(evidence_item(changes, i), "variable")),
@@ -175,8 +177,9 @@ add_step(struct placing *g, const struct value *step)
 	if (!find_row(g, p))
 		return;
 	if (p->role != ROLE_TIMER && p->role != ROLE_RESTART)
-		p->is_repeat = transcript_entry(&g->e->transcript, p->message)->row != g->e->rows[p->row].shown->number ||
-			       (*number_map_add(&g->arrived, digest_number((uintptr_t)p->message, p->role), 0))++ > 0;
+		p->is_repeat =
+		    transcript_entry(&g->e->transcript, p->message)->row != g->e->rows[p->row].shown->number ||
+		    (*number_map_add(&g->arrived, digest_number((uintptr_t)p->message, p->role), 0))++ > 0;
 	if ((p->under = find_place(g, p)) == STATE_NO_ROW)
 		return;
 	join_series(g, p);

@@ -25,11 +25,11 @@ struct placed_step {
 	int64_t time_ns;
 	enum step_role role;
 	const struct trace_message *message; /* NULL for ROLE_TIMER */
-	size_t row, under;                   /* indices of the explanation's rows; `row` is STATE_NO_ROW for ROLE_TIMER */
-	bool is_repeat; /* the message is one that is folded into the row, or a second copy */
+	size_t row, under; /* indices of the explanation's rows; `row` is STATE_NO_ROW for ROLE_TIMER */
+	bool is_repeat;    /* the message is one that is folded into the row, or a second copy */
 	/*
-	 * For how many steps it stands. The repetitions of a row that change the same variables in the same lines are all
-	 * counted by the last one, and the others have 0. The same holds for the timers between two rows.
+	 * For how many steps it stands. The repetitions of a row that change the same variables in the same lines are
+	 * all counted by the last one, and the others have 0. The same holds for the timers between two rows.
 	 */
 	size_t times;
 };
@@ -39,7 +39,8 @@ struct placed_steps {
 	size_t count;
 };
 
-/* Returns the steps of the rows that are shown, in the explanation's arena. `steps` is the list "changes" of source.json. */
+/* Returns the steps of the rows that are shown, in the explanation's arena. `steps` is the list "changes" of
+ * source.json. */
 struct placed_steps state_places_find(struct explanation *, const struct value *steps);
 /* Returns the message with this id, or NULL. The value may be of any type. */
 const struct trace_message *state_places_message(const struct trace *, const struct value *id);

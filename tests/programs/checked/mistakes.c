@@ -44,6 +44,18 @@ write_value(struct node *n, void *value)
 	task_kv_write(n, LIN_KV, json_true(), value, 100);
 }
 
+static json_t *
+answer_nothing(struct node *n, json_t *arg)
+{
+	return json_pack("{s:s}", "type", "echo_ok");
+}
+
+/* error: given up twice */
+MISTAKE(gives_task_borrowed)
+{
+	node_answer_by_task(n, m, answer_nothing, json_object_get(m->body, "msg_id")); /* named */
+}
+
 /* error: given up twice */
 MISTAKE(hands_over_borrowed)
 {
@@ -376,6 +388,7 @@ handle_echo(struct node *n, const struct message *m)
 	struct state *s = node_state(n);
 
 #define TRY(name) (strcmp(s->mistake, #name) == 0 ? name(n, m, s, echo) : (void)0)
+	TRY(gives_task_borrowed);
 	TRY(hands_over_borrowed);
 	TRY(stores_borrowed);
 	TRY(keeps_borrowed);

@@ -15,7 +15,7 @@ often='\([^()]*[0-9]{2} times until' # the notes of a row that is repeated ten t
 storms() {
 	storms_way=$1 storms_regex=$2
 	shift 2
-	says 1 "<<storm>>.*$storms_regex" unwrapped "$eddy" sim -w broadcast --bin tests/programs/storms/node.py \
+	says 1 "$storms_regex.*<<storm>>" unwrapped "$eddy" sim -w broadcast --bin tests/programs/storms/node.py \
 		--rate 10 --minimise-budget 0 "$@" -- "$storms_way"
 }
 

@@ -9,13 +9,12 @@ export NO_COLOR=1 TERM=xterm PATH="$scratch/bin:$PATH"
 
 in_window() { python3 "$root/tests/tools/terminal.py" 120x50 eddy "$@"; }
 
-# shows STATUS WORDS...: runs eddy in a window of 120 by 50, which must have room for all that it prints, and a prompt.
+# shows STATUS WORDS...: runs eddy on a terminal, and keeps what it shows.
 shows() {
 	shows_status=$1
 	shift
 	rm -rf store
-	says "$shows_status" '^Next: ' in_window "$@" && cp "$said" shown || return
-	[ "$(grep -c -v '^eddy: ' shown)" -lt 50 ] || { cat shown && return 1; }
+	says "$shows_status" '^Next: ' in_window "$@" && cp "$said" shown
 }
 
 # explained CLAIM...: checks the explanation of the failure that was shown last.

@@ -32,12 +32,12 @@ RUNS = {
     "--nemesis-interval 1": OF_MESSAGES + [
         (r"1(\d\.\d+ s  )", r"2\1"), (r"lost \(partition", "lost (loss"), ("broadcast_ok", "no reply"),
         ("2 times", "3 times"), (r"(a partition [a-z ]*)n\d", r"\1n7"), ("the partition heals", "the losses end"),
-        (FINDING, with_fact("node", "n7")), (FINDING, with_fact("value", "7{}")), (r"fault in row \d+", "fault in row 1"),
+        (FINDING, with_fact("node", "n7")), (FINDING, with_fact("value", "7{}")), (r"(?<=loses row )\d+", "4"), (r"(?<=loses row \d \()n\d", "n7"),
         (r"attempt\s+to\s+send\s+", r"\g<0>7"), (r"(send\s+\d+\s+to\s+)n\d", r"\1n7"),
         (FINDING, with_fact("row", "77")), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes"[^}]*\},', "")],
     "-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 1 --latency 20 "
     "--minimise-budget 0": [
-        (r"\d+ of \d+ are left", r"1\g<0>"), ("These are the nearest rows.*", "This is the whole run:"),
+        (r"\d+ of \d+ are left", r"1\g<0>"), (r"\d+ rows left out", r"1\g<0>"), ("These are the nearest rows.*", "This is the whole run:"),
         ("replaces ", r"\g<0>7"), (r"which n\d", "which n7"), (r"caused by row \d+", "timer"),
         ("reply after row", "caused by row"), ("reply after row", "arrives after row")],
     "-w unique-ids --node-count 2 --rate 10 --time-limit 2 --latency 5 --nemesis loss --nemesis-interval 0.5 --liveness 6 "

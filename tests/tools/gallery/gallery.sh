@@ -5,6 +5,8 @@
 # its patch says, and so must the minimised run. The right node must pass that
 # run, and all seeds. The searches in tests/broken/explore/ have the same test.
 # rows.py must find each row and figure of each explanation in the run's log.
+# facts.py checks the findings, also of the run before it is minimised. Without
+# --brief it gets two further failing seeds of each bug.
 #
 #	tests/tools/gallery/gallery.sh [NAME...]		check these, or all
 #	tests/tools/gallery/gallery.sh --brief [NAME...]	without the sweeps of right nodes: minutes, not an hour
@@ -108,6 +110,19 @@ check_rows() {
 	fi
 	tests/tools/gallery/rows.py "$log" <<<"$output"
 	verdict "$1" $? 'its rows are in its log'
+}
+
+# check_facts NAME FIRST..LAST: checks the finding of the first run that fails, as it is. $failed_seed gets its seed. A
+# run that ends its process is not stored.
+check_facts() {
+	local output
+
+	rm -rf "$store"
+	output=$(simulate "$build/gallery/$1/eddy" "$1" --minimise-budget 0 --store "$store" --seeds "$2")
+	failed_seed=$(first_failing_seed <<<"$output")
+	[[ -n $failed_seed && -e $store/latest/explanation.json ]] || return 0
+	tests/tools/gallery/facts.py "$store/latest" <<<"$output"
+	verdict "$1" $? "the facts of seed $failed_seed are true"
 }
 
 # The minimised run must fail with the bug and name the cause, and it must pass without the bug.
@@ -242,10 +257,15 @@ check_patch() {
 	if [ -n "$expected" ]; then
 		check_scenario "$name" "$build/gallery/$name/eddy" "$expected"
 		[ -z "$(field "$name" Hidden)" ] || check "$name, in the whole transcript" has_hidden_row "$name"
+		check_facts "$name" "$seed..$seed"
 	else
 		check_rows "$name" "$build/gallery/$name/eddy" "$build/gallery/$name/scenario" "$(<"$scratch/shown")"
 	fi
 	check_right "$name" "$seed..$seed"
+	failed_seed=$seed
+	for _ in 1 2; do
+		[[ $mode != whole || -z $failed_seed ]] || check_facts "$name" "$((failed_seed + 1))..$((seed + seeds))"
+	done
 }
 
 # ---- arguments ------------------------------------------------------------------

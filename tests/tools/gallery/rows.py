@@ -15,6 +15,7 @@ from functools import cache
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "sentences"))
+from facts import Facts
 from screen import Screen, unwrapped
 from sentences import regex
 from stored import FAULTS, Message, Run, is_client, targets
@@ -103,7 +104,9 @@ class Explanation:
             except AssertionError as error:
                 raise AssertionError(f"row {printed.number}: {error}: {printed.text}") from None
         self.check_extent()
+        self.check_gaps()
         self.check_finding()
+        self.check_needs()
         self.check_cause()
         self.check_trail()
 
@@ -248,10 +251,11 @@ class Explanation:
         return value, writer
 
     def check_repeats(self, note, group, repeats):
-        said = re.fullmatch(rf"(\d+) times (?:over all nodes|until {TIME}(?:, the same but for (.*))?)", note)
+        said = re.fullmatch(rf"(\d+) times(?: over all nodes| until {TIME}(?:, the same but for (.*))?)?", note)
         assert said and all(repeats) and int(said[1]) == 1 + len(repeats), "wrong count"
         first, last, changing = group[0], repeats[-1][0], {}
         assert said[2] in (None, seconds(last.time)), "wrong end"
+        assert said[2] or ("all nodes" in note) == any(other[0].dest != first.dest for other in repeats), "wrong receivers"
         for other in repeats:
             assert first.id < other[0].id <= last.id and other[0].fate() == first.fate(), "a repetition fares otherwise"
             assert not said[2] or {m.link for m in other} == {m.link for m in group}, "a repetition goes elsewhere"
@@ -287,11 +291,65 @@ class Explanation:
             column = [row[key] for row in self.data["rows"] if key in row]
             assert column == sorted(column), "the rows are out of order"
 
+    def check_gaps(self):
+        """A gap counts the rows between two that are shown, but for those that are folded into any."""
+        run, rows = self.run, list(self.rows.values())
+        starts = sorted([(group[0].time, first) for first, group in run.groups.items()] +
+                        [(run.history[i]["time"], -1) for i in run.faults])
+        folded = sorted(run.messages[i].time for row in rows for i in row.get("repeats", []))
+        gaps = [row.get("gap", 0) for row in rows]
+        last = self.data["left-out"] - self.data["later"] - sum(gaps)
+        assert self.screen.gaps == [gap for gap in gaps + [last] if gap], "the gaps are not as in JSON"
+        for before, row in zip([{"row": 0, "time": starts[0][0]}] + rows, rows):
+            between = row["row"] - before["row"] - 1
+            least = sum(before["time"] < time < row["time"] for time in folded)
+            most = sum(before["time"] <= time <= row["time"] for time in folded)
+            assert between - most <= row.get("gap", 0) <= between - least, f"the gap before row {row['row']} is wrong"
+
+    def check_needs(self):
+        lines = self.data.get("needs", [])
+        printed = [(number, squeezed(text)) for number, text in self.screen.needs]
+        assert len(printed) == len(lines) and all(number == line["row"] and squeezed(line["text"]).startswith(text)
+                                                  for (number, text), line in zip(printed, lines)), "the needs are not as in JSON"
+        for line in lines:
+            if "message" in line:
+                assert self.is_true_need(line, self.run.messages[line["message"]]), f"this is false: {line['text']}"
+
+    def is_true_need(self, line, m):
+        (op, stop), text, times = self.operation(line["row"]), line["text"], [self.run.times[i] for i in m.arrivals]
+        if line["kind"] == "operation":
+            return m in self.requests(line["row"]) and shows(text.removeprefix(f"{m.src} -> {m.dest} "), m)
+        hit = targets(op)
+        if line["kind"] == "restart":
+            said = re.fullmatch(r"(\S+) restarts in row (\d+)", text)
+            return said[1] == m.dest in hit and m in self.requests(said[2]) and m.type == "init" and m.time >= op["time"]
+        said = re.fullmatch(rf"the (\w+) (\w+) (the reply in )?row (\d+) \((\S+) -> ([^ )]+) ?(.*?)\)(?: \w+(?: at)? {TIME})?.*", text)
+        agent, verb, is_reply, number, src, dest, kind, time = said.groups()
+        if (m.request if is_reply else m) not in self.requests(number) or (src, dest, kind) != (m.src, m.dest, m.type or ""):
+            return False
+        on_link = isinstance(hit.get(m.dest), list) and m.src in hit[m.dest]
+        lasts = op["time"] <= m.time <= stop.get("time", m.time)
+        was_in_flight = on_link and m.time <= op["time"] <= (m.dropped_at if m.dropped else max(times, default=op["time"]))
+        reasons = {"start-partition": "partition", "start-loss": "loss", "drop": "loss", "disturb-service": "service",
+                   "kill": "killed sender-killed", "pause": "paused", "start-lie": "lie"}
+        return {
+            "loses": lambda: m.dropped in reasons[op["f"]].split() and op["time"] <= m.dropped_at <= stop.get("time", m.dropped_at)
+            and (on_link if op["f"] in ("start-partition", "drop") else m.src in hit or m.dest in hit),
+            "holds": lambda: op["f"] == "hold" and was_in_flight and time == (
+                seconds(times[0]) if times else seconds(m.dropped_at) if m.dropped else None),
+            "delays": lambda: time == seconds(times[0]) and (
+                m.dest in hit and times[0] >= stop["time"] if agent == "pause" else lasts and (m.src in hit or m.dest in hit)),
+            "delivers": lambda: len(times) > 1 and time == seconds(times[-1]) and (
+                was_in_flight if op["f"] == "copy" else op["f"] == "start-duplicate" and lasts),
+            "releases": lambda: op["f"] == "release" and was_in_flight,
+            "forges": lambda: m.why == "lie" and m.src in hit and lasts,
+        }[verb]()
+
     def check_finding(self):
         run, finding = self.run, self.data["finding"]
         seen = finding.get("seen", "")
-        assert (unwrapped(f"{finding['title']} {seen}") in self.screen.finding or
-                unwrapped(seen) == self.screen.finding), "the finding is not as in JSON"
+        assert self.screen.finding.startswith((unwrapped(f"{finding['title']} {seen}"), unwrapped(seen) or "?")), \
+            "the finding is not as in JSON"
         for said in re.finditer(regex(r"<<silent-node node=(?P<node>\S+) row=(?P<row>\d+)>>"), seen):
             node, request = said["node"], self.requests(said["row"])[0]
             later = [m for m in run.messages.values() if m.src == node and m.place > request.arrivals[0]]
@@ -401,7 +459,7 @@ class Explanation:
         }
         assert any((said := re.fullmatch(pattern, trail)) and holds(*said.groups())
                    for pattern, holds in sentences.items()), f"the trail is false: {trail}"
-        assert trail in self.screen.cause, "the trail is not as in JSON"
+        assert trail in self.screen.finding, "the trail is not as in JSON"
 
     def check_cause(self):
         cause, cited = self.data.get("cause", {}), self.screen.cited
@@ -409,10 +467,9 @@ class Explanation:
                   self.operation(n)[0]["f"] in FAULTS]
         operations = [n for n in self.rows if self.operation(n)[0].get("type") == "invoke"]
         for part, fitting in ("faults", faults), ("operations", operations):
-            said, needed = cited(f"It needs the {part}? in ROWS"), cause.get(part, {}).get("needed", [])
-            more = sum(map(int, re.findall(rf"the {part} in rows [^.:]*, and (\d+) more", self.screen.cause)))
+            said, needed = self.screen.needed(part == "faults"), cause.get(part, {}).get("needed", [])
             assert set(said) <= set(fitting), f"the cause names other rows than {part}"
-            assert set(said) <= set(needed) and len(said) + more == len(set(needed)), "the cause is not as in JSON"
+            assert set(said) == set(needed), "the cause is not as in JSON"
         assert set(cited("The run without ROWS")) <= set(faults), "the neighbour lacks no fault"
         assert all(map(self.requests, cited("this one at ROWS"))), "the runs part at no message"
         assert set(cited("ROWS is the point")) <= {*faults, *operations}, "the point of no return is no step"
@@ -422,6 +479,7 @@ def check_stored(output, folder):
     data = json.loads(Path(folder, "explanation.json").read_text(encoding="utf-8"))
     explanation = Explanation(Screen(output), data, Run(folder))
     explanation.check()
+    Facts(explanation.screen, folder, explanation.run).check()
     return explanation
 
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Reads the last explanation in eddy's output. As a filter it prints the facts that tests match, one on a line:
 
-    the finding
+    the finding, and what follows it
     how much of the run is shown
     each row, without its number and time
-    the cause, and what follows it
+    the cause
+    needed faults: their number, and the same for the operations
+    effect: each line under "It needs:"
     needs: each row that the failure needs
     parts at: the row where the run parts from its neighbour
     no return: the row that is the point of no return
@@ -16,7 +18,10 @@ from typing import NamedTuple
 EXTENT = r"^.*(?:This is the whole run|These are the nearest rows|These are all rows)[^:]*:\n"
 ROW = r"^([> ]) +(?:(\d+) +)?(set-up|\d+\.\d{3} s)  (.*(?:\n {20}.*)*)"
 PLACE = re.compile(r"  +((?:after )?\S*:\d+(?: -> (?:after )?(?:\S+:)?\d+)?)$", re.M)
-SOURCE = r"^\S+ ran the (?:lines with \*|marked line) |^No source lines: |^At \S+ s, \d+ \w+ of \S+ wait"
+GAP = r"^ *\.\.\.  (\d+) rows? left out$"
+NEED = r"^  (?:row (\d+))? +((?!when it arrives, |n\d+(?: \(.*?\))?: )\S.*(?:\n {20}.*)*)"
+CAUSE = (r"The run (?:was shrunk|has \d|with)|There was no time|It (?:needs|fails|still fails)|Without faults|This shrunk run|"
+         r"The last fault|The time ran out|The history was judged|In the original run|After a line that it could not")
 
 
 class Row(NamedTuple):
@@ -35,26 +40,37 @@ class Screen:
     def __init__(self, output):
         extents = list(re.finditer(EXTENT, output, re.M))
         assert extents, "there is no transcript"
-        table, _, rest = output[extents[-1].end():].partition("\n\n")
-        above = output[:extents[-1].start()].rpartition("\n\n")[0]  # notes on variables may precede the extent
-        self.finding = unwrapped(above.rpartition("\n\n")[2])
+        table, *parts = re.split(r"\n\n", output[extents[-1].end():]) + [""]
+        needs = parts.pop(0) if parts[0].startswith("It needs:\n") else ""
+        self.cause = unwrapped(parts.pop(0)) if re.match(CAUSE, parts[0]) else ""
+        self.finding = unwrapped(parts[0])
+        self.sentences = unwrapped(parts[0].replace("\n", ". ", 1))  # the title has no full stop
+        self.needs = []  # the row of each line, and its text
+        for number, text in re.findall(NEED, re.sub(r"(?m)^ {13,19}\S.*\n?", "", needs), re.M):
+            self.needs.append((int(number or self.needs[-1][0]), unwrapped(PLACE.sub("", text.partition("\n")[0]))))
+        self.gaps = [int(count) for count in re.findall(GAP, table, re.M)]
         self.extent = unwrapped(extents[-1][0])
         self.rows = [Row(mark == ">", int(number or 0), time, unwrapped(PLACE.sub("", text)),
                          "".join(PLACE.findall(text)))
                      for mark, number, time, text in re.findall(ROW, table, re.M)]
         self.by_number = {row.number: row for row in self.rows}
-        self.cause = unwrapped(re.split(r"^(?:Mistakes|Replay|Next:) |" + SOURCE, rest, flags=re.M)[0])
 
     def cited(self, pattern):
         """Returns the numbers that stand for ROWS in the cause."""
         lists = re.findall(pattern.replace("ROWS", r"[Rr]ows? (\d+(?:(?:,| and) \d+)*)"), self.cause)
         return [int(number) for number in re.findall(r"\d+", " ".join(lists))]
 
+    def needed(self, are_faults):
+        """Returns the numbers of the needed faults, or of the needed operations."""
+        return sorted({number for number, _ in self.needs if (" -> " not in self.by_number[number].text[:16]) == are_faults})
+
     def facts(self):
-        labels = {"needs": r"It needs the \w+ in ROWS", "parts at": "this one at ROWS", "no return": "ROWS is the point"}
-        named = [f"{label}: {row.text}" for label, pattern in labels.items() for row in self.rows
-                 if row.number in self.cited(pattern)]
-        return "\n".join([self.finding, self.extent, *(row.text for row in self.rows), self.cause, *named])
+        labels = {"needs": {number for number, _ in self.needs}, "parts at": self.cited("this one at ROWS"),
+                  "no return": self.cited("ROWS is the point")}
+        named = [f"{label}: {row.text}" for label, numbers in labels.items() for row in self.rows if row.number in numbers]
+        counts = [f"needed {noun}: {len(self.needed(noun == 'faults'))}" for noun in ("faults", "operations")]
+        return "\n".join([self.finding, self.extent, *(row.text for row in self.rows), self.cause, *counts,
+                          *(f"effect: {text}" for _, text in self.needs), *named])
 
 
 if __name__ == "__main__":

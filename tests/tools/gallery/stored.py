@@ -62,6 +62,7 @@ class Message:
     why: str = None
     cause: object = None  # a message, or "timer"
     dropped: str = None
+    dropped_at: int = 0  # a time
     arrivals: list = field(default_factory=list)  # places
     request: object = None
     reply: object = None
@@ -76,7 +77,7 @@ class Message:
         return tuple("client" if is_client(name) else name for name in (self.src, self.dest))
 
     def fate(self):
-        return self.type, self.why, self.dropped, len(self.arrivals), self.reply and self.reply.fate()
+        return self.type, self.why in ("lie", "old") and self.why, self.dropped, len(self.arrivals), self.reply and self.reply.fate()
 
     def content(self):
         return self.fields, self.reply and self.reply.fields
@@ -123,6 +124,7 @@ class Run:
                                                          why=event.get("why"), cause=self.messages.get(cause, cause))
                 m.answer(calls.get(call(m.dest, m.src, m.body.get("in_reply_to"))))
             elif event["type"] == "drop":
+                m.dropped_at = m.dropped_at if m.dropped else event["time"]
                 m.dropped = None if m.arrivals else m.dropped or event["why"]
             else:
                 m.dropped = None  # only a copy was lost

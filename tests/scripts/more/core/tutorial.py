@@ -18,8 +18,8 @@ quoted looks like this:
 
 It runs on a terminal. The patterns are regular expressions for the facts that the prose relies on, so they must also
 match when the page is rewritten. They name a finding as <<NAME FACT=VALUE ...>> (tests/README.md). OUTPUT has what they
-match. With "status 1, rows:" it is a failure's screen up to its last row, with the changes of the state, but without
-the places in the source.
+match. With "status 1, rows:" it is a failure's screen up to its finding, with the changes of the state, but without
+the code, the places in the source, and the sentences on shrinking and on other runs.
 
 A paragraph that begins with "The same command passes now" repeats the last quoted command, which must succeed.
 
@@ -48,7 +48,9 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "tools/sentences"))
+sys.path.append(str(Path(__file__).resolve().parents[3] / "tools/gallery"))
 from reword import reworded, reworded_page
+from screen import CAUSE
 from sentences import regex
 from tutorial_code import as_typed, difference, new_definitions, patched
 from tutorial_states import draw_states
@@ -76,7 +78,7 @@ PARTS = re.compile(
     re.MULTILINE,
 )
 COST = re.compile(r"with (?P<messages>\S+) messages between servers.*after (?P<ms>\d+) ms in the median", re.DOTALL)
-UP_TO_LAST_ROW = re.compile(r"(?:.*\n)*[> ]+\d+ +\d+\.\d+ s .*\n(?: .*\n)*")
+UP_TO_NEXT = re.compile(r"(?:.*\n)*[> ]+\d+ +\d+\.\d+ s .*\n(?:(?!Hint: |Replay |Shrink |Next: |\S+ on the workload ).*\n)*")
 
 
 def with_group(part: re.Match[str], group: str, text: str) -> str:
@@ -97,12 +99,12 @@ def excerpt(output: str, patterns: list[str], with_rows: bool) -> str:
     if not with_rows:
         return "".join(matched_lines(pattern, output) for pattern in patterns)
     output = subprocess.check_output(["sed", "-E", "-f", TESTS / "scripts/without-source.sed"], input=output, text=True)
-    screen = UP_TO_LAST_ROW.match(output)
+    screen = UP_TO_NEXT.match(re.sub(rf"(?m)^(?:{CAUSE})(?!:).*\n(?:.+\n)*\n", "", output))
     if not screen:
         sys.exit(f"{output}\nThe page quotes rows, but the command prints none")
     for pattern in patterns:
         matched_lines(pattern, " ".join(screen[0].split()))
-    return screen[0].lstrip("\n")
+    return screen[0].strip("\n") + "\n"
 
 
 class Reader:

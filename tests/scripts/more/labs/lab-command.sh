@@ -212,7 +212,7 @@ check 'seeds belong to their run' test "$(linked --stage 1 --rates 1 | cut -d : 
 check 'rates count on after a failure' says 0 ': ([2-9]|1[0-9]) of 20 failed' linked --bug 4 --stage 1 --run 3 --rates 20
 check 'a later run decides, too' says 1 'The run was: .*--nemesis [a-z,]*kill' linked -v --bug 4
 check 'only that run is stored' test "$(find "$me/eddy-results/runs" -name history.edn | wc -l)" -eq 1
-check 'a failed stage has a cause' says 1 'It needs the faults? in row' linked --bug 4 --minimise-budget 3600
+check 'a failed stage has a cause' says 1 '^  row [0-9]+ +(the |n[0-9] is )' linked --bug 4 --minimise-budget 3600
 has_true_cause() (
 	export XDG_CACHE_HOME="$scratch/cache" # other tests show their failures in this directory, too
 	linked --bug 4 --minimise-budget 3600 | tests/scripts/more/verdicts/causes.py "$build" -

@@ -1,7 +1,6 @@
 #!/bin/sh
 #
-# In a window of 120 by 50, the screen of each scenario in the tutorial's chapters on Raft ends with its first wrong row
-# in sight.
+# The screen of each scenario in the tutorial's chapters on Raft has its first wrong step.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -11,17 +10,16 @@ about='screens of Raft: '
 needs_tracing
 export XDG_CACHE_HOME="$scratch/cache" EDDY_SHOW_WITHIN=100000 NO_COLOR=1
 
-# shows SCENARIO REGEX...: the window must have each of these. Its last line is the shell's.
+# shows SCENARIO REGEX...: the screen must have each of these.
 shows() {
 	scenario=$1
 	shift
 	check "$scenario fails" says 1 . python3 tests/tools/terminal.py 120x50 \
 		"$build/bin/eddy" sim "harness/playground/tutorial/$scenario.scenario" --store "$scratch/store"
-	tail -n 49 "$said" >"$scratch/window"
 	for pattern; do
-		check "$scenario shows its step" has_line "$pattern" "$scratch/window"
+		check "$scenario shows its step" has_line "$pattern"
 	done
-	check "$scenario shows no handle and no freed value as a number" lacks '_timer (= [0-9]|changed)|[0-9]{19}'
+	check "$scenario shows no handle and no freed value as a number" lacks '^[^|]*_timer = [0-9]|[0-9]{19}'
 }
 
 shows 10-1 '^> .* write '
@@ -36,7 +34,6 @@ shows 11-3 '^> .* n0 +write \{key: 0, value: 2\} +write_ok'
 shows 11-4 '^> .* n1 +write \{key: 0, value: 2\}' '^> .* n0 +read '
 shows 11-5 'n2 -> n1 +request_vote \{term: 2\}.*vote_granted: true' 'n1: log\[2\]\.command\.value = NULL, was 2'
 shows 11-6 'n0 at the reply: store\["0"\] = 1' 'n2 -> n1 +request_vote \{term: 4' 'n1: log\[1\]\.command\.key = 1, was 0'
-check "11-6 leaves out the last read's replication" lacks 'command: \{type: "read"'
 shows 11-7 'n1.*: log\[2\] is gone, was '
 shows 11-8 'n1: .*voted_for = -1, was 0' 'n2 -> n1 +request_vote \{term: 1'
 finish

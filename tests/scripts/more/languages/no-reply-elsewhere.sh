@@ -44,7 +44,7 @@ short='--rate 10 --time-limit 3 --seed 1'
 	check 'also in real time' says 0 'timed out .* n0 printed "OverflowError: the third value' \
 		unwrapped eddy test broadcast ./forgets.py --node-count 1 --recovery 0 --store real $short --as-maelstrom -- raises
 	check 'its command explains it' shows 1 sim broadcast ./forgets.py --node-count 1 $short --fail-on unanswered -- raises
-	check 'at the line that raises' points_at forgets.py RAISES 'is the line of the error above'
+	check 'at the line that raises' points_at forgets.py RAISES 'is the line of the error below'
 }
 
 cat >stuck.py <<'END'
@@ -69,7 +69,7 @@ chmod +x stuck.py
 check 'a deadlock behind idle threads' shows 255 sim echo ./stuck.py --node-count 1
 grep -m 1 ' of n0 wait' shown >first
 check 'comes first' has_line "stuck.py:$(line_of stuck.py TWICE) in count" first
-check 'and a node that has sent a message needs no hint to flush' lacks flush shown
+check 'and a node that has sent a message needs no hint to flush' lacks '^[^|]*flush' shown
 
 # The further tests and the figures come first.
 check 'a challenge that passes with a warning' says 0 'PASSED, with a warning' in_window glomers 3a ./forgets.py --search 2 -- raises

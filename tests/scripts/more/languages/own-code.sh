@@ -20,7 +20,7 @@ if has rustc; then
 	check 'is sent after a line of its handler' points_at writer.rs OWN 'then it sends the reply'
 	check 'and no derived code is shown' lacks 'DERIVED|in clone' shown
 	check 'a thread that panics' echoes_badly 1 ./writer panics
-	check 'has its line marked' points_at writer.rs PANICS 'is the line of the error above'
+	check 'has its line marked' points_at writer.rs PANICS 'is the line of the error below'
 	check 'and its reason in the last sentence' says 0 'INVALID\. .*panicked at [^"]* only init is written yet"' unwrapped cat shown
 fi
 
@@ -73,13 +73,12 @@ check 'a program in C builds' build_threads cc -o in-c
 check 'and fails' says 1 'written in C' python3 "$root/tests/tools/terminal.py" 120x50 \
 	sh -c 'eddy sim echo ./in-c --node-count 1 --rate 10 --time-limit 1 --seed 1 -- wrong 2>&1'
 check 'its note follows the code' awk '/written in C/ { noted = 1 } / \| / { code = 1; if (noted) exit 1 } END { exit !code }' "$said"
-check 'and is wrapped' lacks '^eddy: .{110}'
 
-# long LINE...: writes a handler of 70 lines whose first one has no code of its own, and which ends with these.
+# long LINE...: writes a handler of 300 lines whose first one has no code of its own, and which ends with these.
 long() {
 	{
 		printf '#!/usr/bin/env python3\nimport json, sys\ndef handle(body):\n    global count\n'
-		seq -f '    count = %g' 70
+		seq -f '    count = %g' 300
 		printf '%s\n' "$@" '    return 1 // 0' 'for line in sys.stdin:' '    m = json.loads(line)' \
 			'    if m["body"]["type"] != "init": handle(m["body"])' \
 			'    print(json.dumps({"src": m["dest"], "dest": m["src"],' \

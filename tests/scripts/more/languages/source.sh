@@ -16,8 +16,6 @@ names_sender() {
 	check 'a row names the handler' has_line " ($file)?:$(line_of "$file" SENDS)\$"
 	check 'and its file' has_line " $file:[0-9]+\$"
 	check 'and so does the listing' points_at "$file" SENDS '.*sends the reply in row 3$'
-	sed -E '/ <- | \^ /q' "$said" >beginning
-	check 'which does not begin with the helper' lacks 'in reply|in_reply_to"' beginning
 }
 
 shows_lines() {
@@ -51,7 +49,7 @@ refuses() {
 }
 
 shows_lines echo.py --bin ./echo.py -- wrong
-check 'and what changed' has_line '=> count = 3$'
+check 'and what changed' under 3 '^> ' '.*count = 3, was 2'
 check 'a line that has not run has no mark' lacks '\* \|.*(UNUSED|RETURNS)'
 grep -E 'echo\.py:|\|' "$said" >first
 check 'eddy why has the same lines' sh -c "'$eddy' why | grep -E 'echo\\.py:|\\|' | diff first -"
@@ -73,7 +71,7 @@ shows_waits tasks.py tasks ./tasks.py
 shows_end tasks.py ./tasks.py 1 returns RETURNS 'gets as far as here'
 
 names_sender pool.py --bin ./pool.py -- wrong
-awk '/ ran the lines/ { listings++ } listings == 1' "$said" >first
+"$eddy" why --code 3 >first
 check "a worker's earlier requests have no mark" lacks '\* \|.*UNUSED' first
 check 'and a long loop has no values' has_line '# LOOPS$' first
 shows_end pool.py ./pool.py 1 returns RETURNS 'gets as far as here'

@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# A screen follows the call stack at a message, a crash or a wait. It leaves out what lies deep, and libraries.
+# A screen follows the call stack at a crash or a wait. It leaves out libraries.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -13,11 +13,9 @@ builds() { cc -g -o deep "$1" -ljansson; }
 
 check 'it builds' builds deep.c
 check 'a wrong message' echoes 1 --bin ./deep -- wrong
-check 'begins with the frames' tells 'The stack of n0 [^:]*row 3[^:]*: reply \(deep.c:[0-9]+\) handle_echo \(deep.c:[0-9]+\) main '
-check 'the sender comes first, and the helper last' tells 'SENDS.* NEAR.* HELPER'
-check 'what lies deeper is only named' has_line '^These steps also ran two_away\.$'
-check 'and not printed' lacks FAR
-check 'but eddy why has it' says 0 FAR "$eddy" why --code
+check 'has its sender and all that it called' tells 'FAR.* NEAR.* SENDS'
+check 'eddy why --code has the frames of a row' says 0 . "$eddy" why --code 3
+check 'up to main' tells 'The stack of n0 [^:]*row 3[^:]*: reply \(deep.c:[0-9]+\) handle_echo \(deep.c:[0-9]+\) main '
 
 for type in init echo; do
 	check "a crash at $type" echoes 255 --bin ./deep -- crashes-$type
@@ -37,6 +35,13 @@ check 'a challenge shows the simulated crash of the set-up' says 1 'crashes here
 check 'a request that stays in the buffer of stdio' echoes 1 --races calls --concurrency 4 --rate 200 --seeds 20 \
 	--bin ./deep -- nothing
 check 'shows where the node waits' points_at deep.c POLLS 'waits here'
+
+check 'a program that writes its JSON by hand builds' cc -g -o reader reader.c -pthread -ljansson
+check 'its wrong message' echoes 1 --bin ./reader -- wrong
+check 'is sent by the handler, not by the helper' points_at reader.c SENDS 'sends the reply in row 2'
+check 'a thread that reads stdin, and returns' echoes 1 --bin ./reader -- ends
+check 'is named' has_line '^No thread of n0 reads stdin since row 2\.$'
+check 'with its last line' has_line '^ +[0-9]+ \* \|.* ENDS'
 
 # in_library PATH: the first two functions are in that file.
 in_library() {

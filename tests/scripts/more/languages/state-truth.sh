@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# The lines under the rows are true however the variables are called, say what they lack, and leave out the noise.
+# The lines under the rows are true however the variables are called, and say what they lack.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -55,6 +55,31 @@ check 'a state of an unknown type' says 1 '^eddy shows nothing of node_state' \
 	"$eddy" sim echo untyped.c --node-count 1 --rate 10 --time-limit 1
 check 'still changes' has_line 'n0: node_state\(\) changed'
 
+cat >cached.c <<'END'
+#include "lru.h"
+#include "node.h"
+static void handle(struct node *n, const struct message *m) {
+	static struct lru *cache;
+	if (cache == NULL)
+		cache = lru_new(SIZE_MAX, NULL, NULL);
+	memset(lru_put(cache, "key", 64), 1, 8);
+	node_reply(n, m, json_pack("{s:s, s:i}", "type", "echo_ok", "echo", 0));
+}
+static const struct route routes[] = {{"echo", handle}, {0}};
+const struct program node_program = {.name = "node", .routes = routes};
+END
+check 'storage for any type' says 1 'n0: cache = ' "$eddy" sim echo cached.c --node-count 1 --time-limit 1
+check 'has no members' lacks 'max_align|72340172838076673'
+
+# eddy's own image has the structs of all built-in nodes, in many sizes. None of them is the state of this node.
+has_no_foreign_state() {
+	sed "s/state_size = 4/state_size = $1/" untyped.c >sized.c
+	says 1 '^ +n0: node_state\(\) changed' env EDDY_CHECKED=off "$eddy" sim echo --node sized.c --node-count 1 --rate 10 --time-limit 1
+}
+for size in 8 16 24; do
+	check "a linked state of $size bytes has no other program's type" has_no_foreign_state $size
+done
+
 # ---- memory that is not what its types say ------------------------------------------
 
 {
@@ -72,7 +97,7 @@ has_change 'a tombstone' 'table[1] = <unreadable>, was NULL'
 has_change 'blocks that change places' 'front[0] = 0, was 1111' 'back[0] = 1111, was 0'
 has_change 'a length before a string' '"13"}|n0: memory behind name changed'
 has_change 'freed memory' 'counts = <freed>, was [5555, 2222]' 'shares = <freed>, was <pointer>'
-check 'a handle has a line only in a step without any other' test "$(grep -o '"[0-9]*"}|n0: timer.*d|' changes)" = '"14"}|n0: timer changed|'
+has_change 'a handle has no value' '"14"}|n0: timer changed'
 check 'each step has a line' test "$(cut -d '|' -f 1 changes | sort -u | wc -l)" -eq 18
 cut -d '|' -f 2 changes | sed -E 's/n0|\[[0-9]\]|([1-9])\1\1\1|was 0|= 0//g' >numbers
 check 'no number is printed that was not stored' lacks '[0-9]' numbers
@@ -122,7 +147,7 @@ check 'messages that come together are named' races crowded '\(for this or row [
 { cat flags && printf 'op %s 0 echo "a"\n' 0.0999 0.1999 0.2999; } >close
 check 'and so is a timer' races close '\(for this or a timer\)'
 
-# ---- noise ----------------------------------------------------------------------------
+# ---- bookkeeping ----------------------------------------------------------------------
 
 {
 	printf 'format 2\nrun -w g-counter --node-count 1\n'
@@ -130,14 +155,9 @@ check 'and so is a timer' races close '\(for this or a timer\)'
 	echo 'final 2 0 read nil'
 } >adds
 check 'a counter fails' fails adds --bin ./noisy.py
-for name in last_id deadline waiting; do
-	check "$name is named" has_line "follows .*$name" note
-	check 'and left out' lacks "$name" changes
+for name in last_id deadline total phase; do
+	check "each add has its change of $name" test "$(grep -c "^add .*: $name = " changes)" -eq 10
 done
-check 'the variable with the wrong value stays' test "$(grep -c 'total = ' changes)" -eq 10
-check 'so does one with few values' test "$(grep -c 'phase = ' changes)" -eq 10
-check 'with --transcript' fails adds --bin ./noisy.py --transcript
-check 'all stay' test "$(grep -c -E '(last_id|deadline) = ' changes)" -eq 20
 
 printf 'format 2\nrun -w g-counter --node-count 2\nop 0.1 0 add 5\nfinal 1 1 read nil\n' >told
 check 'a counter that gossips fails' fails told --bin ./noisy.py -- tells

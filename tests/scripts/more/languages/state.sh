@@ -59,9 +59,9 @@ cp third.c third.h && echo '#include "third.h"' >included.c
 check 'a program in a header' echoes 1 --node included.c
 check 'has its state, too' under 1 '^> ' 'n0: count = 3, was 2 +handle_echo, third.h:[0-9]+$'
 check 'a program with its own main()' echoes 1 --bin count.c
-check 'shows its globals' under 2 '^> ' 'n0: texts\[2\] = "Please echo [0-9]+"'
-check 'and its static variables' under 2 '^> ' '.*count = 3, was 2'
-check 'but not its input' lacks ' input = '
+check 'shows its globals' under 5 '^> ' '.*texts\[2\] = "Please echo [0-9]+"'
+check 'and its static variables' under 5 '^> ' '.*count = 3, was 2'
+check 'and its input' under 5 '^> ' 'n0: input = '
 check 'one that was built elsewhere' build_threads cc -o in-c
 check 'with threads' echoes 1 --bin ./in-c -- wrong
 check 'does so, too' under 1 '^> ' 'n0: count = 3, was 2'
@@ -72,7 +72,7 @@ check 'goes without' lacks '^ +n0: '
 
 sets() { "$eddy" sim g-set "$@" --node-count 2 --time-limit 3 --store store; }
 check 'a built-in node' says 1 . sets broken:g-set-overwrites
-check 'loses its element at this row' under 2 'n[01] -> n[01] +merge' 'n[01][^:]*: elements = \[\], was \[[0-9]+\]'
+check 'loses its element at this row' under 4 'n[01] -> n[01] +merge' 'n[01][^:]*: elements = \[\], was \[[0-9]+\]'
 
 sed 's/offset == next_offset(k, key)/true/' "$root/nodes/kafka-plain.c" >twice.c
 cat >twice <<'EOF'

@@ -17,7 +17,6 @@ fails() {
 }
 
 tells() { tr -s ' \n' '  ' <"$said" | grep -E "$1"; }
-shows_first() { awk '/ ran the lines/ { n++ } n == 1' "$said" | grep -E "\\* \\|.*# $1"; }
 is_unbroken() { awk '!/^ +[0-9]+ [* ] \|/ { last = 0; next } last && $1 != last + 1 { exit 1 } { last = $1 }' "$said"; }
 row_of() { jq "[.rows[] | select($1)][0].row" kept/latest/explanation.json; }
 
@@ -32,7 +31,7 @@ serves() {
 check 'a value that a reply brings in vain' fails '--bin ./spread.py -- drops'
 row=$(row_of '.outcome == "pull_ok {values: [7]}"')
 check 'is followed there' tells "Row $row brought n0 a message with 7 in .values"
-check 'its handler comes first' shows_first DROPS
+check 'its handler is shown' has_line '\* \|.*# DROPS'
 check 'the source is unbroken' is_unbroken
 check 'it says the finding once, and again at the end' test "$(grep -c acknowledged "$said")" -eq 2
 check 'one row names the file' test "$(grep -c -E '^[> ] .* s .*spread.py' "$said")" -eq 1
@@ -61,8 +60,8 @@ check 'and debugged' says 0 '\)tick' eddy debug --timer 1
 
 check 'an old gossip that a newer one has overtaken' says 1 'went back' \
 	env -C "$root" eddy sim harness/playground/tutorial/4-3.scenario --store "$PWD/kept"
-row=$(sed -n 's/^n. ran the lines with . after row \([0-9]*\) arrived, in handle_gossip.*/\1/p' "$said")
-check 'has a row of its own, and its step' tells " $row [0-9.]+ s n. -> n. gossip .counts: .n0: 0, n1: 0.. [^>]*arrives at"
+check 'has a row of its own' tells " s n. -> n. gossip .counts: .n0: 0, n1: 0.. [^>]*arrives at"
+check 'and its change' has_line '^ {10,}[^|]*counts[^ ]* = 0, was '
 
 check 'a stray print without a newline' fails '--bin ./spread.py -- prints'
 check 'is marked, and not the message that ends its line' points_at spread.py PRINTS 'writes that to stdout'

@@ -22,7 +22,7 @@ check 'nor is their recorded history' explains 1 'does not fit' check -w registe
 check 'but they agree in the end' explains 0 ':key-count' check --consistency-models eventual "$scratch/dynamo/register/latest"
 check 'majorities need disks' explains 1 '<<register-should-hold before=<<register-read value=null...>>>>' \
 	sim -w register --node register-abd --nemesis kill --nemesis-interval 2
-check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs the fault' unwrapped "$eddy" \
+check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs: .* is killed' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
 # All rows between the write and the read are requests of clients.
 check 'a value that nobody sent' says 1 'whole run:([ >0-9.]+ s c[0-9]+ -> [^>]*)+value: null.( [a-z.-]*:[0-9]+)? The run was' \

@@ -75,7 +75,7 @@ if has python3; then
 	broadcast='-w broadcast --bin tests/programs/vtime/broadcast.py --rate 20'
 	check 'a bug is found and minimised' says 1 'minimised .* still workload:lost' \
 		sim $broadcast --node-count 2 --time-limit 3 --latency 50 --seeds 1..50 -- --hasty
-	check 'it is explained' grep -q -e 'It needs ' -e 'It fails without any fault' "$said"
+	check 'it is explained' grep -q -e 'It needs[ :]' -e 'It fails without any fault' "$said"
 	check 'its scenario fails' says 1 'deliver .*gossip_ok' "$eddy" sim --replay "$scratch/scenario" --trace
 	sed 's/ -- --hasty//' "$scratch/scenario" >"$scratch/repaired"
 	check 'but not without the bug' "$eddy" sim --replay "$scratch/repaired"

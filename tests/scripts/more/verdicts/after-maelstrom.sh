@@ -65,6 +65,10 @@ setup_fails() {
 disguise broadcast-plain -w broadcast --node-count 2 --time-limit 1
 check 'no answer to init' says 0 'n1 did not answer init It sent init_ok without in_reply_to' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; s/in_reply_to/reply/'
+check 'a node that prints its init again' says 0 'did not answer init .* must swap' \
+	setup_fails 'Expected node n1 to respond to an init message' \
+	'/topology/d; /"src":"n1"/d; /"type":"send".*"dest":"n1"/{p; s/^{/{"by":"n1",/; s/"id":/&100/;}'
+check 'has not restarted' lacks 'restarts|flush'
 check 'no node has answered' says 0 'n1 did not answer init .* <<others-silent nodes=n0>>' \
 	setup_fails 'Expected node n1 to respond to an init message' '/topology/d; /init_ok/d'
 check 'a wrong answer to topology' says 0 '<<wrong-set-up-answer node=n1 request=topology>> .* "more" is not allowed' \

@@ -128,7 +128,8 @@ def check_parting(explanation, neighbour):
 
 def check_cause(explanation, scenario):
     text, cause, history = explanation.screen.cause, explanation.data.get("cause"), explanation.run.history
-    assert cause and re.search("It fails without|Without faults|It needs (the fault|faults)", text), "there is no cause"
+    assert cause and (re.search("It fails without|Without faults|It needs faults", text) or
+                      explanation.screen.needed(True)), "there is no cause"
     assert scenario.replay([])[0] != 0, "the scenario does not fail"
     faults = scenario.find("fault ")
 
@@ -140,9 +141,9 @@ def check_cause(explanation, scenario):
         assert status != 0 and ("but now ends as" in output) == ("in another way" in text), f"without faults:\n{output}"
     for claim in re.findall(f"It needs faults: without them {RELIEF}", text):
         scenario.check_relief(claim, faults)
-    for row in explanation.screen.cited("It needs the faults? in ROWS"):
-        scenario.check_relief(re.search(RELIEF, text)[0], [line_of_fault(row)])
-    for row in explanation.screen.cited("It needs the operations? in ROWS"):
+    for row in explanation.screen.needed(True):
+        scenario.check_relief("this failure is gone", [line_of_fault(row)])
+    for row in explanation.screen.needed(False):
         line = scenario.line_of_operation(explanation.operation(row)[0], history)
         scenario.check_relief("this failure is gone", [line])
     for flags, claim in re.findall(f": with (--[^.]*) {RELIEF}", text):
@@ -151,7 +152,7 @@ def check_cause(explanation, scenario):
         assert all(needed <= row for needed in cause["faults"]["needed"]), "it needs a fault after the point of no return"
     counted = len(cause["faults"]["needed"]) + cause["faults"]["needless"] + cause["faults"]["untried"]
     assert counted in (0, len(scenario.find(r"fault \S+ start "))), "the counts of faults do not add up"
-    for row, flags in re.findall(r"The run (?:without row (\d+)|without faults|with (--[^.]*)) parts", text):
+    for row, flags in re.findall(r"The run (?:without row (\d+)|without faults|with (--[^.]*?)) diverges", text):
         scenario.replay([line_of_fault(row)] if row else [] if flags else faults, *flags.split(), "--store", "neighbour")
         check_parting(explanation, Run("neighbour/latest"))
 
@@ -253,7 +254,7 @@ def lab_output(output):
     if path:
         check_explanation(output, f"{os.path.dirname(path[1])}/minimised/latest", Scenario(path[1]))
     else:  # a budget was missed, or too little has succeeded
-        assert not re.search("It (needs the|needs faults|fails without)", output), output
+        assert not re.search("It (needs:|needs faults|fails without)", output), output
         folder = re.search(r"^Diagram +(.*)/report.html", paths, re.M)
         if folder and os.path.exists(f"{folder[1]}/explanation.json"):
             rows.check_stored(output, folder[1])

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Each command that shows a failure ends with the verdict, the finding and the next command. A terminal gets all rows,
-# and as much code as its window has room for. A pipe and `eddy why` get all of it.
+# Each command that shows a failure ends with the verdict, the finding and the next command. Every window gets the
+# same rows and the same code as a pipe, in the same order.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -34,11 +34,10 @@ closes() {
 }
 
 ends_with() { tail -n 1 shown | grep -E -e "$1"; }
-# The compiler prints before the verdict, and eddy cannot count its lines.
-fits() { [ "$(sed -n '/ on the workload /,$p' shown | wc -l)" -lt "$1" ] || { cat shown && return 1; }; }
 rows() { "$root/tests/scripts/more/verdicts/rows.py" "$1"; }
 has_all_rows() { [ -s all-rows ] && rows shown | diff all-rows -; }
 code_lines() { grep -c -E '^ +[0-9]+ . \|' "$1"; }
+has_all_code() { [ "$(code_lines whole)" -gt 20 ] && [ "$(code_lines shown)" -eq "$(code_lines whole)" ]; }
 
 # ---- every command -------------------------------------------------------------------
 
@@ -83,24 +82,16 @@ simulates() { shows 1 "$1" sim broadcast broken:broadcast-once --nemesis partiti
 check 'a pipe' simulates pipe
 rows shown >all-rows
 cp shown whole
-check 'gets all code' lacks 'unctions that ran|more lines\)' whole
-for height in 45 50 55 60; do
-	check "a window of $height lines" simulates "120x$height"
-	check 'is not exceeded' fits $height
+for window in 120x10 120x50 70x60; do
+	check "a window of $window" simulates $window
 	check 'has all rows' has_all_rows
-	check 'and the first function' has_line '^ +[0-9]+ \* \| +node_send\(' shown
+	check 'and all code' has_all_code
+	check 'in order' says 0 '^ *The functions that ran.* This is the whole run: .* It needs: .* Expected: .* Next: ' \
+		unwrapped sed -n '/^The functions/,$p' shown
 done
-check 'a narrow window counts the lines that break' simulates 70x60
-check 'and is not exceeded' fits 60
-check 'a tall window' simulates 120x200
-check 'gets all code' test "$(code_lines shown)" -eq "$(code_lines whole)"
-check 'a low window' simulates 120x10
-check 'has all rows, too' has_all_rows
-check 'but no code' test "$(code_lines shown)" -eq 0
-check 'and lists the steps' has_line '^    n[0-9] for row [0-9]+: learn \(broadcast-once\.c:29\), handle_broadcast \(broadcast-once\.c:49\)$' shown
-row=$(sed -n 's/^    n[0-9] after row \([0-9]*\) arrived: handle_read .*/\1/p' shown)
-check 'eddy why gets all code there' shows 0 120x10 why
-check 'as a pipe does' test "$(code_lines shown)" -eq "$(code_lines whole)"
+check 'eddy why' shows 0 120x10 why
+check 'has all code, too' has_all_code
+row=$(sed -n 's/^handle_read .* ran at rows* \([0-9]*\).*/\1/p' shown)
 
 check 'the code of one row' says 0 "^n[0-9] ran the lines with \* after row $row arrived, in handle_read " eddy why --code "$row"
 check 'has that of no other' lacks 'handle_broadcast|learn'
@@ -133,17 +124,13 @@ check 'a crash in a low window' closes 'CRASHED\. n0 <<crash-misuse>>.* a NULL p
 	255 120x10 sim echo crash.c --node-count 1
 check 'has its line' has_line '^ +43 \* \| .*<- crashes here' shown
 check 'and its stack' says 0 'work \(crash\.c:43\) handle \(crash\.c:76\)' unwrapped cat shown
-check 'but little else' test "$(code_lines shown)" -eq 5
-check 'a higher one' shows 255 120x50 sim echo crash.c --node-count 1
-check 'gets more of that function' test "$(code_lines shown)" -gt 15
-check 'and is not exceeded' fits 50
+check 'and its whole function' test "$(grep -c '| *node_log' shown)" -eq 70
 check 'a challenge with that error' closes 'FAILED\. n0 <<crash-misuse>>' 1 120x50 glomers 1 crash.c
 
 write_node warned.c 'int unset; if (unset == 7 || m->msg_id > 0) node_error(n, m, ERROR_CRASH, "no");'
 sed -i.old 's/work(n, m);/& return;/' warned.c
 check 'warnings' closes 'INVALID\. ' 1 120x50 sim echo warned.c --node-count 1
 check 'come before the last lines' has_line '^eddy: warning: warned\.c:43: the compiler says' shown
-check 'and take their room from the code' fits 50
 
 write_node survived.c 'json_decref(json_pack("i", m->msg_id));'
 check 'a pass with an error in C' closes 'PASSED, but the checked build failed\. n0 <<crash-misuse>>' \

@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# A failure on a terminal gets one short explanation, whose diagram exists and whose commands work. Pipes and -v get the
+# A failure on a terminal gets one explanation, whose diagram exists and whose commands work. Pipes and -v get the
 # whole report. All views have the same rows.
 
 set -u
@@ -9,9 +9,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 . tests/programs/labs/lib.sh
 about='screen: '
 root=$PWD nodes=$(dirname "$eddy") escape=$(printf '\033')
-lines_max=28  # without the source, unless tall-screens lists the check
-rows_max=28   # a small run whole, and witnesses that repeat a row
-around_max=24 # lines around the rows
+rows_max=40 # after folding
 cd "$scratch" || exit 1
 mkdir bin && ln -s "$eddy" bin/eddy # the length of its path must not break the lines
 export NO_COLOR=1 TERM=xterm XDG_CACHE_HOME="$scratch/cache" PATH="$scratch/bin:$PATH"
@@ -32,11 +30,7 @@ shows() {
 }
 
 is_one_screen() {
-	own_max=$(sed -n "s/^\([0-9]*\) $check_name\$/\1/p" "$root/tests/scripts/more/verdicts/tall-screens")
-	sed -E -f "$root/tests/scripts/without-state.sed" -f "$root/tests/scripts/without-source.sed" shown >plain
-	[ "$(wc -l <plain)" -le "${own_max:-$lines_max}" ] &&
-		[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
-		[ "$(grep -c -v -E '^[> ] +[0-9]|^ {20}' plain)" -le $around_max ] &&
+	[ "$(rows shown | wc -l)" -le $rows_max ] && [ -n "$(rows shown)" ] &&
 		[ "$(grep -c -E '^Next: ' shown)" -eq 1 ] && lacks '^(Diagram|Mistakes|Debug) ' shown &&
 		lacks '^  (workload|stats|promised|seen) |^hash |^drawn: ' shown && [ -s "$(next_step Diagram)" ]
 }
@@ -107,7 +101,6 @@ cd "$scratch" || exit 1
 export NO_COLOR=1
 columns=110
 
-# eddy knows nothing of votes. They are shown because they are rare.
 "$root/tests/tools/gallery/plant.py" "$root/tests/broken/raft/vote-not-stored.patch" raft &&
 	cp "$root/tests/programs/search/turns.py" raft/tests/programs/search
 cat >two-votes <<'EOF'
@@ -123,7 +116,6 @@ fault 0.384409508 stop kill
 EOF
 check 'a Raft that forgets its vote' one_screen 1 sim --replay two-votes
 check 'shows both votes' test "$(rows shown | grep -c 'n[01]->n2request_vote.*}vote{term:1,granted:true}')" -eq 2
-check 'and no request that was passed on' lacks forward plain
 check 'and that the second one needs the kill' says 0 'there the reply is vote .term: 1, granted: false' unwrapped cat shown
 check 'a broadcast takes one row' says 1 ' s  n[0-9] -> n[0-9],n[0-9]' on_terminal sim -w broadcast --node-count 5 \
 	--topology total --time-limit 1 --rate 5 --minimise-budget 0 --cooperative --turn-limit 600 --bin "$root/tests/programs/causes/usual.py" \
@@ -265,7 +257,7 @@ check 'a transcript with umlauts' says 0 '"äöüß"' "$eddy" sim wide --transcr
 check 'counts its columns in characters' [ "$(sed -n 's/äöüß/abcd/; s/.*\(echo {echo: "abcd"} *\)echo_ok.*/\1/p' "$said" | uniq -c |
 	awk '{ print $1 }')" = 2 ]
 
-# Every broken node of the cases gets a short screen.
+# Every broken node of the cases gets one screen.
 (cd "$root" && "$eddy" cases --list) | awk '$2 ~ /^broken:/ && $3 == "invalid" && !seen[$2]++ {
 	printf "%s %s", $1, $2
 	for (i = 4; $i ~ /^--./; i++) {
