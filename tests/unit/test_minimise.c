@@ -13,14 +13,14 @@
 
 /* ---- ddmin -------------------------------------------------------------------------- */
 
-struct needs {
+struct required {
 	size_t count;
 	size_t places[4];
 	int calls, most; /* most: attempts that are allowed; 0: any number */
 };
 
 static bool
-is_enough(struct needs *needs, const bool *keep)
+is_enough(struct required *needs, const bool *keep)
 {
 	if (++needs->calls > needs->most && needs->most > 0)
 		return false;
@@ -46,13 +46,13 @@ has_all(void *arg, const struct ddmin_step *step)
 static void
 test_ddmin(void **state)
 {
-	static const struct needs cases[] = {{.count = 0}, {.count = 1, .places = {0}}, {.count = 1, .places = {99}},
+	static const struct required cases[] = {{.count = 0}, {.count = 1, .places = {0}}, {.count = 1, .places = {99}},
 	    {.count = 2, .places = {17, 63}}, {.count = 4, .places = {0, 1, 98, 99}},
 	    {.count = 3, .places = {40, 41, 42}}};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct needs needs = cases[i];
+		struct required needs = cases[i];
 		bool keep[100];
 
 		memset(keep, true, sizeof(keep));
@@ -67,7 +67,7 @@ test_ddmin(void **state)
 static void
 test_ddmin_cut_short(void **state)
 {
-	struct needs needs = {2, {17, 63}, 0, 6};
+	struct required needs = {2, {17, 63}, 0, 6};
 	bool keep[100];
 	size_t left;
 
@@ -82,7 +82,7 @@ test_ddmin_cut_short(void **state)
 static void
 test_ddmin_roughly(void **state)
 {
-	struct needs rough = {.count = 4, .places = {0, 30, 60, 90}}, fine = rough;
+	struct required rough = {.count = 4, .places = {0, 30, 60, 90}}, fine = rough;
 	bool keep[100];
 
 	(void)state;
