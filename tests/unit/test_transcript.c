@@ -473,7 +473,7 @@ a_slice_of_a_lost_value_has_no_other_rows(void **state)
 	end("drop", post(TRACE_UNKNOWN, "n0", "n1", "again :value 7"));
 	end("drop", post(TRACE_UNKNOWN, "n0", "n2", "again :value 7"));
 	assert_string_equal(
-	    trail_after(added, false), "Before the reply in row 57, the last attempt to send 7 to n1 is row 55.");
+	    trail_after(added, false), "Before the reply in row 85, the last attempt to send 7 to n1 is row 83.");
 	assert_rows_have("2|n0 -> n1|news");
 	assert_null(strstr(rows(), "other"));
 }

@@ -145,7 +145,20 @@ static const struct {
 	"<<members-left-out node=n1>>.|n0 -> n1 ask alive {silence: {n1: 0}}"},
 };
 
-/* The explanation of the first seed that fails, in one line. */
+static void
+print_finding(const struct screen *screen, FILE *out)
+{
+	struct screen finding = {0};
+
+	screen_add_all(&finding, screen);
+	for (enum screen_kind kind = 0; kind < SCREEN_KINDS; kind++)
+		if (kind != SCREEN_TITLE && kind != SCREEN_SEEN)
+			screen_remove(&finding, kind);
+	screen_print(&finding, out);
+	screen_free(&finding);
+}
+
+/* The finding of the first seed that fails, and then its whole explanation. */
 static char *
 explain(const char *command)
 {
@@ -168,6 +181,7 @@ explain(const char *command)
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);
 			report_explain(&run, &line.options.test, &(struct report_context){0}, &screen);
+			print_finding(&screen, out);
 			screen_print(&screen, out);
 			screen_free(&screen);
 			fclose(out);
@@ -238,23 +252,23 @@ test_stored(void **state)
 	} valid[] = {
 	    {"-w echo --node echo --node-count 1", NULL, "the run is valid."},
 	    {"-w broadcast --node broadcast --node-count 3", "7",
-		"<<subject-found subject=7 place=<<subject-in-value>>>>|broadcast {message: 7}|entries: [6,7,"},
+		"broadcast {message: 7}|entries: [6,7,|<<subject-found subject=7 place=<<subject-in-value>>>>"},
 	    {"-w g-set --node g-set --node-count 3", "7",
-		"<<subject-found subject=7 place=<<subject-in-value>>>>|add {element: 7} add_ok"},
+		"add {element: 7} add_ok|<<subject-found subject=7 place=<<subject-in-value>>>>"},
 	    {"-w causal --node causal-vector --node-count 3", "7",
-		"<<subject-found subject=7 place=<<subject-in-value>>>>|post {post: 7,"},
+		"post {post: 7,|<<subject-found subject=7 place=<<subject-in-value>>>>"},
 	    {"-w or-set --node or-set --node-count 3", "3",
-		"<<subject-found subject=3 place=<<subject-in-value>>>>|{element: 3}"},
+		"{element: 3}|<<subject-found subject=3 place=<<subject-in-value>>>>"},
 	    {"-w g-counter --node g-counter --node-count 3", NULL, "the run is valid."},
 	    {"-w pn-counter --node pn-counter --node-count 3", NULL, "the run is valid."},
 	    {"-w lin-kv --node lin-kv --node-count 3 --concurrency 2n", "0",
-		"<<subject-found subject=0 place=<<subject-is-key>>>>|{key: 0"},
+		"{key: 0|<<subject-found subject=0 place=<<subject-is-key>>>>"},
 	    {"-w kafka --node kafka --node-count 3", "9",
-		"<<subject-found subject=9 place=<<subject-is-key>>>>|send {key: \"9\""},
+		"send {key: \"9\"|<<subject-found subject=9 place=<<subject-is-key>>>>"},
 	    {"-w txn-list-append --node txn-list-append --node-count 3", "9",
-		"<<subject-found subject=9 place=<<subject-in-value>>>>|txn {txn: |\",9,"},
+		"txn {txn: |\",9,|<<subject-found subject=9 place=<<subject-in-value>>>>"},
 	    {"-w txn-rw-register --node txn-rw-register --node-count 3", "9",
-		"<<subject-found subject=9 place=<<subject-in-value>>>>|txn {txn: |\",9,"},
+		"txn {txn: |\",9,|<<subject-found subject=9 place=<<subject-in-value>>>>"},
 	    {"-w unique-ids --node unique-ids --node-count 3", NULL, "the run is valid."},
 	};
 	char command[512], output[8192];

@@ -25,7 +25,7 @@ edit() { LC_ALL=C sed "$2" "run/$1" >edited && mv edited "run/$1"; }
 
 # ---- whole runs -----------------------------------------------------------------
 
-check 'a lost value' tells 0 '<<missing-value node=n1>> .* n4 -> n1,n2 gossip .values: .1.. lost .partition.* is row 21' \
+check 'a lost value' tells 0 'n4 -> n1,n2 gossip .values: .1.. lost .partition.* <<missing-value node=n1>> .* is row 21' \
 	why "$runs/broadcast-lost"
 check 'the next step names the program' has_line 'eddy sim .* .simulates ./broadcast-plain '
 check 'an offset twice' tells 0 \
@@ -51,7 +51,7 @@ sed '/interpreter: Waiting for recovery/q' "$runs/kafka-offsets/jepsen.log" >bar
 check 'a clash of offsets is proven' tells 1 ':inconsistent-offsets' check bare
 check 'unseen messages are not' lacks ':unseen|:lost-write'
 
-check "a service's late reply" tells 0 'lin-kv answered n0, which .* stopped .* > 671 [^>]* n0 -> lin-kv read .* again' \
+check "a service's late reply" tells 0 '> 671 [^>]* n0 -> lin-kv read .* lin-kv answered n0, which .* stopped .* again' \
 	why "$runs/late-service"
 check 'needs no simulation' lacks 'java|Next: .* sim '
 copy late-service
@@ -111,7 +111,7 @@ check "a time-out, and its node's log" tells 0 '<<first-failure>>: <<timed-out n
 	stopped g-counter
 check 'an error' tells 0 'n1 answered error 10: no add' why run
 { begins && entry 1100 jepsen.util '0\t:invoke\t:generate\tnil'; } | stopped unique-ids
-check 'an open operation is no mistake' tells 0 '<<no-mistake>>.* still open' why run
+check 'an open operation is no mistake' tells 0 'still open .*<<no-mistake>>' why run
 printf '%s\n' 'Fatal error: exception Not_found' 'Raised at a' 'Called from b' 'Called from c' >run/node-logs/n1.log
 check 'but an exception of a node is' tells 0 'exception Not_found' why run
 check 'of which nobody knows the end' lacks '<<no-mistake>>|ran on'
@@ -244,7 +244,7 @@ for damage in "rm run/$stripe" ": >run/$stripe" "edit $stripe s/gossip/gossop/" 
 	"dd if=\"\$runs/broadcast-lost/$stripe\" of=run/$stripe bs=999 count=1"; do
 	copy broadcast-lost
 	eval "$damage" 2>/dev/null
-	check "$damage" tells 0 'net-journal is cut or damaged .* <<missing-value node=n1>> .* gossip' why run
+	check "$damage" tells 0 'net-journal is cut or damaged .* gossip .* <<missing-value node=n1>>' why run
 	check 'absence proves nothing' lacks 'lost \(|no reply|in flight|last attempt|no message'
 	check 'the counts are not compared' tells 0 ' AGREE .* the journal is not whole' compare run
 done
@@ -278,7 +278,7 @@ check 'during the teardown that is harmless' tells 0 'AGREE .valid for both' com
 copy echo-crash
 edit jepsen.log 's/exit status 1\./exit status 139./; s/^lein run .*/lein run test --nodes-file gone -w echo --bin "my node"/'
 check 'a signal, a file of nodes, and quotes' tells 0 \
-	"n0 <<crash-signal number=11>> .* no reply in 5.0 s .* 'my node'" why run
+	"no reply in 5.0 s n0 <<crash-signal number=11>> .* 'my node'" why run
 edit jepsen.log 's/^lein run .*/lein run demo --node-count 2/'
 check 'a test of maelstrom demo' tells 0 'no reply in 5.0 s .*simulates ./odd.py' why run
 edit jepsen.log 's,^lein run .*,lein run test -w ./folder --bin x,'

@@ -125,17 +125,21 @@ packet_put(struct cluster *cluster, json_t *packet)
 static void
 take_line(struct cluster *cluster, const char *line, size_t length)
 {
-	json_t *packet = json_loadb(line, length, JSON_ALLOW_NUL, NULL);
+	json_t *exact = json_loadb(line, length, JSON_ALLOW_NUL, NULL); /* a client may get a number beyond 64 bits */
+	json_t *packet =
+	    exact != NULL ? exact : json_loadb(line, length, JSON_ALLOW_NUL | JSON_DECODE_INT_AS_REAL, NULL);
 	const char *dest = json_string_value(json_object_get(packet, "dest"));
 
 	for (size_t i = 0; i < length; i++)
 		cluster->said = (cluster->said ^ (uint8_t)line[i]) * 0x100000001b3; /* FNV-1a */
 	check(json_object_size(packet) == 3 && json_is_string(json_object_get(packet, "src")) && dest != NULL);
 	check(json_is_string(json_object_get(json_object_get(packet, "body"), "type")));
-	if (member_index(cluster, dest) >= 0 || is_service(dest))
+	if (member_index(cluster, dest) >= 0 || is_service(dest)) {
+		check(exact != NULL);
 		packet_put(cluster, packet);
-	else
+	} else {
 		json_decref(packet);
+	}
 }
 
 static void
