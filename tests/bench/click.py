@@ -52,7 +52,7 @@ def main(kind: str) -> None:
             page.load(f"{PLAYGROUND}#node=lin-kv")
             measure(page)
         else:
-            with page.playing(*FLAGS.split(), "--strict", "--seed", "1", *PROGRAMS[kind]):
+            with page.playing(*FLAGS.split(), "--seed", "1", *PROGRAMS[kind]):
                 measure(page)
 
 

@@ -86,7 +86,7 @@ measure_run() {
 	cell "\`test\`$size" "$verdict_status" test g-counter "$program" --node-count 3 --rate $((10 * rate)) --time-limit 2 --recovery 1
 }
 
-# A user who edits a program has built it before, so the caches of eddy and Go are warm.
+# A user who edits a program has built it before, so Go's cache is warm.
 for rate in $rates; do
 	flags=(--node-count 3 --rate "$rate" --time-limit 20 --nemesis partition)
 	for language in $languages; do

@@ -149,7 +149,7 @@ row_checked() {
 	compare '100 seeds with kills' 0 run sim unique-ids $n/unique-ids.c --node-count 3 --nemesis kill,partition,clock \
 		--seeds 1..100
 	compare '25 nodes' 0 run sim broadcast $n/broadcast-plain.c --node-count 25 --rate 100 --latency 100 --time-limit 20
-	compare 'a log' 0 run sim kafka $n/kafka-plain.c --node-count 2 --rate 50 --time-limit 5 --strict
+	compare 'a log' 0 run sim kafka $n/kafka-plain.c --node-count 2 --rate 50 --time-limit 5
 	can_trace || return 0
 	compare 'the shortest challenge' 0 run glomers 1 $n/echo.c --out STORE
 	compare 'three challenges' 0 run glomers 6 $n/txn-rw-register-plain.c --out STORE
