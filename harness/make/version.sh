@@ -2,15 +2,15 @@
 #
 # version.sh prints the version of this tree, in a form that Debian sorts by age:
 #
-#	0.3+20260102.030405.g1a2b3c4		the time (UTC) and the name of the commit
-#	0.3+20260102.030405.g1a2b3c4.m12345	the same with changes that are not committed, and their checksum
-#	0.3+0.m12345				a copy without a history, and the checksum of its sources
+#	0.4+20260102.030405.g1a2b3c4		the time (UTC) and the name of the commit
+#	0.4+20260102.030405.g1a2b3c4.m12345	the same with changes that are not committed, and their checksum
+#	0.4+0.m12345				a copy without a history, and the checksum of its sources
 #
 # Archives have no history, but `make dist` and `git archive` write their origin into harness/make/origin.
 # shellcheck disable=SC2086 # paths without spaces
 
 set -eu
-series=0.3
+series=0.4
 product='Makefile common harness nodes workloads'
 
 checksum() { cksum | cut -d ' ' -f 1; }

@@ -45,8 +45,9 @@ check 'real time' says 255 "$named" "$eddy" test echo node.c --node-count 1 --ra
 check 'a challenge is passed' says 0 PASSED "$eddy" glomers 1 node.c
 check 'with the error beside it' has_line "$named"
 "$eddy" lab start echo --lang c --out lab >/dev/null && cp node.c lab
-check 'a stage gets its points' says 0 '^20 of 20 points' "$eddy" lab --in lab --stage 1
-check 'with the error beside them' has_line "$named"
+check 'a stage fails' says 1 '^0 of 20 points' "$eddy" lab --in lab --stage 1 --junit junit.xml
+check 'with that error' has_line "$named"
+check 'also in JUnit' has_line '<failure' junit.xml
 check 'the checks can be turned off' says 0 '^Valid' env EDDY_CHECKED=off "$eddy" sim echo node.c
 
 # ---- failures that come later ---------------------------------------------------

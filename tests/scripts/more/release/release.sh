@@ -33,7 +33,7 @@ edit() { echo more >>"$small/$1"; }
 
 names_its_commit() {
 	git_it init -q && commit_at 2026-01-02T05:04:05+0200 &&
-		[ "$(version_in "$small")" = "0.3+20260102.030405.g$(git_it rev-parse HEAD | cut -c 1-7)" ]
+		[ "$(version_in "$small")" = "0.4+20260102.030405.g$(git_it rev-parse HEAD | cut -c 1-7)" ]
 }
 
 sorts_later() { changes_with commit_at 2026-01-02T03:04:06Z && dpkg --compare-versions "$before" lt "$after"; }

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# Runs that eddy ends as soon as their verdict is known: a retry loop without a pause, and a first reply that breaks the
-# protocol. And what a long run leaves out of its store.
+# Runs that eddy ends early: a retry loop without a pause, and a first reply that breaks the protocol. And what a long
+# run leaves out of its store.
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
@@ -27,15 +27,17 @@ echoes() { "$eddy" sim echo ./hopeless.py --node-count 2 "$@"; }
 
 # ---- a retry loop
 
-check 'a retry loop' says 255 'sent [0-9]+ messages without waiting' echoes -- retries
+check 'a retry loop has no verdict' says 2 'sent [0-9]+ messages without waiting' echoes -- retries
 check 'has its line' marks RETRIES
-check 'a challenge fails for it' says 1 'FAILED.*sent [0-9]+ messages' unwrapped "$eddy" glomers 1 ./hopeless.py -- retries
-check 'without a run in real time' test ! -e eddy-results/glomers/1-test-real
+check 'a challenge fails for it' says 1 'FAILED' unwrapped "$eddy" glomers 1 ./hopeless.py -- retries
+check 'in real time' test -e eddy-results/glomers/1-test-real
+check 'and keeps little of the flood' test "$(du -k -s eddy-results | cut -f 1)" -lt 60000
+check 'a loop that ends with its answer passes there' says 0 'PASSED' "$eddy" glomers 1 ./hopeless.py -- resends
 check 'as many different messages are no hang' says 2 'message-limit' echoes -q --time-limit 1 -- counts
 
 # ---- the first reply
 
-check 'a wrong reply to init' says 255 ' 1\.0 s simulated' echoes -- init
+check 'a wrong reply to init' says 255 ' 10\.0 s simulated' echoes -- init
 check 'has its line' marks ASTRAY
 check 'also in a challenge' says 1 'FAILED' "$eddy" glomers 1 ./hopeless.py -- init
 check 'with that line' marks ASTRAY

@@ -1,0 +1,63 @@
+#!/bin/sh
+#
+# Wrong, correct and unusual programs get the same verdict with all shortcuts (harness/README.md) and with none.
+
+set -u
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+about='shortcuts: '
+programs=$PWD/tests/programs nodes=$PWD/nodes bin=$(cd "$build/bin" && pwd)
+export XDG_CACHE_HOME="$scratch/cache"
+cd "$scratch" || exit 1
+needs_tracing
+has_python 9 || skip_rest "${about}no python3 from 3.9 on"
+
+# outcome on|off STATUS ARGUMENT...: keeps the hashes and the sweeps' totals, which a snapshot or a fork must not change.
+outcome() {
+	outcome_mode=$1 outcome_status=$2
+	shift 2
+	says "$outcome_status" . env EDDY_SHORTCUTS="$outcome_mode" "$bin/eddy" "$@" || return
+	sed -n -E 's/^(seeds .* a run\)).*/\1/p; s/^(failing seed [0-9]+).*/\1/p' "$said" >"$outcome_mode"
+}
+agree() { outcome on "$@" && outcome off "$@" && cmp on off; }
+# same NAME STATUS WORKLOAD PROGRAM ARGUMENT...
+same() {
+	same_name=$1 same_status=$2 same_workload=$3 same_program=$4
+	shift 4
+	check "$same_name" agree "$same_status" sim "$same_workload" "$same_program" --minimise-budget 0 --jobs 1 "$@"
+}
+short='--node-count 2 --time-limit 2 --rate 10'
+
+# shellcheck disable=SC2086 # flags that are words
+{
+	# Snapshots, the shim and the fork server serve the later seeds of a sweep.
+	same 'a correct script' 0 g-set "$programs/ways/doubtful.py" --node-count 1 --time-limit 2 --seeds 6 -- none
+	same 'one that recovers from partitions and kills' 0 echo "$programs/ways/doubtful.py" --node-count 2 --time-limit 20 \
+		--nemesis partition,kill --nemesis-interval 2 --seeds 6 -- asks
+	same 'one that hangs' 1 echo "$programs/ways/doubtful.py" --node-count 2 --time-limit 20 --nemesis partition \
+		--nemesis-interval 2 --seeds 6 -- waits
+	same 'one that draws its mistake' 1 g-set "$programs/ways/doubtful.py" --node-count 1 --time-limit 2 --rate 10 \
+		--seeds 8 --failures 8 -- moody
+	same 'one with a busy thread' 0 broadcast "$programs/storms/node.py" --node-count 2 --time-limit 1 --recovery 1 \
+		--latency 20 --seeds 2 -- thread-gossip
+	same 'a traced binary' 0 kafka "$bin/kafka-plain" $short --seeds 6
+	same 'a cooperative one' 0 kafka "$bin/kafka-plain" $short --seeds 6 --cooperative
+	same 'a cooperative one that is wrong' 1 echo "$bin/../broken/echo-wrong" $short --seeds 6 --cooperative
+
+	# Early stops.
+	same 'a first reply to nobody' 1 echo "$programs/storms/hopeless.py" $short -- echo
+	same 'a reply to init that goes astray' 255 echo "$programs/storms/hopeless.py" $short -- init
+	same 'a retry loop' 2 echo "$programs/storms/hopeless.py" $short -- retries
+
+	# The checked build.
+	{ echo '/* A copy. */' && cat "$nodes/g-counter-plain.c"; } >g-counter-plain.c
+	same 'a correct node in C' 0 g-counter ./g-counter-plain.c $short --seeds 5
+	same 'one with a memory error' 255 echo "$programs/checked/mistakes.c" $short --seeds 5 -- --mistake hands_over_borrowed
+}
+
+# A challenge is first tried briefly, and keeps the figures of our node.
+challenge() { check "challenge $2: $1" agree "$3" glomers "$2" "$4" --search 0; }
+challenge 'a correct node' 5a 0 "$bin/kafka-plain"
+challenge 'an early anomaly' 5b 1 "$bin/../broken/kafka-reuses"
+challenge 'data that is missing in the end' 3b 1 "$bin/../broken/broadcast-forgetful"
+finish
