@@ -63,7 +63,7 @@ enum configure node_configure(struct node *, int argc, char *const argv[], struc
 
 /*
  * Returns whether a program refuses --data-dir, and then appends a line that says why. node_configure() does not ask
- * this, since eddy replays stored runs that gave the option to any node.
+ * this, since a lab gives the option to any node, and so did some stored runs.
  */
 bool node_refuses_disk(const struct program *, struct buffer *why);
 

@@ -147,8 +147,7 @@ turns_main(const struct program *program, int argc, char *argv[], const char *se
 	bool running = true;
 
 	t.node = node_new(program, &host, &t);
-	if (node_configure(t.node, argc, argv, &text) != CONFIGURE_OK ||
-	    (node_is_durable(t.node) && node_refuses_disk(program, &text)))
+	if (node_configure(t.node, argc, argv, &text) != CONFIGURE_OK)
 		errx(2, "%s", buffer_string(&text));
 	while (running && getline(&line, &size, stdin) != -1)
 		running = take_turn(&t, line, strcspn(line, "\n"));

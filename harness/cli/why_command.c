@@ -201,11 +201,14 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 	if (!told && !is_general) {
 		printf("%s: nothing to tell about %s. No operation has it in its value.\n", directory, request->value);
 	} else if (!told) {
+		const char *crash = evidence_text(value_file_map(&e.arena, directory, STORE_CRASH), "how");
+
 		fputs(screen_has(&screen, SCREEN_COST) ? "\n" : "", stdout);
 		results_print_warnings(run->results, "warning: ", "\n", stdout);
 		printf("%s: %s\n", directory,
-		    is_valid ? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
-			     : "results.edn names nothing that could be explained");
+		    is_valid         ? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
+		    : *crash != '\0' ? crash
+				     : "results.edn names nothing that could be explained");
 	}
 	screen_free(&screen);
 	explanation_free(&e);

@@ -184,7 +184,7 @@ proof_of(struct arena *arena, const struct value *replay)
 	json_write(&whole, replay);
 	buffer_printf(&proof, "%016" PRIx64 "\n", digest_bytes(0, whole.bytes, whole.length));
 	buffer_free(&whole);
-	for (size_t i = 0; i < replay->count; i++)
+	for (size_t i = 1; i < replay->count; i += 2)
 		if (replay->items[i]->type == VALUE_STRING)
 			buffer_printf(&proof, "%s\n", variables_hide(arena, replay->items[i]->text));
 	return words_take(arena, &proof);

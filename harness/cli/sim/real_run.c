@@ -38,8 +38,6 @@ find_failure(struct real_run *real, struct maelstrom_run *m)
 			    arena, value_collection(arena, VALUE_MAP), "protocol", protocol_result(&run.protocol));
 	failure_of_run(real->failure, &run);
 	real->has_failed = real->failure[0] != '\0' || run.verdict == VERDICT_INVALID;
-	if (m->run.results != m->ours && failure_has(real->failure, "workload"))
-		shell_words_add(&real->flags, "--strict");
 }
 
 /*

@@ -198,7 +198,7 @@ collect(void *arg, struct job *job)
 	if (run >= b->runs + b->needed)
 		return false;
 	run->record = record_of_job(b->submission->arena, job, run->folder);
-	if (record->results == NULL && record->summary == NULL && !record->timed_out &&
+	if (record->results == NULL && record->summary == NULL && record->crash == NULL && !record->timed_out &&
 	    record->status <= verdict_exit_status(VERDICT_UNKNOWN))
 		trouble_errx("the results in %s cannot be read", run->folder);
 	while (b->runs + b->needed > run + 1 && !glomers_passes(run->test, record))

@@ -46,7 +46,7 @@ class Screen:
         self.finding = unwrapped(parts[0])
         self.sentences = unwrapped(parts[0].replace("\n", ". ", 1))  # the title has no full stop
         self.needs = []  # the row of each line, and its text
-        for number, text in re.findall(NEED, re.sub(r"(?m)^ {13,19}\S.*\n?", "", needs), re.M):
+        for number, text in re.findall(NEED, re.sub(r"(?m)^ {13,}\S.*\n?", "", needs), re.M):
             self.needs.append((int(number or self.needs[-1][0]), unwrapped(PLACE.sub("", text.partition("\n")[0]))))
         self.gaps = [int(count) for count in re.findall(GAP, table, re.M)]
         self.extent = unwrapped(extents[-1][0])

@@ -190,7 +190,7 @@ check 'but not read on' says 1 '<<kafka-skipped>> .* write_ok .arrives at .* aft
 
 hangs() { simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20 "$@"; }
 check 'nodes that hang fail' says 1 '<<never-replied request=a txn>>' hangs --minimise-budget 0
-check 'and are named if that is only a warning' says 2 'n0 and n1 stopped answering by [0-9.]+ s' hangs --strict=false
+check 'and are named if that is only a warning' says 0 'n0 and n1 stopped answering by [0-9.]+ s' hangs --as-maelstrom
 
 # ---- without --stage ----------------------------------------------------------
 

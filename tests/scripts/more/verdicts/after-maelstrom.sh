@@ -90,7 +90,7 @@ done
 
 on_terminal() { unwrapped python3 "$root/tests/tools/terminal.py" 100 "$eddy" "$@"; }
 check 'check explains as why does' says 1 \
-	'INVALID <<missing-value value=1 node=n1>> .* lost .partition.* for Maelstrom, too' \
+	'INVALID .* lost .partition.* <<missing-value value=1 node=n1>> .* for Maelstrom, too' \
 	on_terminal check "$runs/broadcast-lost"
 check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
 for command in check compare; do
@@ -106,7 +106,7 @@ for day, time, level, thread, logger, text in zip(*[iter(parts)] * 6):
     print(json.dumps({"@timestamp": f"{day}T{time.replace(',', '.')}Z", "message": message, "logger_name": logger,
                       "thread_name": thread, "stack_trace": stack}))
 END
-check '--logging-json' says 0 'n0 <<crash-exited status=1>> .* no reply in 5.0 s' unwrapped "$eddy" why json
+check '--logging-json' says 0 'no reply in 5.0 s n0 <<crash-exited status=1>>' unwrapped "$eddy" why json
 
 # page PATH: prints what `eddy serve` answers.
 page() {
@@ -137,8 +137,8 @@ cp -R "$runs/echo-values" recorded
 printf '#!/bin/sh\nmkdir store && cp -R "%s/recorded" store/latest\n' "$scratch" >stand-in && chmod +x stand-in
 both() { "$eddy" cases --compare --maelstrom "$scratch/stand-in" --workload echo --node echo -- --node-count 1 --time-limit 1; }
 check 'both harnesses and both checkers agree' says 0 '^1 agree' both
-sed 's/:fail-count 0/:fail-count 1/' "$runs/echo-values/results.edn" >recorded/results.edn
-check 'the verdicts agree, but not the checkers' says 1 'DIFFER .checkers.* :stats :fail-count' unwrapped both
+sed '/^ :workload/s/true/false/' "$runs/echo-values/results.edn" >recorded/results.edn
+check 'the verdicts agree, but not the checkers' says 1 'DIFFER .checkers.* :workload :valid' unwrapped both
 
 # ---- eddy sim RUN ---------------------------------------------------------------------------
 

@@ -144,7 +144,7 @@ check 'without one' lacks 'Note:'
 check 'a pass of 3e has its largest items' says 0 'PASSED Servers sent .* timers .* The slowest value, .* yours ours' \
 	unwrapped "$eddy" glomers 3e --search 0 "$nodes/broadcast"
 check 'a missed bound on time begins with the slowest value' says 1 \
-	'is not < 600\. The slowest value, [^:]* n[0-9]+, it took 80. ms and 8 hops of 100 ms, and waited nowhere' \
+	'FAILED The slowest value, [^:]* n[0-9]+, it took 80. ms and 8 hops of 100 ms, and waited nowhere.* is not < 600\.' \
 	unwrapped "$eddy" glomers 3d "$nodes/broadcast-flood"
 check 'and eddy why repeats it' says 0 '8 hops of 100 ms' unwrapped "$eddy" why
 

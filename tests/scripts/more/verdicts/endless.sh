@@ -29,16 +29,16 @@ signalled() {
 	wait $!
 }
 
-check 'a challenge ends at the default limit' says 1 '^Challenge 3a .*: NO VERDICT' \
-	"$eddy" glomers 3a $node --out "$scratch/glomers" --junit "$scratch/junit" -- offers
-check 'it names the exchange' tests/scripts/more/verdicts/explained.py "$scratch/glomers/3a-test/latest/explanation.json" "$said" \
+check 'a simulation ends at the default limit' says 2 '<<too-many-messages>>' "$eddy" $run --store "$scratch/store" -- offers
+check 'it names the exchange' tests/scripts/more/verdicts/explained.py "$scratch/store/latest/explanation.json" "$said" \
 	'finding: <<too-many-messages>>' 'finding: <<traffic-sent message="offer">>' \
 	'finding: <<traffic-caused type="offer">>' \
 	'finding: --message-limit'
 check 'and its line' has_line "$(place REPEATS)"
-check 'JUnit has no verdict either' has_line '<error' "$scratch/junit"
-check 'a flag sets the limit' says 1 '<<message-limit limit=300>>' \
-	unwrapped "$eddy" glomers 3a $node --out "$scratch/low" --message-limit 300 -- offers
+check 'a challenge is then decided in real time' says 1 '^Challenge 3a .*: FAILED' \
+	"$eddy" glomers 3a $node --out "$scratch/glomers" -- offers
+check 'and keeps little of the flood' test "$(du -k -s "$scratch/glomers" | cut -f 1)" -lt 60000
+check 'a flag sets the limit' says 2 '<<message-limit limit=300>>' unwrapped "$eddy" $run --message-limit 300 -- offers
 check 'a sweep shows the line, too' says 2 "$(place REPEATS)" "$eddy" $run --seeds 1..2 --message-limit 300 -- offers
 
 check 'Ctrl-C ends a challenge' expect 130 signalled INT ' [0-9]{4,} messages' \
@@ -47,7 +47,7 @@ check 'and names the exchange' has_line '<<traffic-sent message="offer">>' "$out
 check 'without a verdict' has_line '^Interrupted: there is no verdict' "$out"
 
 check 'SIGTERM does not wait for a turn' expect 143 signalled TERM polling $run --turn-limit 1000000 -- spins "$err"
-check 'a thread that spins' says 255 'cannot be simulated' "$eddy" $run --turn-limit 2 -- spins /dev/null
+check 'a thread that spins has no verdict' says 2 '^Unknown: .*eddy test' "$eddy" $run --turn-limit 2 -- spins /dev/null
 check 'has not crashed' lacks 'Crashed|hung'
 check 'its loop is named' has_line "$(place SPINS)"
 finish

@@ -112,9 +112,8 @@ explains kafka slow-polls "$slow --minimise-budget 0" \
 	'finding: <<kafka-polls-failed>>' 'finding: <<test-adds-latency latency=100>>' \
 	'no reply in 5.0 s' 'n0 -> lin-kv write' 'write_ok (50 times until' '!Message 1 of'
 "$eddy" why "$store/latest" >"$scratch/report"
-check 'the same of the stored run' reports '<<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>' \
-	'no reply in 5.0 s' \
-	'write_ok (50 times until'
+check 'the same of the stored run' reports 'no reply in 5.0 s' 'write_ok (50 times until' \
+	'<<final-failed kind=poll>>: <<timed-out operation=a poll node=n0>>'
 explains kafka slow-polls "$slow --minimise --scenario $scratch/slow" 'finding: <<timed-out operation=a poll node=n0>>' \
 	'no reply in 5.0 s'
 check 'it is a failure of its own' grep -q '^# workload:final-polls-failed workload:unseen' "$scratch/slow"
@@ -144,10 +143,12 @@ explains broadcast strings '' 'finding: <<unwritten-value again="0">>' 'broadcas
 
 # ---- only short runs are called short, and only the model of the test is named
 
+wanted=2
 explains lin-kv right '--concurrency 2n --rate 5' 'finding: <<too-short-for-success kind=cas>>' \
-	'to: 4} error {code: 20' 'output: Invalid: the run was too short' '!promise was broken'
+	'to: 4} error {code: 20' 'output: Unknown: no cas succeeded' '!promise was broken'
 explains txn-rw-register right '--rate 1 --time-limit 1' 'finding: <<too-short-for-dependency>>' 'n0 txn {' \
-	'output: Invalid: the run was too short'
+	'output: Unknown: the run was too short'
+wanted=1
 explains kafka no-handler '--time-limit 12' 'finding: <<never-replied node=n0 request=a send>>' "$whole" \
 	'msg: 1} no reply in 5.0 s' '!n0 ->' '!too short' \
 	'!<<too-short-for-dependency>>' '!<<check/empty-transaction-graph>>' '!o transaction depends'
@@ -178,6 +179,7 @@ explains broadcast waits-for-peers "$partitions --availability total" 'finding: 
 	'n0 broadcast {message: 0} no reply' 'n0 -> n1 news {message: 0} lost (partition)'
 
 # This register always asks the same two peers, and one of them is mostly cut off.
+wanted=2
 simulate -w register --node lab:register --seed 6 --node-count 5 --concurrency 20 --rate 25 --time-limit 12 \
 	--latency 10 --latency-dist uniform --clients recall,chase,crowd --nemesis partition,loss --adversary isolate \
 	--nemesis-interval 1 --key-count 1 --minimise-budget 0 --store "$store" -- --bug 3 --data-dir disk
@@ -195,13 +197,13 @@ explains broadcast ignores-acks "$flood --latency 1" 'finding: <<too-many-messag
 	'n0 -> n1 news {message: 0} news_ok (timer; 42 times'
 explains broadcast never-acks "$flood" 'finding: <<too-many-messages>>' 'n0 -> n1 news {message: 0} (timer;' \
 	'times until' '!news_ok'
-prints broadcast answers-in-kind "$flood" '<<too-many-messages>>' '267 "news".' 'n1 -> n0 news' \
-	'n0 -> n1 news' '!(timer;' '!(timer)'
+prints broadcast answers-in-kind "$flood" 'n1 -> n0 news' 'n0 -> n1 news' '<<too-many-messages>>' \
+	'267 "news".' '!(timer;' '!(timer)'
 wanted=0
 prints broadcast resends "$flood --message-limit 100000" 'Valid: ' '!too many'
 wanted=255
-prints broadcast trips-on-reply '--node-count 2' 'n0 <<crash-exited status=1>> <<crash-while-handling>> a news_ok from n1' \
-	'This is the whole run:' 'n0 -> n1 news {message: 0} news_ok (timer)' 'ValueError: bad request'
+prints broadcast trips-on-reply '--node-count 2' 'This is the whole run:' 'n0 -> n1 news {message: 0} news_ok (timer)' \
+	'n0 <<crash-exited status=1>> <<crash-while-handling>> a news_ok from n1' 'ValueError: bad request'
 wanted=1
 
 # ---- what else happened
@@ -675,6 +677,7 @@ replays txn-rw-register alone '--node-count 2' 'finding: (lost-update)' 'txn_ok 
 op 0 0 txn [[:r 0 nil] [:w 0 1]]
 op 0 1 txn [[:r 0 nil] [:w 0 2]]
 EOF
+wanted=2
 explains unique-ids counts-requests '--nemesis kill --nemesis-interval 1 --seed 2' 'finding: <<too-short-for-success>>' \
 	'finding: <<too-short-killed count=1>>' 'generate lost (killed)'
 wanted=0
@@ -770,7 +773,7 @@ wanted=1
 explains broadcast own-star '--node-count 5 --topology line' 'finding: <<missing-value value=0 how=acknowledged node=n4>>' \
 	"$whole" 'n2 -> n0,n1,n3 news {message: 0}' '!n4 news'
 explains g-counter no-sum '' 'finding: "value" is not an integer' 'n0 read read_ok {value: null}'
-explains g-counter misses-reply '' 'finding: <<never-succeeded kind=add>>' "$whole" 'n0 add {delta: 1} error {code: 0}' \
+explains g-counter misses-reply '--time-limit 40' 'finding: <<never-succeeded kind=add>>' "$whole" 'n0 add {delta: 1} error {code: 0}' \
 	'n0 -> lin-kv read {key: "sum"} error {code: 20' '!lin-kv cas'
 explains g-counter loses-sum '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' \
 	'n0 read read_ok {value: 0}' \

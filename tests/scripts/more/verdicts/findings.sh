@@ -30,7 +30,7 @@ explains() {
 	kind=${1%:*} shrunk=${1#*:}
 	shift
 	says 0 "Explain it: .*--fail-on $kind" env NO_COLOR=1 python3 "$root/tests/tools/terminal.py" 110 \
-		eddy sim "$workload" "$node" --strict=false --node-count 2 --rate 20 --time-limit 3 "$@" &&
+		eddy sim "$workload" "$node" --node-count 2 --rate 20 --time-limit 3 "$@" &&
 		says 1 "still workload:$shrunk" sh -c "$(sed -n "s/.*Explain it: \(.*--fail-on $kind\)/\1/p" "$said")" &&
 		cp "$said" screen
 }
@@ -102,7 +102,7 @@ instead_of_read 'node_now_ms(n) < 500' 'node_reply(n, m, json_pack("{s:s, s:i}",
 check 'a refusal can be explained' explains refused --as-maelstrom
 check 'by its row' has_line '^> .* read  *error' screen
 workload=echo node=$root/tests/programs/causes/usual.py
-check 'and a request without a reply' explains unanswered:no-reply --cooperative --turn-limit 600 -- skips-third echo
+check 'and a request without a reply' explains unanswered:no-reply --as-maelstrom --cooperative --turn-limit 600 -- skips-third echo
 check 'by its time-out' has_line '^> .* echo .* no reply' screen
 
 # ---- progress ---------------------------------------------------------------------

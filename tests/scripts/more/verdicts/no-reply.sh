@@ -74,7 +74,7 @@ check 'or the callback of an RPC' defers CALLBACK -- --ask
 sed 's/^\tif (d->asks)/\trequest_deadline(request, 50, ERROR_TEMPORARILY_UNAVAILABLE);\n&/' defers.c >chooses.c
 check 'an error that the program has chosen' shows 1 sim echo chooses.c --seed 1 --node-count 1 --time-limit 1
 check 'is an answer' explained 'finding.unanswered = null'
-check 'a run that is too short' shows 1 sim lin-kv --node lin-kv-proxy --node-count 1 --rate 1 --time-limit 2 --seed 1
+check 'a run that is too short' shows 2 sim lin-kv --node lin-kv-proxy --node-count 1 --rate 1 --time-limit 2 --seed 1
 check 'keeps its finding' explained 'finding.unanswered = null' 'advice: higher --time-limit'
 check 'a partition excuses requests' expect 0 eddy sim lin-kv --node lin-kv-plain --node-count 3 --time-limit 30 \
 	--nemesis partition --nemesis-interval 6 --seed 1 --fail-on no-reply

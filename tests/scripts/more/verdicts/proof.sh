@@ -41,7 +41,7 @@ check 'and is not stored as valid' has_no_valid_run
 { cat "$root/nodes/echo.c" && echo '__attribute__((destructor)) static void end(void) { __builtin_trap(); }'; } >echo.c
 check 'nor is one that crashes after its run' expect 1 expect 0 env EDDY_CHECKED=off "$eddy" sim echo ./echo.c --store store
 check 'although it had its results' test -s store/latest/history.edn
-check 'so eddy why names the crash' says 0 'CRASHED' "$eddy" why store/latest
+check 'so eddy why names the crash' says 1 'eddy crashed after the run' "$eddy" why store/latest
 
 needs_tracing
 has_python 8 || skip_rest "${about}programs: no python3 from 3.8 on"
@@ -82,6 +82,6 @@ check 'and ends with a gap' has_line '^\{"type":"gap"' store/latest/messages.jso
 check 'which eddy why opens' says 0 'flood' "$eddy" why store/latest
 
 storm() { "$eddy" sim broadcast "$root/tests/programs/storms/node.py" --node-count 2 --time-limit 5 --recovery 5 -q "$@"; }
-check 'a storm is invalid' says 1 '^Invalid' storm --latency 100 --rate 20 --minimise-budget 0 -- ack-ack
-check "but only a warning in Maelstrom's way" says 0 '<<storm>>' storm --latency 100 --rate 20 --as-maelstrom -- ack-ack
+check 'a storm is invalid' says 1 '^Invalid' storm --latency 20 --rate 20 --minimise-budget 0 -- ack-ack
+check "but only a warning in Maelstrom's way" says 0 '<<storm>>' storm --latency 20 --rate 20 --as-maelstrom -- ack-ack
 finish

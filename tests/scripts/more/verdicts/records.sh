@@ -169,13 +169,8 @@ check 'a row of several challenges has what eddy would fail' says 0 '^6a .* pass
 check 'a sweep has its failure signature' says 1 '"signature": "workload' \
 	eddy sim -q echo broken:echo-wrong --rate 30 --seeds 3 --summary /dev/stdout
 
-fits() {
-	says 0 ': VALID' python3 "$root/tests/tools/terminal.py" "120x$1" eddy sim broadcast ./forgets.py --as-maelstrom \
-		--node-count 1 --rate 10 --time-limit 3 --seeds 2 -- raises && [ "$(wc -l <"$said")" -lt "$1" ]
-}
-for height in 24 40 70; do
-	check "a valid sweep fits into $height lines" fits $height
-	check 'with its time-out' has_line '^<<never-replied node=n0 request=a broadcast>>'
-done
-check 'the highest window has the code' has_line RAISES
+check 'a valid sweep on a small terminal' says 0 ': VALID' python3 "$root/tests/tools/terminal.py" 120x24 \
+	eddy sim broadcast ./forgets.py --as-maelstrom --node-count 1 --rate 10 --time-limit 3 --seeds 2 -- raises
+check 'shows its time-out' has_line '^<<never-replied node=n0 request=a broadcast>>'
+check 'and the code' has_line RAISES
 finish

@@ -29,7 +29,7 @@ check 'the correct store' cut_off 0 - works --liveness 10
 check 'a node that stops for good' store 1 workload:no-reply hangs
 check 'also just before the end' store 1 workload:no-reply hangs --time-limit 6
 check 'a nemesis without a fault is no excuse' store 1 workload:no-reply hangs --nemesis partition
-check 'a partition is one' cut_off 0 - hangs
+check 'nor is a partition that has healed' cut_off 1 workload:no-reply hangs
 check "it passes in Maelstrom's way" store 0 - hangs --as-maelstrom
 check 'with both verdicts' has_line '^Valid for Maelstrom, but <<never-replied node=n0>>'
 

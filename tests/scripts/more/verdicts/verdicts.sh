@@ -22,7 +22,7 @@ for workload in lin-kv bank lock; do
 	shirks 0 'all valid$' $workload '' --seeds 1..3 --strict
 done
 shirks 1 '^no read succeeded in any seed' lin-kv refuses --seeds 1..3
-shirks 1 '^no cas succeeded in any seed' lin-kv no-cas --seeds 1..3 --strict=false --junit "$scratch/junit"
+shirks 1 '^no cas succeeded in any seed' lin-kv refuses --seeds 1..3 --junit "$scratch/junit"
 check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
 shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --seeds 1..2
 shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
@@ -30,7 +30,6 @@ shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --e
 shirks 2 '^Unknown: no final read succeeded at n0' pn-counter forgets
 shirks 1 '^no add that raises succeeded in any seed' pn-counter stays-zero --seeds 1..2
 shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges
-shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges --as-maelstrom --strict
 shirks 0 '^warning: no final read succeeded at n0' g-set dodges --as-maelstrom
 shirks 0 '^Valid' g-set stumbles
 shirks 2 '^Unknown: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
@@ -52,7 +51,7 @@ stored() {
 check 'eddy check finds the refusals of a run' stored 1
 check 'eddy check passes them with --as-maelstrom' stored 0 --as-maelstrom
 shirks 1 '<<register-should-hold before=<<register-error kind=write key=[0-9]* code=20>>>>' lin-kv false-20 --strict
-shirks 0 '^warning: key .*--strict' lin-kv null --as-maelstrom
+shirks 0 '^warning: key .*Jepsen ignores' lin-kv null --as-maelstrom
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --as-maelstrom --summary "$scratch/summary"
 check 'the summary counts them' grep -q '"warnings": 2' "$scratch/summary"
 shirks 1 '<<register-should-hold before=<<register-read key=[0-9]* value=n...>>>>' lin-kv null --strict
