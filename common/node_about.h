@@ -5,6 +5,9 @@
  *
  *	static const struct node_about about = {.workload = "g-set", .faults = "partition,loss"};
  *
+ * A built-in node keeps its record in a row of the file catalogue.h beside it, and names that row with
+ * NODE_CATALOGUE(). A copy of the node is therefore tested like the original, until you give it a record of its own.
+ *
  * node.h includes this header.
  */
 #ifndef NODE_ABOUT_H
@@ -83,6 +86,18 @@ struct node_about {
 	 * there is no such node. NULL: it takes the option.
 	 */
 	const char *durable_sibling;
+
+	const char *row; /* the key of a row in the catalogue; NULL in a program's own record */
 };
+
+/* The key of a built-in node's row. eddy recognises the node's binary by this text. */
+#define NODE_ROW(name) "eddy-catalogue:" name
+
+/*
+ * A value for `about` that stands for a row: NODE_CATALOGUE("kafka"). The tables are linked only into eddy, so a node
+ * that refuses --data-dir says so itself: NODE_CATALOGUE("kafka-plain", .durable_sibling = "kafka"). No other member
+ * may follow the name.
+ */
+#define NODE_CATALOGUE(...) (&(const struct node_about){.row = NODE_ROW("") __VA_ARGS__})
 
 #endif

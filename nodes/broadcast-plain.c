@@ -202,30 +202,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,survivors,spare-first",
-    .always = true,
-
-    .title = "Star broadcast, plain",
-    .topic = "The six workloads",
-    .order = 120,
-    .algorithm = "a star, with batches that are repeated until they are acknowledged",
-    .source = "Lynch 1996",
-    .promise = "no acknowledged value is lost, and every value reaches every node once the network works",
-    .after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
-    .durable_sibling = "broadcast",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .breaks = {{.assumes = "that no node is killed",
-		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .finding = "missing-value"},
-	{.assumes = "that the hub, which is the first node, does not stop for good",
-	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .finding = "survivor-lacks-value"}},
-};
-
 const struct program broadcast_plain_program = {
     .name = "broadcast-plain",
     .summary = "broadcast through a hub: batches are repeated until they are acknowledged",
@@ -233,5 +209,5 @@ const struct program broadcast_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-plain", .durable_sibling = "broadcast"),
 };

@@ -46,28 +46,6 @@
  */
 #include "broadcast_star.h"
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--batch-ms 0"}, {.args = "--batch-ms 1000"}},
-
-    .title = "Star broadcast",
-    .topic = "The six workloads",
-    .order = 125,
-    .algorithm = "a hub that forwards values in batches ([a star](gossip/broadcast_star/README.md)), and "
-		 "anti-entropy while the hub is silent",
-    .source = "Demers et al. 1987",
-    .promise = "as for `broadcast-plain`; after a partition has healed, all values reach all nodes within about 4 s",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_program = {
     .name = "broadcast",
     .summary = "broadcast with few messages: a star with batches, others are asked while the hub is silent",
@@ -77,6 +55,6 @@ const struct program broadcast_program = {
     .routes = broadcast_star_routes,
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast"),
     .repairs_short_file = durable_has_peers,
 };

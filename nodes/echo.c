@@ -16,4 +16,9 @@ handle_echo(struct node *n, const struct message *m)
 
 static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
 
-const struct program echo_program = {.name = "echo", .summary = "sends back what it gets", .routes = routes};
+const struct program echo_program = {
+    .name = "echo",
+    .summary = "sends back what it gets",
+    .routes = routes,
+    .about = NODE_CATALOGUE("echo"),
+};

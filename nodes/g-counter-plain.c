@@ -167,29 +167,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-counter",
-    .faults = NODE_ALL_BUT_KILLS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "G-Counter, plain",
-    .topic = "The six workloads",
-    .order = 130,
-    .algorithm = "state-based CRDT: a count for each node, by gossip",
-    .source = "Shapiro et al. 2011",
-    .promise = "the sum is exact as soon as the last messages have arrived; an add that would overflow is refused",
-    .after_kill = "the node stores nothing. Adds that no other node had heard of are lost, and adds just after the "
-		  "restart may be lost too",
-    .durable_sibling = "g-counter",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "counter-unexplained"}},
-};
-
 const struct program g_counter_plain_program = {
     .name = "g-counter-plain",
     .summary = "grow-only counter: nodes gossip a count for each node and take the maximum",
@@ -197,5 +174,5 @@ const struct program g_counter_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-counter-plain", .durable_sibling = "g-counter"),
 };

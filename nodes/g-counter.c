@@ -41,29 +41,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-counter",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
-
-    .title = "G-Counter",
-    .topic = "The six workloads",
-    .order = 135,
-    .algorithm = "state-based CRDT that sends only changes",
-    .source = "Shapiro et al. 2011",
-    .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
-	       "the sum would exceed 64 bits",
-    .without_disk = "adds that no other node had heard of may be lost",
-    .play = "--opening 1000",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "counter-unexplained"}},
-};
-
 const struct program g_counter_program = {
     .name = "g-counter",
     .summary = "grow-only counter, a state-based CRDT",
@@ -73,6 +50,6 @@ const struct program g_counter_program = {
     .routes = routes,
     .options = pn_counter_options,
     .describe = pn_counter_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-counter"),
     .repairs_short_file = durable_has_peers,
 };

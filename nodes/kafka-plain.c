@@ -331,30 +331,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "kafka",
-    .faults = "partition,pause,loss,clock,slow",
-
-    .title = "Kafka-style log, plain",
-    .topic = "The six workloads",
-    .order = 140,
-    .algorithm = "an owner for each key, which copies its log to all nodes",
-    .source = "Kreps, Narkhede and Rao 2011",
-    .promise = "no acknowledged message is lost, moved or repeated, and no poll skips one, unless the network "
-	       "duplicates messages",
-    .available = "polls and commits at every node; a send where the key's owner is reachable",
-    .after_kill = "the node stores nothing, and must not be restarted, because it would assign offsets a second time",
-    .durable_sibling = "kafka",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--node-count 3 --key-count 2",
-    .breaks = {{.assumes = "that a forwarded send arrives once",
-		   .flags = "--rate 50 --time-limit 10 --nemesis duplicate",
-		   .finding = "kafka-two-offsets"},
-	{.assumes = "that the owner of a key does not stop for good",
-	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .finding = "survivor-fails"}},
-};
-
 const struct program kafka_plain_program = {
     .name = "kafka-plain",
     .summary = "logs with one owner each, which copies them to all nodes",
@@ -362,5 +338,5 @@ const struct program kafka_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("kafka-plain", .durable_sibling = "kafka"),
 };

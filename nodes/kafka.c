@@ -614,32 +614,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "kafka",
-    .faults = NODE_ALL_FAULTS,
-    .survives = "majority,survivors,read-only",
-    .checks = "--consistency-models monotonic-reads",
-    .variants = {{.args = ""}, {.args = "--acks majority"}, {.args = "--batch-ms 50"}, {.args = "--lag-ms 0"}},
-
-    .title = "Kafka-style log",
-    .topic = "The six workloads",
-    .order = 145,
-    .algorithm = "an owner for each key, by rendezvous hashing; all nodes copy its log",
-    .source = "Kreps, Narkhede and Rao 2011; Thaler and Ravishankar 1998",
-    .promise = "no acknowledged message is lost, moved or repeated, and no poll at any node skips one",
-    .available = "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
-		 "majority of the nodes. A new node first needs more than half of its peers once. After an unfinished "
-		 "write, sends and commits need a majority once",
-    .without_disk =
-	"messages that no other node had are lost. The restarted node refuses all requests, and its keys are "
-	"read-only",
-    .state_limit = "none: it never sends its whole state",
-    .play = "--node-count 3 --key-count 2",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "kafka-lost"}},
-};
-
 const struct program kafka_program = {
     .name = "kafka",
     .summary = "logs by key: an owner for each key, a copy of its log on every node, few messages",
@@ -649,6 +623,6 @@ const struct program kafka_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("kafka"),
     .repairs_short_file = durable_has_peers,
 };

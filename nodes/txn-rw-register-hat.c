@@ -237,30 +237,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-rw-register",
-    .faults = NODE_ALL_FAULTS,
-    .model = "causal-cerone",
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
-
-    .title = "Highly available transactions",
-    .topic = "The six workloads",
-    .order = 155,
-    .algorithm = "highly available transactions, with hybrid clocks and deltas",
-    .source = "Bailis et al. 2013",
-    .promise = "read atomic and causal, but not snapshot isolation",
-    .without_disk = "transactions that no other node had heard of are lost. A node that starts empty lets its first "
-		    "transactions wait up to two seconds for its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that a lost update does no harm",
-	.flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
-	.says = "lost-update"}},
-};
-
 const struct program txn_rw_register_hat_program = {
     .name = "txn-rw-register-hat",
     .summary = "totally available transactions: read atomic, causal",
@@ -270,6 +246,6 @@ const struct program txn_rw_register_hat_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-rw-register-hat"),
     .repairs_short_file = durable_has_peers,
 };

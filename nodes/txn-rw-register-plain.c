@@ -261,32 +261,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-rw-register",
-    .faults = NODE_ALL_BUT_KILLS,
-    .model = "read-atomic",
-    .core = "one",
-    .always = true,
-
-    .title = "Last-writer-wins transactions",
-    .topic = "The six workloads",
-    .order = 150,
-    .algorithm = "local transactions with Lamport timestamps; the last writer wins",
-    .source = "Bailis et al. 2013",
-    .promise = "read committed and read atomic; all nodes converge",
-    .after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
-    .durable_sibling = "txn-rw-register-hat",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that a lost update does no harm",
-		   .flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
-		   .says = "lost-update"},
-	{.assumes = "that the node which took a write reaches all others in the end",
-	    .flags = "--node-count 3 --time-limit 1 --consistency-models read-committed --nemesis partition "
-		     "--liveness 10 --core one,cut-link",
-	    .finding = "survivors-disagree"}},
-};
-
 const struct program txn_rw_register_plain_program = {
     .name = "txn-rw-register-plain",
     .summary = "read committed without waiting: Lamport clocks, and the last writer wins",
@@ -294,5 +268,5 @@ const struct program txn_rw_register_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-rw-register-plain", .durable_sibling = "txn-rw-register-hat"),
 };

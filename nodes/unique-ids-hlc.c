@@ -105,29 +105,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "unique-ids",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--ordered-ids 1",
-    .unless = "clock",
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 5"}},
-
-    .title = "Hybrid logical clocks",
-    .topic = "The six workloads",
-    .order = 115,
-    .algorithm = "hybrid logical clocks",
-    .source = "Kulkarni et al. 2014",
-    .promise = "ids are unique, and a later id is greater. The order holds at once if the clocks are right, and "
-	       "otherwise as soon as the node has heard of the earlier id",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that wall clocks agree",
-	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2 --ordered-ids 1",
-	.finding = "unique-ids/unordered-ids"}},
-};
-
 const struct program unique_ids_hlc_program = {
     .name = "unique-ids-hlc",
     .summary = "a hybrid logical clock and a random incarnation: unique ids in the order of time",
@@ -136,5 +113,5 @@ const struct program unique_ids_hlc_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("unique-ids-hlc"),
 };

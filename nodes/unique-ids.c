@@ -63,25 +63,6 @@ describe(struct node *n)
 
 static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
 
-static const struct node_about about = {
-    .workload = "unique-ids",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "Unique ids",
-    .topic = "The six workloads",
-    .order = 110,
-    .algorithm = "a random number for each incarnation, and a counter; no coordination",
-    .source = "RFC 4122",
-    .promise = "no id is given out twice, whatever happens to clocks and processes",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that nobody needs them in order",
-	.flags = "--rate 50 --time-limit 10 --ordered-ids 1000",
-	.finding = "unique-ids/unordered-ids"}},
-};
-
 const struct program unique_ids_program = {
     .name = "unique-ids",
     .summary = "random incarnation and a counter: unique without coordination",
@@ -89,5 +70,5 @@ const struct program unique_ids_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("unique-ids"),
 };

@@ -48,6 +48,12 @@ registry() {
 
 	echo "const char registry_edited[] = \" ${EDITED:-} \";"
 
+	catalogues=$(find nodes -name catalogue.h | sort)
+	each '#include "NAME"' $catalogues
+	echo 'const struct node_about *const registry_catalogues[] = {'
+	each 'SYMBOL_catalogue,' $(echo "$catalogues" | sed 's,/catalogue.h,,; s,.*/,,')
+	echo '0};'
+
 	each 'extern const struct program lab_SYMBOL_program;' $labs
 	echo 'const struct registered registry_of_labs[] = {'
 	each '{"lab:NAME", &lab_SYMBOL_program},' $labs

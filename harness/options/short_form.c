@@ -154,7 +154,7 @@ take_program_as(struct parsing *p, struct bare_program program)
 
 	p->short_node = program.node;
 	if (!linked && program.node != NULL && c_program_is_source(program.node) &&
-	    c_program_mentions(program.node, "struct node_about") && !is_given(p, "consistency-models"))
+	    c_program_has_record(program.node) && !is_given(p, "consistency-models"))
 		warnx("warning: %s runs as a process, so eddy cannot read its record. If that has a .model, give it "
 		      "with -c",
 		    word);
@@ -353,7 +353,7 @@ short_form_finish(struct parsing *p)
 static bool
 is_always_traced(const char *word)
 {
-	return (c_program_facts(word) & C_NEEDS_TRACER) != 0 && !c_program_mentions(word, "struct node_about");
+	return (c_program_facts(word) & C_NEEDS_TRACER) != 0 && !c_program_has_record(word);
 }
 
 /* Returns whether the bare word means the same program as the flag does, and adds nothing to the other flags. */

@@ -67,13 +67,15 @@ node_data_begin(struct run *run, const struct cluster_options *o)
 
 /* ---- no disk ------------------------------------------------------------------------ */
 
-/* Returns the record of the built-in node that a program is, or NULL. It has that node's name and its promise. */
-static const struct node_about *
-record_of(const char *bin)
+/* Returns the name of the node in eddy that a program is, or NULL. It has that name, and its row or its promise. */
+static const char *
+node_of(const char *bin)
 {
-	const struct node_about *about = promise_of_node(strrchr(bin, '/') != NULL ? strrchr(bin, '/') + 1 : bin);
+	const char *node = strrchr(bin, '/') != NULL ? strrchr(bin, '/') + 1 : bin;
+	const struct node_about *about = promise_of_node(node);
+	const char *text = about == NULL ? NULL : about->row != NULL ? about->row : about->promise;
 
-	return about != NULL && about->promise != NULL && program_has_text(bin, about->promise) ? about : NULL;
+	return text != NULL && program_has_text(bin, text) ? node : NULL;
 }
 
 /* A linked program shows whether it stores anything. */
@@ -109,15 +111,16 @@ node_data_lost(
     struct arena *arena, const struct history *history, const struct cluster_options *o, const struct cluster *cluster)
 {
 	const struct node_about *about;
-	const char *ids = NULL;
+	const char *ids = NULL, *node;
 
 	for (int i = 0; i < o->node_count; i++)
 		if (was_restarted(history, cluster, i, o->nodes[i]))
 			ids = ids != NULL ? arena_printf(arena, "%s, %s", ids, o->nodes[i]) : o->nodes[i];
 	if (ids == NULL)
 		return NULL;
-	about = o->node.program == NULL ? record_of(o->node.bin) : NULL;
-	if (about != NULL && about->durable_sibling != NULL)
+	node = o->node.program == NULL ? node_of(o->node.bin) : NULL;
+	about = node != NULL ? promise_of_node(node) : NULL;
+	if (about != NULL && promise_in_program(node)->durable_sibling != NULL)
 		return arena_printf(arena,
 		    SENTENCE("no-survival nodes why",
 			"Some nodes were killed and restarted: %s. This program does not survive a kill: %s."),

@@ -84,32 +84,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS ",lie",
-    .core = "two-thirds",
-    .survives = "two-thirds,survivors",
-    .reach = {.latency_ms = 90,
-	.random_ms = 75,
-	.because = "an operation can take ten latencies, and a client waits only for ten latencies or 1 s. With 100 to "
-		   "400 ms, a few operations in a hundred time out"},
-
-    .title = "HotStuff",
-    .topic = "Byzantine consensus",
-    .order = 1115,
-    .algorithm = "[chained HotStuff](hotstuff/README.md): a leader collects the votes",
-    .source = "Yin et al. 2019",
-    .promise = "linearizable, also while f of 3f + 1 nodes lie",
-    .available = "where more than (n + f) / 2 honest nodes are connected: 3 of 4 nodes, but 4 of 5",
-    .without_disk = "the node counts as one of the f liars",
-    .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .play = "--node-count 4 --latency 20 --rate 2",
-    .breaks = {{.assumes = "disks, or that fewer than a third of the nodes forget",
-	.flags =
-	    "--node-count 4 --concurrency 2n --rate 20 --time-limit 5 --nemesis kill --nemesis-interval 1 --strict",
-	.finding = "register-no-order before=<<register-error code=20>>"}},
-};
-
 const struct program lin_kv_hotstuff_program = {
     .name = "lin-kv-hotstuff",
     .summary = "linearizable key-value store on chained HotStuff: less than a third of the nodes may lie",
@@ -118,5 +92,5 @@ const struct program lin_kv_hotstuff_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-hotstuff"),
 };

@@ -74,27 +74,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS ",lie",
-    .core = "two-thirds",
-    .survives = "two-thirds,survivors",
-
-    .title = "PBFT",
-    .topic = "Byzantine consensus",
-    .order = 1105,
-    .algorithm = "[PBFT](pbft/README.md)",
-    .source = "Castro and Liskov 1999",
-    .promise = "linearizable, also while f of 3f + 1 nodes lie",
-    .available = "where more than (n + f) / 2 honest nodes are connected: 3 of 4 nodes, but 4 of 5",
-    .without_disk = "the node counts as one of the f liars",
-    .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .play = "--node-count 4 --latency 20 --rate 2 --opening 2100",
-    .breaks = {{.assumes = "that fewer than a third lie",
-	.flags = "--seed 2 --node-count 3 --liars 1 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie",
-	.finding = "unwritten-value-of-key"}},
-};
-
 const struct program lin_kv_pbft_program = {
     .name = "lin-kv-pbft",
     .summary = "linearizable key-value store on PBFT: less than a third of the nodes may lie",
@@ -103,5 +82,5 @@ const struct program lin_kv_pbft_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-pbft"),
 };

@@ -90,32 +90,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS ",lie",
-    .core = "two-thirds",
-    .survives = "two-thirds,survivors",
-    .reach = {.latency_ms = 90,
-	.random_ms = 50,
-	.because = "its time-outs begin anew at each height, and a proposal must come within 0.3 s"},
-
-    .title = "Tendermint",
-    .topic = "Byzantine consensus",
-    .order = 1110,
-    .algorithm =
-	"[Tendermint](tendermint/README.md): a new proposer for each round, and a lock in place of a view change",
-    .source = "Buchman, Kwon and Milosevic 2018",
-    .promise = "linearizable, also while f of 3f + 1 nodes lie",
-    .available = "as for `lin-kv-pbft`; each turn of a dead node costs about 0.4 s",
-    .without_disk = "the node counts as one of the f liars",
-    .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .play = "--node-count 4 --latency 20 --rate 2 --opening 2100",
-    .breaks = {{.assumes = "that more than two thirds of the nodes are connected",
-	.flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval 2 "
-		 "--availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program lin_kv_tendermint_program = {
     .name = "lin-kv-tendermint",
     .summary = "linearizable key-value store on Tendermint: less than a third of the nodes may lie",
@@ -125,5 +99,5 @@ const struct program lin_kv_tendermint_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-tendermint"),
 };

@@ -353,28 +353,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "causal",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "Matrix clocks",
-    .topic = "Clocks",
-    .order = 415,
-    .algorithm = "a replicated log with matrix clocks",
-    .source = "Wuu and Bernstein 1984",
-    .promise = "as for `causal-vector`; a post leaves the log once every node is known to have it",
-    .after_kill = "the node must not be restarted, because its peers have discarded the records that it had",
-    .durable_sibling = "causal-vector",
-    .state_limit = "32 MiB for the posts that are still in the log, divided equally among the nodes",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "causal-post-vanished"}},
-};
-
 const struct program causal_matrix_program = {
     .name = "causal-matrix",
     .summary = "posts in causal order, by a log that matrix clocks keep short",
@@ -383,5 +361,5 @@ const struct program causal_matrix_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("causal-matrix", .durable_sibling = "causal-vector"),
 };

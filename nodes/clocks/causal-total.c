@@ -311,29 +311,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "causal",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--consistency-models prefix",
-    .core = "one",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 1"}},
-
-    .title = "Lamport clocks",
-    .topic = "Clocks",
-    .order = 410,
-    .algorithm = "Lamport's clock",
-    .source = "Lamport 1978",
-    .promise = "as for `causal-vector`; in addition, of any two reads, one is a prefix of the other",
-    .available = "always, but no new post appears while any node is unreachable; a post waits up to 3 s to appear",
-    .without_disk = "the node must not be restarted, because its logical clock would start again from zero",
-    .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
-    .play = "--node-count 3 --opening 1000",
-    .breaks = {{.assumes = "that a clock is never forgotten",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "causal-post-vanished"}},
-};
-
 const struct program causal_total_program = {
     .name = "causal-total",
     .summary = "posts in one causal order on all nodes, by Lamport's clock",
@@ -343,5 +320,5 @@ const struct program causal_total_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("causal-total"),
 };

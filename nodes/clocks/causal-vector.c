@@ -244,28 +244,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "causal",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 1"}},
-
-    .title = "Vector clocks",
-    .topic = "Clocks",
-    .order = 405,
-    .algorithm = "vector clocks",
-    .source = "Birman, Schiper and Stephenson 1991",
-    .promise = "every post appears after all posts that its author may have seen, and no acknowledged post is lost",
-    .without_disk = "the node must not be restarted, because its logical clock would start again from zero",
-    .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that concurrent posts may be seen in any order",
-	.flags = "--rate 50 --time-limit 10 --latency 50 --consistency-models prefix",
-	.finding = "causal-other-order"}},
-};
-
 const struct program causal_vector_program = {
     .name = "causal-vector",
     .summary = "posts in causal order, by vector clocks",
@@ -275,5 +253,5 @@ const struct program causal_vector_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("causal-vector"),
 };

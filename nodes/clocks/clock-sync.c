@@ -248,24 +248,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "clock",
-    .faults = NODE_ALL_FAULTS,
-    .survives = "majority,second-death,isolation,cut-link,deaf-node",
-
-    .title = "Clock synchronisation",
-    .topic = "Clocks",
-    .order = 420,
-    .algorithm = "nodes read each other's clocks, and intersect the intervals",
-    .source = "Cristian 1989; Marzullo 1984",
-    .promise = "every answer contains the true time, if fewer than half of the wall clocks are wrong",
-    .available = "at a node that has once read about half of the clocks; its intervals grow while it is cut off",
-    .play = "--node-count 3 --opening 2500",
-    .breaks = {{.assumes = "a bound on the drift",
-	.flags = "--nemesis clock -- --drift-ppm 0",
-	.finding = "clock-disjoint"}},
-};
-
 const struct program clock_sync_program = {
     .name = "clock-sync",
     .summary = "clock synchronisation: Cristian's readings, combined by Marzullo's algorithm",
@@ -274,5 +256,5 @@ const struct program clock_sync_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("clock-sync"),
 };

@@ -75,28 +75,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-
-    .title = "CASPaxos",
-    .topic = "Consensus",
-    .order = 1020,
-    .algorithm = "[CASPaxos](caspaxos/README.md): no leader, no log",
-    .source = "Rystsov 2018",
-    .promise = "linearizable",
-    .available = "in a connected majority, without waiting for an election",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "none: it never sends its whole state",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "disks, or a majority that survives",
-	.flags = "--seed 3 --node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval "
-		 "2 --liveness 10",
-	.finding = "not-live"}},
-};
-
 const struct program lin_kv_caspaxos_program = {
     .name = "lin-kv-caspaxos",
     .summary = "linearizable key-value store on CASPaxos: no leader, no log",
@@ -105,5 +83,5 @@ const struct program lin_kv_caspaxos_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-caspaxos"),
 };

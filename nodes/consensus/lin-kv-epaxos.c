@@ -96,28 +96,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    .variants = {{.args = ""}, {.args = "--keep 2"}},
-
-    .title = "EPaxos",
-    .topic = "Consensus",
-    .order = 1025,
-    .algorithm = "[Egalitarian Paxos](epaxos/README.md): no leader, and only conflicts are ordered",
-    .source = "Moraru, Andersen and Kaminsky 2013; Sutra 2020",
-    .promise = "linearizable",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "16 MiB of executed state at a node. Concurrent writes can exceed the limit together",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "disks, or a majority that survives",
-	.flags = "--seed 8 --node-count 3 --concurrency 2n --rate 20 --time-limit 5 --nemesis kill --nemesis-interval "
-		 "2 --liveness 10",
-	.finding = "not-live"}},
-};
-
 const struct program lin_kv_epaxos_program = {
     .name = "lin-kv-epaxos",
     .summary = "linearizable key-value store on Egalitarian Paxos",
@@ -127,5 +105,5 @@ const struct program lin_kv_epaxos_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-epaxos"),
 };

@@ -125,32 +125,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    /* Majorities come twice as often. The other quorums are those that fit every size of cluster. */
-    .variants = {{.args = ""}, {.args = ""}, {.args = "--quorums n,1", .core = "all"}, {.args = "--keep 2"},
-	{.args = "--keep 2"}, {.args = "--quorums 1,n --keep 2", .core = "all"}},
-
-    .title = "Multi-Paxos",
-    .topic = "Consensus",
-    .order = 1015,
-    .algorithm = "[Multi-Paxos](paxos/README.md), optionally with flexible quorums",
-    .source = "Lamport 2001; van Renesse and Altinbuken 2015; Howard, Malkhi and Spiegelman 2016",
-    .promise = "linearizable",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "32 MiB. A snapshot also holds up to 256 recent answers for each node, of up to 32 KiB each",
-    .breaks = {{.assumes = "that no node lies",
-		   .flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie --seed 50",
-		   .finding = "unwritten-value-of-key"},
-	{.assumes = "that the quorums of Flexible Paxos meet",
-	    .flags = "--node-count 5 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval "
-		     "2 -- --quorums 3,2",
-	    .finding = "register-read"}},
-};
-
 const struct program lin_kv_paxos_program = {
     .name = "lin-kv-paxos",
     .summary = "linearizable key-value store on Multi-Paxos",
@@ -160,5 +134,5 @@ const struct program lin_kv_paxos_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-paxos"),
 };

@@ -857,31 +857,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = "partition,kill,pause,loss,clock,slow,disk",
-    .core = "majority,clean",
-    .survives = "majority,clean,survivors",
-    .reach = {.latency_ms = 200,
-	.random_ms = 150,
-	.because = "its time-outs are fixed, and a forwarded command must make two round trips within 900 ms"},
-
-    .title = "Raft, plain",
-    .topic = "Consensus",
-    .order = 1005,
-    .algorithm = "Raft's Figure 2 and nothing else",
-    .source = "Ongaro and Ousterhout 2014",
-    .promise = "linearizable, unless the network duplicates messages",
-    .available = "in a connected majority, if the other nodes are down or [cut off "
-		 "completely](raft/README.md#when-a-link-fails); an election takes 1 to 2 s",
-    .without_disk = "the node must not be restarted, because it would forget its vote and its log",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--opening 3000",
-    .breaks = {{.assumes = "that a forwarded command arrives once",
-	.flags = "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
-	.finding = "register-read"}},
-};
-
 const struct program lin_kv_plain_program = {
     .name = "lin-kv-plain",
     .summary = "registers on Raft as in Figure 2 of the paper, in one file",
@@ -891,5 +866,5 @@ const struct program lin_kv_plain_program = {
     .routes = routes,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-plain"),
 };

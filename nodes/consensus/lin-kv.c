@@ -197,31 +197,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    /* The voters move in one run of three. */
-    .variants = {{.args = ""}, {.args = ""}, {.args = "--reconfigure-every 300", .core = "all"},
-	{.args = "--lease", .unless = "clock"}, {.args = "--lease", .unless = "clock"},
-	{.args = "--lease --reconfigure-every 100", .unless = "clock", .core = "all"}},
-
-    .title = "Raft",
-    .topic = "Consensus",
-    .order = 1010,
-    .algorithm = "[Raft](raft/README.md), with snapshots, pre-votes and reads that need no log entry",
-    .source = "Ongaro and Ousterhout 2014",
-    .promise = "linearizable",
-    .available = "in a connected majority. After a partition it recovers within two election time-outs in the median, "
-		 "and within five in 99 of 100 cases",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "256 MiB. Near this limit, a snapshot stalls the leader for a while",
-    .breaks = {{.assumes = "that no node lies",
-	.flags = "--seed 94 --node-count 4 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie",
-	.finding = "register-read"}},
-};
-
 const struct program lin_kv_program = {
     .name = "lin-kv",
     .summary = "linearizable key-value store on Raft",
@@ -232,5 +207,5 @@ const struct program lin_kv_program = {
     .options = options,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv"),
 };

@@ -299,29 +299,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-set",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "Merkle trees",
-    .topic = "Replicated data types",
-    .order = 315,
-    .algorithm = "anti-entropy by Merkle trees",
-    .source = "Merkle 1987; DeCandia et al. 2007",
-    .promise = "as for `g-set-plain`; the bytes of a repair follow the difference between two nodes",
-    .after_kill = "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
-		  "back from its peers",
-    .durable_sibling = "g-set",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program g_set_merkle_program = {
     .name = "g-set-merkle",
     .summary = "grow-only set: nodes compare Merkle trees, and send only the parts that differ",
@@ -330,5 +307,5 @@ const struct program g_set_merkle_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-set-merkle", .durable_sibling = "g-set"),
 };

@@ -148,28 +148,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-set",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "G-Set, plain",
-    .topic = "Replicated data types",
-    .order = 305,
-    .algorithm = "state-based CRDT that gossips the whole set",
-    .source = "Shapiro et al. 2011",
-    .promise = "no acknowledged element is lost; nodes that have the same elements give the same answer",
-    .after_kill = "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
-		  "back from its peers",
-    .durable_sibling = "g-set",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program g_set_plain_program = {
     .name = "g-set-plain",
     .summary = "grow-only set: nodes gossip their whole state and take the union",
@@ -177,5 +155,5 @@ const struct program g_set_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-set-plain", .durable_sibling = "g-set"),
 };

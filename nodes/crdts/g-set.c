@@ -113,28 +113,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-set",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
-
-    .title = "G-Set with deltas",
-    .topic = "Replicated data types",
-    .order = 310,
-    .algorithm = "delta-state CRDT",
-    .source = "Almeida, Shoker and Baquero 2018",
-    .promise = "as for `g-set-plain`",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--opening 1000",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program g_set_program = {
     .name = "g-set",
     .summary = "grow-only set, a delta-state CRDT",
@@ -144,6 +122,6 @@ const struct program g_set_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-set"),
     .repairs_short_file = durable_has_peers,
 };

@@ -434,28 +434,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "or-set",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}},
-
-    .title = "OR-Set",
-    .topic = "Replicated data types",
-    .order = 325,
-    .algorithm = "observed-remove set, a state-based CRDT without tombstones",
-    .source = "Bieniusa et al. 2012",
-    .promise = "a remove cancels exactly the adds that its node knows of; all nodes converge to the same set",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--node-count 3 --opening 1000",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "or-set-lost"}},
-};
-
 const struct program or_set_program = {
     .name = "or-set",
     .summary = "set with removes, a state-based CRDT without tombstones",
@@ -465,6 +443,6 @@ const struct program or_set_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("or-set"),
     .repairs_short_file = durable_has_peers,
 };

@@ -52,28 +52,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "pn-counter",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--gossip-ms 1000"}},
-
-    .title = "PN-Counter",
-    .topic = "Replicated data types",
-    .order = 320,
-    .algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",
-    .source = "Shapiro et al. 2011",
-    .promise = "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
-	       "the sum would exceed 64 bits",
-    .without_disk = "adds that no other node had heard of may be lost",
-    .play = "--opening 1000",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "counter-unexplained"}},
-};
-
 const struct program pn_counter_program = {
     .name = "pn-counter",
     .summary = "counter, a state-based CRDT",
@@ -83,6 +61,6 @@ const struct program pn_counter_program = {
     .routes = routes,
     .options = pn_counter_options,
     .describe = pn_counter_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("pn-counter"),
     .repairs_short_file = durable_has_peers,
 };

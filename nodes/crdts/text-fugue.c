@@ -179,29 +179,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "text",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--gossip-ms 20"}, {.args = "--rga"}},
-
-    .title = "Fugue",
-    .topic = "Replicated data types",
-    .order = 330,
-    .algorithm = "[Fugue](fugue/README.md): a sequence CRDT, in which characters form a tree",
-    .source = "Weidner and Kleppmann 2023",
-    .promise = "all nodes converge to the same text, and no two characters ever change their order; words that are "
-	       "typed at one place are not mixed",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that a node keeps its edits until they have spread",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "text/lost-character"}},
-};
-
 const struct program text_fugue_program = {
     .name = "text-fugue",
     .summary = "collaborative text with the sequence CRDT Fugue: concurrent words are not mixed",
@@ -211,6 +188,6 @@ const struct program text_fugue_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("text-fugue"),
     .repairs_short_file = durable_has_peers,
 };

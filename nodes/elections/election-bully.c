@@ -257,28 +257,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "election",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,clean,survivors",
-
-    .title = "Bully election",
-    .topic = "Elections and locks",
-    .order = 805,
-    .algorithm = "the bully algorithm: the highest-ranked living node leads",
-    .source = "Garcia-Molina 1982",
-    .promise =
-	"as for `election-raft`; in addition, the highest-ranked node leads, and each side of a partition has a leader",
-    .available = "at every node, once it has heard of a first leader",
-    .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
-    .durable_sibling = "election-raft",
-    .play = "--opening 3700",
-    .breaks = {{.assumes = "that messages arrive in time",
-	.flags = "--time-limit 10 --latency 30000",
-	.finding = "election/no-leader"}},
-};
-
 const struct program election_bully_program = {
     .name = "election-bully",
     .summary = "elects the strongest node that is alive, on each side of a partition",
@@ -287,5 +265,5 @@ const struct program election_bully_program = {
     .routes = routes,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("election-bully", .durable_sibling = "election-raft"),
 };

@@ -248,27 +248,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "election",
-    .faults = "loss,duplicate,clock,slow",
-    .rounds = 1,
-
-    .title = "FloodMax",
-    .topic = "Elections and locks",
-    .order = 815,
-    .algorithm = "FloodMax on a grid, in the rounds of a synchronizer",
-    .source = "Lynch 1996",
-    .promise = "all nodes name the highest-ranked node. It elects only once, so this holds only under `loss`, "
-	       "`duplicate`, `slow` and `clock`",
-    .available = "at every node, after as many rounds as the diameter",
-    .after_kill = "the node must not be restarted, because its neighbours do not repeat their rounds",
-    .durable_sibling = "election-raft",
-    .play = "--node-count 9 --opening 3000",
-    .breaks = {{.assumes = "that the diameter is known",
-	.flags = "--node-count 9 --time-limit 10 -- --diam 3",
-	.finding = "election/two-leaders"}},
-};
-
 const struct program election_floodmax_program = {
     .name = "election-floodmax",
     .summary = "elects the greatest id once, by flooding a grid for as many rounds as its diameter",
@@ -278,5 +257,5 @@ const struct program election_floodmax_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("election-floodmax", .durable_sibling = "election-raft"),
 };

@@ -309,29 +309,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "election",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "majority,clean",
-    .survives = "majority,clean,survivors",
-
-    .title = "Raft's election",
-    .topic = "Elections and locks",
-    .order = 820,
-    .algorithm = "Raft's leader election: the node with the votes of a majority leads",
-    .source = "Ongaro and Ousterhout 2014",
-    .promise = "each term has one leader, and no node goes back to an earlier term; within 10 s after the faults, all "
-	       "nodes name the same leader",
-    .available = "at every node that knows of a leader; electing one needs a connected majority, and a node that is "
-		 "heard but hears nobody keeps deposing it",
-    .without_disk = "the node must not be restarted, because it could vote twice in a term",
-    .play = "--opening 3700",
-    .breaks = {{.assumes = "that votes are never forgotten",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --seed 13",
-	.finding = "election/two-leaders"}},
-};
-
 const struct program election_raft_program = {
     .name = "election-raft",
     .summary = "elects a leader as Raft does: by the votes of a majority",
@@ -341,5 +318,5 @@ const struct program election_raft_program = {
     .routes = routes,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("election-raft"),
 };

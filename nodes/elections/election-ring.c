@@ -380,28 +380,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "election",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .survives = "one,clean,survivors",
-    .rounds = 4,
-
-    .title = "Ring election",
-    .topic = "Elections and locks",
-    .order = 810,
-    .algorithm = "candidates' names travel round a ring, and each node drops the names of lower-ranked nodes",
-    .source = "Chang and Roberts 1979",
-    .promise = "as for `election-bully`, but agreement takes up to 10 s plus four rounds of the ring",
-    .available = "as for `election-bully`",
-    .after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
-    .durable_sibling = "election-raft",
-    .play = "--opening 4400",
-    .breaks = {{.assumes = "that a round takes less than 3 s",
-	.flags = "--rate 50 --time-limit 10 --latency 2000",
-	.finding = "election/other-leader"}},
-};
-
 const struct program election_ring_program = {
     .name = "election-ring",
     .summary = "elects the strongest node by messages round a ring, which skips silent nodes",
@@ -411,5 +389,5 @@ const struct program election_ring_program = {
     .routes = routes,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("election-ring", .durable_sibling = "election-raft"),
 };

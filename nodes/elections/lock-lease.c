@@ -346,26 +346,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lock",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-
-    .title = "Leases and fencing tokens",
-    .topic = "Elections and locks",
-    .order = 830,
-    .algorithm = "leases on Raft, with fencing tokens for the resource that the lock guards",
-    .source = "Gray and Cheriton 1989",
-    .promise = "no two clients hold the lock at the same time; once a later holder has written, the resource refuses "
-	       "earlier holders",
-    .without_disk = "the node no longer takes part",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "disks, or a node that survives",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --liveness 10",
-	.finding = "lock/old-token"}},
-};
-
 const struct program lock_lease_program = {
     .name = "lock-lease",
     .summary = "a lock with a time to live, on Raft, and a resource that refuses old tokens",
@@ -375,5 +355,5 @@ const struct program lock_lease_program = {
     .routes = routes,
     .describe = describe,
     .describe_timer = describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("lock-lease"),
 };

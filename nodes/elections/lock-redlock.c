@@ -344,33 +344,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "lock",
-    .faults = "partition,loss,duplicate",
-    .core = "majority",
-    .survives = "majority,survivors",
-    .reach = {.nodes = 9,
-	.latency_ms = 50,
-	.random_ms = 10,
-	.because = "its time-outs must be small beside a time to live of 200 ms. Every attempt asks all nodes, and "
-		   "nobody queues, so many clients get in each other's way"},
-    .variants = {{.args = ""}, {.args = "--fence"}},
-
-    .title = "Redlock",
-    .topic = "Elections and locks",
-    .order = 835,
-    .algorithm = "Redlock: keys that expire, at a majority of independent instances",
-    .source = "Sanfilippo; Kleppmann 2016",
-    .promise = "no two clients hold the lock at the same time, and no update of the resource is lost, but only under "
-	       "`partition`, `loss` and `duplicate`",
-    .after_kill = "the node stores nothing, and must not be restarted before its key would have expired",
-    .durable_sibling = "lock-lease",
-    .play = "--node-count 3 --latency 20",
-    .breaks = {{.assumes = "that wall clocks do not jump",
-	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",
-	.finding = "lock/old-token"}},
-};
-
 const struct program lock_redlock_program = {
     .name = "lock-redlock",
     .summary = "Redlock: a lock from keys that expire at a majority of independent instances",
@@ -378,5 +351,5 @@ const struct program lock_redlock_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lock-redlock", .durable_sibling = "lock-lease"),
 };

@@ -314,25 +314,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lock",
-    .faults = NODE_ALL_BUT_KILLS,
-
-    .title = "Ricart-Agrawala",
-    .topic = "Elections and locks",
-    .order = 825,
-    .algorithm = "Lamport clocks: all other nodes must agree, and there is no leader",
-    .source = "Ricart and Agrawala 1981",
-    .promise = "as for `lock-lease`, provided that clients use a token at the node that issued it",
-    .available = "while every node can be reached",
-    .after_kill = "the node must not be restarted, because it would forget who it granted the lock to",
-    .durable_sibling = "lock-lease",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that no node is started again",
-	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 0.3",
-	.finding = "lock/old-token"}},
-};
-
 const struct program lock_ricart_agrawala_program = {
     .name = "lock-ricart-agrawala",
     .summary = "a lock that a node may take when all others have agreed, by Lamport clocks",
@@ -341,5 +322,5 @@ const struct program lock_ricart_agrawala_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lock-ricart-agrawala", .durable_sibling = "lock-lease"),
 };

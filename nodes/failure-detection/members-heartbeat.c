@@ -150,24 +150,6 @@ describe(struct node *n)
 
 static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {NULL, NULL}};
 
-static const struct node_about about = {
-    .workload = "members",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,clean,survivors",
-    .always = true,
-
-    .title = "Gossiped heartbeats",
-    .topic = "Failure detection",
-    .order = 505,
-    .algorithm = "nodes gossip when they last heard of each node",
-    .source = "van Renesse, Minsky and Hayden 1998",
-    .promise = "from 10 s after the last fault, every node lists exactly the living nodes",
-    .breaks = {{.assumes = "that a silent node is dead",
-	.flags = "--time-limit 30 --latency 3000",
-	.finding = "members/missing-member"}},
-};
-
 const struct program members_heartbeat_program = {
     .name = "members-heartbeat",
     .summary = "spreads by gossip when each node was last heard of",
@@ -176,5 +158,5 @@ const struct program members_heartbeat_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("members-heartbeat"),
 };

@@ -162,27 +162,6 @@ describe(struct node *n)
 
 static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {NULL, NULL}};
 
-static const struct node_about about = {
-    .workload = "members",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,clean,survivors",
-    .always = true,
-    .reach = {.random_ms = 100,
-	.because = "it considers a peer with regular heartbeats dead after 2.4 s of silence, and one late message "
-		   "delays the messages that follow it"},
-
-    .title = "Phi accrual detector",
-    .topic = "Failure detection",
-    .order = 510,
-    .algorithm = "the phi accrual detector, which learns how long each node is usually silent",
-    .source = "Hayashibara et al. 2004",
-    .promise = "as for `members-heartbeat`",
-    .breaks = {{.assumes = "that answers take less than 5 s",
-	.flags = "--time-limit 30 --latency 3000",
-	.finding = "members/missing-member"}},
-};
-
 const struct program members_phi_program = {
     .name = "members-phi",
     .summary = "learns how long its peers keep silent, and suspects those that do for longer",
@@ -191,5 +170,5 @@ const struct program members_phi_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("members-phi"),
 };

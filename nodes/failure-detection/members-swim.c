@@ -67,25 +67,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "members",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,second-death,isolation,cut-link,deaf-node",
-    .always = true,
-
-    .title = "SWIM",
-    .topic = "Failure detection",
-    .order = 515,
-    .algorithm = "[SWIM](swim/README.md): indirect pings through other nodes, and suspicions that a living node can "
-		 "refute. The cost for each node does not grow with the cluster",
-    .source = "Das, Gupta and Motivala 2002",
-    .promise = "as for `members-heartbeat`",
-    .breaks = {{.assumes = "that a suspect can object in time",
-	.flags = "--time-limit 30 --latency 3000",
-	.finding = "members/missing-member"}},
-};
-
 const struct program members_swim_program = {
     .name = "members-swim",
     .summary = "SWIM: pings one node at a time, and suspects it before it declares it dead",
@@ -94,5 +75,5 @@ const struct program members_swim_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("members-swim"),
 };

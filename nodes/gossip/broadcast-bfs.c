@@ -364,30 +364,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .always = true,
-    .rounds = 2,
-
-    .title = "Breadth-first tree",
-    .topic = "Gossip",
-    .order = 220,
-    .algorithm = "a breadth-first tree of the topology, built layer by layer",
-    .source = "Lynch 1996",
-    .promise =
-	"no acknowledged value is lost; a tree of depth D takes at most 4E + 2ND messages, and each value then N - 1",
-    .after_kill =
-	"the node must not be restarted, because it would forget its values, the topology and its place in the tree",
-    .durable_sibling = "broadcast",
-    .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
-    .play = "--node-count 6",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_bfs_program = {
     .name = "broadcast-bfs",
     .summary = "broadcast over a breadth-first tree of the topology, which is built layer by layer",
@@ -397,5 +373,5 @@ const struct program broadcast_bfs_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-bfs", .durable_sibling = "broadcast"),
 };

@@ -27,26 +27,6 @@ start(struct node *n)
 	broadcast_star_start(n);
 }
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "Direct mail",
-    .topic = "Gossip",
-    .order = 210,
-    .algorithm = "direct mail: each value goes straight to every node, and the star of `broadcast` repairs losses",
-    .source = "Demers et al. 1987",
-    .promise = "as for `broadcast`. It has the shortest latency, but sends a message to every node for each value",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_direct_program = {
     .name = "broadcast-direct",
     .summary = "broadcast with the shortest latency: straight to everybody, and a star that repairs",
@@ -56,6 +36,6 @@ const struct program broadcast_direct_program = {
     .routes = broadcast_star_routes,
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-direct"),
     .repairs_short_file = durable_has_peers,
 };

@@ -182,29 +182,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .survives_with = "--topology total",
-    .always = true,
-    .rounds = 2,
-    .swarm = "--rate 5 --message-budget 1000",
-
-    .title = "Flooding",
-    .topic = "Gossip",
-    .order = 205,
-    .algorithm = "the textbook algorithm: flooding over the topology, with acknowledgements and retries",
-    .source = "Lynch 1996",
-    .promise = "as for `broadcast`, with many more messages",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_flood_program = {
     .name = "broadcast-flood",
     .summary = "broadcast by flooding over the given topology, with acknowledgement and retry",
@@ -213,6 +190,6 @@ const struct program broadcast_flood_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-flood"),
     .repairs_short_file = durable_has_peers,
 };

@@ -625,30 +625,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "one",
-    .always = true,
-    .rounds = 2,
-
-    .title = "Minimum spanning tree (GHS)",
-    .topic = "Gossip",
-    .order = 225,
-    .algorithm = "the minimum spanning tree of the topology",
-    .source = "Gallager, Humblet and Spira 1983",
-    .promise =
-	"no acknowledged value is lost; the tree takes at most 2E + 5N log2 N messages, and each value then N - 1",
-    .after_kill =
-	"the node must not be restarted, because it would forget its values, the topology and its place in the tree",
-    .durable_sibling = "broadcast",
-    .state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
-    .play = "--node-count 6",
-    .breaks = {{.assumes = "that no node is killed",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_mst_program = {
     .name = "broadcast-mst",
     .summary = "broadcast over the topology's minimum spanning tree, by Gallager, Humblet and Spira",
@@ -657,5 +633,5 @@ const struct program broadcast_mst_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-mst", .durable_sibling = "broadcast"),
 };

@@ -190,30 +190,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "broadcast",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .survives_with = "--topology total",
-    .always = true,
-    .rounds = 2,
-
-    .title = "Plumtree",
-    .topic = "Gossip",
-    .order = 215,
-    .algorithm =
-	"[Plumtree](plumtree/README.md): a spanning tree of the topology for each sender, which gossip repairs",
-    .source = "Leitão, Pereira and Rodrigues 2007",
-    .promise = "no acknowledged value is lost; each value takes about n - 1 messages, and no node is a hub",
-    .without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-    .state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
-    .play = "--node-count 4",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 2",
-	.finding = "missing-value"}},
-};
-
 const struct program broadcast_plumtree_program = {
     .name = "broadcast-plumtree",
     .summary = "broadcast along spanning trees that gossip repairs: Plumtree",
@@ -222,6 +198,6 @@ const struct program broadcast_plumtree_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("broadcast-plumtree"),
     .repairs_short_file = durable_has_peers,
 };

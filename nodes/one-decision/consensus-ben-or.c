@@ -409,33 +409,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "consensus",
-    /* A pause that lasts is a crash. The rounds are for a long run of unlucky coins. */
-    .faults = NODE_ALL_BUT_KILLS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    .reach = {.nodes = 7,
-	.latency_ms = 100,
-	.random_ms = 100,
-	.because = "the expected number of rounds can grow exponentially with the nodes"},
-    .rounds = 40,
-
-    .title = "Ben-Or",
-    .topic = "One decision",
-    .order = 915,
-    .algorithm = "randomised binary consensus: coins break the ties",
-    .source = "Ben-Or 1983",
-    .promise = "agreement and validity; termination with probability 1",
-    .after_kill =
-	"the node stores nothing, and must not be restarted, because it could report both values in one round",
-    .durable_sibling = "consensus-paxos",
-    .play = "--node-count 4 --rate 4",
-    .breaks = {{.assumes = "that coins break a tie",
-	.flags = "--node-count 4 --latency 100 -- --no-coin",
-	.finding = "consensus-undecided"}},
-};
-
 const struct program consensus_ben_or_program = {
     .name = "consensus-ben-or",
     .summary = "binary consensus by Ben-Or's algorithm: coins break the ties",
@@ -445,5 +418,5 @@ const struct program consensus_ben_or_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("consensus-ben-or", .durable_sibling = "consensus-paxos"),
 };

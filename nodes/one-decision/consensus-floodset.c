@@ -262,28 +262,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "consensus",
-    /* The swarm's kills restart nodes, and may hit all of them. The script named above tries crashes instead. */
-    .faults = "duplicate",
-    .always = true,
-    .reach = {.latency_ms = 250, .random_ms = 10, .because = "every message must arrive within its round of 300 ms"},
-
-    .title = "FloodSet",
-    .topic = "One decision",
-    .order = 905,
-    .algorithm = "FloodSet: nodes flood the values that they have seen for f + 1 synchronous rounds",
-    .source = "Lynch 1996",
-    .promise = "agreement and validity, if messages are on time and at most f nodes crash",
-    .available = "at every living node",
-    .after_kill = "the node stores nothing, and must not be restarted, because it would decide old instances anew",
-    .durable_sibling = "consensus-paxos",
-    .play = "--node-count 4 --rate 4",
-    .breaks = {{.assumes = "that every message arrives within its round",
-	.flags = "--nemesis partition",
-	.finding = "consensus-two-decisions"}},
-};
-
 const struct program consensus_floodset_program = {
     .name = "consensus-floodset",
     .summary = "consensus in f + 1 synchronous rounds: nodes flood the values that they have seen",
@@ -293,5 +271,5 @@ const struct program consensus_floodset_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("consensus-floodset", .durable_sibling = "consensus-paxos"),
 };

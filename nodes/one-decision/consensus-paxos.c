@@ -493,29 +493,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "consensus",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority,clean",
-    .survives = "majority,clean,survivors",
-    .reach = {.latency_ms = 250,
-	.random_ms = 150,
-	.because = "a ballot takes two round trips, and the next one begins after 1 to 2 s"},
-
-    .title = "Single-decree Paxos",
-    .topic = "One decision",
-    .order = 910,
-    .algorithm = "single-decree Paxos without a leader",
-    .source = "Lamport 2001",
-    .promise = "agreement and validity; termination once a proposer is left alone",
-    .available = "in a majority that no other node disturbs",
-    .without_disk = "acceptors forget what they have promised and accepted, so a second value may be chosen",
-    .play = "--node-count 3 --rate 4",
-    .breaks = {{.assumes = "that proposers give way to each other",
-	.flags = "--latency 100 --rate 50 -- --fixed-retry 250",
-	.finding = "consensus-undecided"}},
-};
-
 const struct program consensus_paxos_program = {
     .name = "consensus-paxos",
     .summary = "consensus by single-decree Paxos, without a leader",
@@ -525,5 +502,5 @@ const struct program consensus_paxos_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("consensus-paxos"),
 };

@@ -270,29 +270,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "index",
-    .faults = "partition,pause,loss,clock,slow",
-
-    .title = "Secondary index by document",
-    .topic = "Partitioning",
-    .order = 1225,
-    .algorithm = "a local secondary index: a put touches one node, and a find asks all of them",
-    .source = "Kleppmann 2017",
-    .promise = "each record is linearizable, and no find is stale or partial, unless the network duplicates messages",
-    .available = "a put or a get where the key's owner is reachable; a find only where all nodes are",
-    .after_kill = "the node stores nothing, so its records are lost",
-    .durable_sibling = "",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that no node is killed",
-		   .flags = "--rate 20 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .finding = "index/outdated-record"},
-	{.assumes = "that a forwarded put arrives once",
-	    .flags = "--rate 100 --time-limit 10 --nemesis duplicate",
-	    .finding = "index/outdated-entry"}},
-};
-
 const struct program index_by_document_program = {
     .name = "index-by-document",
     .summary = "a secondary index of each node's own records: a find asks all nodes",
@@ -300,5 +277,5 @@ const struct program index_by_document_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("index-by-document", .durable_sibling = ""),
 };

@@ -326,31 +326,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "index",
-    .faults = "partition,pause,loss,clock,slow",
-    .model = "eventual",
-
-    .title = "Secondary index by term",
-    .topic = "Partitioning",
-    .order = 1230,
-    .algorithm = "a global secondary index: a find asks one node, which gets versioned updates after each put",
-    .source = "Kleppmann 2017",
-    .promise = "puts and gets are linearizable, unless the network duplicates messages; a find may be stale, and is "
-	       "exact in the end",
-    .available = "a put or a get where the key's owner is reachable; a find where the attribute's owner is",
-    .after_kill = "the node stores nothing, so its records and its part of the index are lost",
-    .durable_sibling = "",
-    .state_limit = "none: it assumes that what it must send fits into a message",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that clients accept a stale find",
-		   .flags = "--rate 20 --time-limit 10",
-		   .finding = "index/missing-entry"},
-	{.assumes = "that no node is killed",
-	    .flags = "--rate 20 --time-limit 10 --nemesis kill --nemesis-interval 2 --consistency-models eventual",
-	    .finding = "index/outdated-record"}},
-};
-
 const struct program index_by_term_program = {
     .name = "index-by-term",
     .summary = "a secondary index with one owner for each attribute, which is updated after the put",
@@ -358,5 +333,5 @@ const struct program index_by_term_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("index-by-term", .durable_sibling = ""),
 };

@@ -688,29 +688,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    .variants = {{.args = "--move-every 200"}, {.args = "--move-every 1000"}},
-    .swarm = "--live-keys 20",
-
-    .title = "Sharded Raft",
-    .topic = "Partitioning",
-    .order = 1205,
-    .algorithm = "consistent hashing with bounded load; shards move between Raft groups",
-    .source = "Karger et al. 1997; Mirrokni et al. 2018",
-    .promise = "linearizable, also while shards move",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "16 MiB for each of the 8 shards",
-    .play = "--node-count 3 --latency 25 --live-keys 8",
-    .breaks = {{.assumes = "disks, or a majority that survives",
-	.flags = "--seed 3 --node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval "
-		 "2 --liveness 10",
-	.finding = "not-live"}},
-};
-
 const struct program lin_kv_sharded_program = {
     .name = "lin-kv-sharded",
     .summary = "linearizable key-value store in shards that move between Raft groups",
@@ -720,5 +697,5 @@ const struct program lin_kv_sharded_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-sharded"),
 };

@@ -176,32 +176,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "register",
-    .faults = NODE_ALL_FAULTS,
-    .model = "eventual",
-    .core = "one,clean",
-    .survives = "one,second-death,isolation",
-    .reach = {.random_ms = 200,
-	.because = "among 25 nodes a write can take six messages in a row, and must end within 4 s"},
-    .rounds = 2,
-
-    .title = "Chord",
-    .topic = "Partitioning",
-    .order = 1210,
-    .algorithm = "[Chord](chord/README.md): a ring with fingers, and copies on successors",
-    .source = "Stoica et al. 2001; Zave 2017",
-    .promise = "as for `register-dynamo`",
-    .available = "on each side of a complete partition, once that side has repaired its ring; not while a node joins",
-    .without_disk = "the node gets its keys back from its neighbours. Writes that only killed nodes had are lost, and "
-		    "its clock forgets what its clients have read",
-    .state_limit = "1 MiB for a request. The state has no limit, because nodes hand it over in parts",
-    .play = "--latency 50",
-    .breaks = {{.assumes = "that something merges rings after a partition",
-	.flags = "--consistency-models eventual --rate 20 --time-limit 20 --nemesis partition -- --no-merge",
-	.finding = "register/overwritten-value"}},
-};
-
 const struct program register_chord_program = {
     .name = "register-chord",
     .summary = "registers in a distributed hash table: Chord with Zave's corrections, copies on successors",
@@ -211,5 +185,5 @@ const struct program register_chord_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("register-chord"),
 };

@@ -125,33 +125,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "register",
-    .faults = NODE_ALL_FAULTS,
-    .model = "eventual",
-    .core = "one",
-    .survives = "one,second-death,isolation,cut-link,deaf-node",
-    .always = true,
-    .reach = {.latency_ms = 200,
-	.random_ms = 100,
-	.because = "a question times out after 0.8 s, and a lookup takes several in a row"},
-    .variants = {{.args = ""}, {.args = "--alpha 1"}, {.args = "--bucket-size 3"}, {.args = "--bucket-size 8"}},
-
-    .title = "Kademlia",
-    .topic = "Partitioning",
-    .order = 1215,
-    .algorithm = "[Kademlia](kademlia/README.md): buckets of contacts by XOR distance, parallel lookups, and copies on "
-		 "the closest nodes",
-    .source = "Maymounkov and Mazières 2002",
-    .promise = "as for `register-dynamo`",
-    .without_disk = "the node gets each key back when that is read or written. A write is lost if all nodes that have "
-		    "it are killed before that, and its clock forgets what its clients have read",
-    .state_limit = "64 KiB for a request. The state has no limit, because nodes hand it over in parts",
-    .breaks = {{.assumes = "that a read may be stale while the closest nodes are out of reach",
-	.flags = "--rate 20 --time-limit 20 --nemesis partition",
-	.finding = "register-should-hold"}},
-};
-
 const struct program register_kademlia_program = {
     .name = "register-kademlia",
     .summary = "registers in a distributed hash table: Kademlia, with k-buckets and parallel lookups by XOR",
@@ -161,5 +134,5 @@ const struct program register_kademlia_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("register-kademlia"),
 };

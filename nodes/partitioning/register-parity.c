@@ -407,32 +407,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "register",
-    .faults = "partition,pause,loss,clock",
-    .survives = "all-but-one,death,isolation,cut-link,deaf-node,spare-first",
-    .reach = {.latency_ms = 100,
-	.random_ms = 100,
-	.path_ms = 400,
-	.because = "all clients may want the same stripe, and a write holds it for three round trips"},
-
-    .title = "RAID 5",
-    .topic = "Partitioning",
-    .order = 1220,
-    .algorithm = "one controller stripes keys over disks with rotating parity, as in RAID 5",
-    .source = "Patterson, Gibson and Katz 1988",
-    .promise = "linearizable reads and writes under `partition`, `pause`, `loss` and `clock`; one lost disk is rebuilt",
-    .available = "while the controller and all disks but one answer, and those disks need no rebuild",
-    .after_kill = "disks may be killed. If the controller dies during a write, the next failure of a disk can change "
-		  "another key of that stripe",
-    .without_disk = "one disk at a time is rebuilt; with two, operations that need them fail for good. The controller "
-		    "must not be restarted, because it would forget its stripes and which disk has failed",
-    .play = "--node-count 4",
-    .breaks = {{.assumes = "that the controller does not die during a write",
-	.flags = "--replay tests/scenarios/register/write-hole",
-	.finding = "register-read key=1 value=15"}},
-};
-
 const struct program register_parity_program = {
     .name = "register-parity",
     .summary = "registers striped with parity, as in RAID 5: a lost block is the XOR of the others",
@@ -441,5 +415,5 @@ const struct program register_parity_program = {
     .stop = tables_stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("register-parity"),
 };

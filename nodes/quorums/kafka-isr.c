@@ -198,37 +198,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "kafka",
-    .faults = NODE_ALL_FAULTS ",service,lag",
-    .survives = "all-but-one,death",
-    .checks = "--consistency-models monotonic-reads",
-    .variants = {{.args = ""}, {.args = "--partitions 1"}, {.args = "--min-insync-replicas 1"},
-	{.args = "--replication-factor 2", .core = "all"},
-	{.args = "--replication-factor 5 --min-insync-replicas 3", .core = "all"}},
-
-    .title = "Kafka's in-sync replicas",
-    .topic = "Quorums and chains",
-    .order = 720,
-    .algorithm = "[Kafka's replication](isr/README.md): in-sync replicas, a high watermark and leader epochs",
-    .source = "Wang and others 2015; KIP-101 and KIP-279",
-    .promise = "no acknowledged message is lost, moved or repeated, and no poll skips one",
-    .available =
-	"where the leader of the key's partition is reachable, while that has enough in-sync replicas. "
-	"Replacing a leader or a follower takes the service, and a restarted leader needs a second in-sync replica",
-    .without_disk = "the node copies its partitions again. One whose in-sync replicas were all killed is lost, and its "
-		    "requests get errors",
-    .state_limit = "none: followers fetch a log in pieces",
-    .play = "--node-count 3 --key-count 2",
-    .breaks = {{.assumes = "that only an in-sync replica is elected",
-		   .flags = "--seed 3 --node-count 3 --concurrency 4n --rate 20 --time-limit 40 --nemesis partition "
-			    "-- --unclean-leader-election",
-		   .finding = "kafka-same-offset"},
-	{.assumes = "that a send waits for all in-sync replicas",
-	    .flags = "--node-count 3 --concurrency 4n --rate 20 --time-limit 20 --nemesis partition -- --acks 1",
-	    .finding = "kafka-same-offset"}},
-};
-
 const struct program kafka_isr_program = {
     .name = "kafka-isr",
     .summary = "partitioned logs as Kafka replicates them: in-sync replicas, leader epochs and failover",
@@ -238,6 +207,6 @@ const struct program kafka_isr_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("kafka-isr"),
     .repairs_short_file = repairs_short_file,
 };

@@ -99,36 +99,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS ",service",
-    .survives = "one,second-death",
-    .reach = {.nodes = 8,
-	.random_nodes = 6,
-	.path_ms = 3000,
-	.because = "a write passes through all members, and its client waits only for ten latencies"},
-    .variants = {{.args = ""}, {.args = "--lease-ms 600"}},
-
-    .title = "Chain replication",
-    .topic = "Quorums and chains",
-    .order = 715,
-    .algorithm = "[chain replication](chain/README.md) and CRAQ: reads at any member",
-    .source = "van Renesse and Schneider 2004; Terrace and Freedman 2009",
-    .promise = "linearizable, if clocks run at nearly the same rate",
-    .available =
-	"at the members of the chain, while the service answers. One living member is enough. Writes wait "
-	"after each change of the chain, and their member must reach the head. Members keep renewing leases "
-	"in `lin-kv`, so Maelstrom may crash with \"Invalid dest\" as a run ends, the more often the longer the "
-	"latency. Then run the test again",
-    .without_disk = "the node joins again; if it was the last member, the data is lost and all requests get error 11",
-    .state_limit = "32 MiB",
-    .play = "--node-count 4 --opening 2100",
-    .breaks = {{.assumes = "a disk, or a member that survives",
-	.flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 "
-		 "--liveness 20",
-	.finding = "not-live"}},
-};
-
 const struct program lin_kv_chain_program = {
     .name = "lin-kv-chain",
     .summary = "linearizable key-value store on chain replication, with reads at any member",
@@ -138,5 +108,5 @@ const struct program lin_kv_chain_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-chain"),
 };

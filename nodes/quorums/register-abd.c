@@ -327,26 +327,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "register",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-
-    .title = "ABD",
-    .topic = "Quorums and chains",
-    .order = 705,
-    .algorithm = "quorums without consensus: a read writes back what it has found",
-    .source = "Attiya, Bar-Noy and Dolev 1995; Lynch and Shvartsman 1997",
-    .promise = "linearizable reads and writes",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .state_limit = "none: it never sends its whole state",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "a disk",
-	.flags = "--node-count 3 --rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 0.5",
-	.finding = "register-read"}},
-};
-
 const struct program register_abd_program = {
     .name = "register-abd",
     .summary = "linearizable registers by majorities, without consensus",
@@ -355,5 +335,5 @@ const struct program register_abd_program = {
     .stop = tables_stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("register-abd"),
 };

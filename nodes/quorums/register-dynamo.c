@@ -653,30 +653,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "register",
-    .faults = NODE_ALL_FAULTS,
-    .model = "eventual",
-    .core = "majority",
-    .survives = "majority,second-death,isolation,cut-link,deaf-node",
-
-    .title = "Dynamo",
-    .topic = "Quorums and chains",
-    .order = 710,
-    .algorithm = "sloppy quorums, version vectors, read repair, hinted hand-off",
-    .source = "DeCandia et al. 2007",
-    .promise = "all nodes converge to one value for each key, and never to a value that a client had read and then "
-	       "overwritten",
-    .available = "wherever two nodes are connected",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .state_limit =
-	"63 MiB for all versions of a key. A key has up to 32 versions, so one write may have a 32nd of that",
-    .play = "--node-count 4",
-    .breaks = {{.assumes = "that clients can bear an old value",
-	.flags = "--rate 50 --time-limit 10 --nemesis partition --nemesis-interval 2",
-	.finding = "register-read"}},
-};
-
 const struct program register_dynamo_program = {
     .name = "register-dynamo",
     .summary = "registers that stay available: sloppy quorums, version vectors, hinted hand-off",
@@ -685,5 +661,5 @@ const struct program register_dynamo_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("register-dynamo"),
 };

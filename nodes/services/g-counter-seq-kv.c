@@ -239,26 +239,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "g-counter",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "one",
-    .survives = "one,survivors",
-
-    .title = "Counter on seq-kv",
-    .topic = "Nodes on a service",
-    .order = 610,
-    .algorithm = "one key for each node on the sequentially consistent service `seq-kv`",
-    .source = "Lamport 1979",
-    .promise = "a read sees every add that was acknowledged before it, although the service's reads may be stale",
-    .available = "while the service answers",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that the service answers",
-	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program g_counter_seq_kv_program = {
     .name = "g-counter-seq-kv",
     .summary = "grow-only counter on the seq-kv service",
@@ -267,5 +247,5 @@ const struct program g_counter_seq_kv_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-counter-seq-kv"),
 };

@@ -433,27 +433,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "kafka",
-    .faults = NODE_ALL_FAULTS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "one",
-    .survives = "one,survivors",
-    .swarm = "--max-writes-per-key 16 --message-budget 2000",
-
-    .title = "Kafka-style log on lin-kv",
-    .topic = "Nodes on a service",
-    .order = 615,
-    .algorithm = "logs in chunks on the service `lin-kv`",
-    .source = "Kreps, Narkhede and Rao 2011",
-    .promise = "linearizable logs, whatever happens to nodes",
-    .available = "while the service answers",
-    .play = "--node-count 3 --key-count 2",
-    .breaks = {{.assumes = "that the service answers",
-	.flags = "--seed 7 --rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability 0.95",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program kafka_lin_kv_program = {
     .name = "kafka-lin-kv",
     .summary = "logs by key on the lin-kv service",
@@ -462,5 +441,5 @@ const struct program kafka_lin_kv_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("kafka-lin-kv"),
 };

@@ -82,29 +82,11 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-
-    .title = "Proxy for lin-kv",
-    .topic = "Nodes on a service",
-    .order = 605,
-    .algorithm = "passes each request on to the service `lin-kv`",
-    .promise = "linearizable",
-    .available = "while the service answers",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that the service answers in time",
-	.flags = "--concurrency 2n --rate 50 --time-limit 10 --latency 2000",
-	.finding = "never-replied request=a cas"}},
-};
-
 const struct program lin_kv_proxy_program = {
     .name = "lin-kv-proxy",
     .summary = "registers that are kept by the lin-kv service",
     .state_size = sizeof(struct proxy),
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-proxy"),
 };

@@ -402,25 +402,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "cache",
-    .faults = NODE_ALL_FAULTS ",service",
-    .variants = {{.args = ""}, {.args = ""}, {.args = "--bytes 200"}},
-
-    .title = "Cache with a circuit breaker",
-    .topic = "Whole systems",
-    .order = 1405,
-    .algorithm = "LRU, a Bloom filter and a circuit breaker in front of the service `lin-kv`",
-    .source = "Bloom 1970; Nygard 2007",
-    .promise =
-	"a get returns a value that was current within the last 2 s; a silent service gets at most one probe a second",
-    .available = "where the key's owner is reachable, if the owner has the answer or can get it from the service",
-    .play = "--node-count 3 --rate 4 --opening 2100",
-    .breaks = {{.assumes = "that values are dropped within the 2 s that clients allow",
-	.flags = "--rate 50 --time-limit 10 -- --max-age 5000",
-	.finding = "cache/stale-value"}},
-};
-
 const struct program cache_program = {
     .name = "cache",
     .summary = "answers from memory in front of the service lin-kv, and spares it when it fails",
@@ -430,5 +411,5 @@ const struct program cache_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("cache"),
 };

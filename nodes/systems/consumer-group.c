@@ -443,37 +443,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "consumer-group",
-    .faults = NODE_ALL_FAULTS ",service",
-    .core = "one",
-    .survives = "one,second-death",
-    .reach = {.nodes = 10,
-	.path_ms = 2000,
-	.because = "each member sends heartbeats to all others, and producers take turns at the head of a log"},
-    .variants = {{.args = ""}, {.args = ""}, {.args = "--semantics at-least-once", .model = "at-least-once"},
-	{.args = "--semantics at-most-once", .model = "at-most-once"}},
-
-    .title = "Kafka's consumer group",
-    .topic = "Whole systems",
-    .order = 1427,
-    .algorithm = "members share the partitions of [logs in `lin-kv`](kv_log/README.md), rebalance in generations, and "
-		 "commit results and offsets together",
-    .source = "Kreps, Narkhede and Rao 2011; KIP-98; KIP-447",
-    .promise =
-	"each acknowledged record gets exactly one result, in order; with `--semantics`, at most or at least one",
-    .available = "while the service answers; results come while the running members also hear each other",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that the offset is committed together with the results, and not after them",
-		   .flags = "--rate 50 --time-limit 20 --latency 20 --nemesis kill --nemesis-interval 2 -- "
-			    "--semantics at-least-once",
-		   .finding = "consumer-group/repeated-result"},
-	{.assumes = "that the offset is not committed before the results either",
-	    .flags = "--rate 50 --time-limit 20 --latency 20 --nemesis kill --nemesis-interval 2 -- "
-		     "--semantics at-most-once",
-	    .finding = "consumer-group/missing-result"}},
-};
-
 const struct program consumer_group_program = {
     .name = "consumer-group",
     .summary = "members share partitions, and process each record at most, at least or exactly once",
@@ -482,5 +451,5 @@ const struct program consumer_group_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("consumer-group"),
 };

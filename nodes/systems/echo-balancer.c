@@ -516,26 +516,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "echo",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-    .variants = {{.args = ""}, {.args = "--work-ms 1 --hedge-ms 10"}, {.args = "--choices 1 --hedge-ms 0"}},
-
-    .title = "Load balancer",
-    .topic = "Whole systems",
-    .order = 1420,
-    .algorithm = "a proxy with two random choices, hedged requests and a bulkhead for each tenant",
-    .source = "Mitzenmacher 2001; Dean and Barroso 2013; Nygard 2007",
-    .promise = "as for `echo`; a tenant's flood waits in its own queue",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that the backends can do all the work",
-	.flags = "--rate 50 --concurrency 10n --time-limit 10 --availability total -- --work-ms 500",
-	.finding = "check/refused-request"}},
-};
-
 const struct program echo_balancer_program = {
     .name = "echo-balancer",
     .summary = "load balancer: two random choices, hedged requests, and a bulkhead for each tenant",
@@ -545,5 +525,5 @@ const struct program echo_balancer_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("echo-balancer"),
 };

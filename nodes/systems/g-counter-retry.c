@@ -259,32 +259,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "g-counter",
-    .faults = NODE_ALL_BUT_KILLS,
-    .checks = "--consistency-models monotonic-reads",
-    .core = "one",
-    .survives = "one,survivors,spare-first",
-    .always = true,
-
-    .title = "Remote procedure calls",
-    .topic = "Whole systems",
-    .order = 1425,
-    .algorithm = "remote procedure calls to one server: at most, at least or exactly once",
-    .source = "Birrell and Nelson 1984",
-    .promise = "as for `g-counter-plain`",
-    .after_kill = "the node stores nothing, and must not be restarted: the server would forget the counter, and a "
-		  "caller's new calls would pass for duplicates",
-    .durable_sibling = "g-counter",
-    .play = "--node-count 3 --opening 1000",
-    .breaks = {{.assumes = "that no node is killed",
-		   .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-		   .finding = "counter-unexplained"},
-	{.assumes = "that the server, which is the first node, does not stop for good",
-	    .flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
-	    .finding = "survivor-counter"}},
-};
-
 const struct program g_counter_retry_program = {
     .name = "g-counter-retry",
     .summary = "grow-only counter at one server, which is called at most, at least or exactly once",
@@ -293,5 +267,5 @@ const struct program g_counter_retry_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("g-counter-retry", .durable_sibling = "g-counter"),
 };

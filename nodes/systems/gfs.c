@@ -80,33 +80,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "gfs",
-    .faults = NODE_ALL_FAULTS,
-    .survives = "majority,second-death,isolation,spare-first",
-    .reach = {.latency_ms = 100,
-	.random_ms = 50,
-	.because = "its time-outs are fixed, and an append that fills a chunk takes up to ten round trips"},
-    .variants = {{.args = ""}, {.args = "--replicas 2"}, {.args = "--replicas 4"}, {.args = "--chunk-bytes 128"},
-	{.args = "--chunk-bytes 1024"}},
-
-    .title = "Google File System",
-    .topic = "Whole systems",
-    .order = 1435,
-    .algorithm = "[GFS](gfs/README.md): record append, with a master, leases and chunk versions",
-    .source = "Ghemawat, Gobioff and Leung 2003",
-    .promise = "an acknowledged record is whole, at its offset, in every replica that a later read is given; a file "
-	       "may also have padding and duplicates",
-    .available = "while the master, which is the first node, and an up-to-date replica can be reached. For an append, "
-		 "the client's node and the primary must also reach every replica that the master hears",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .state_limit = "32 MiB for all chunks together, counting each as full",
-    .play = "--node-count 4",
-    .breaks = {{.assumes = "that stale replicas are recognised",
-	.flags = "--rate 20 --time-limit 60 --nemesis kill --nemesis-interval 3 -- --data-dir any --no-versions",
-	.finding = "gfs/missing-record"}},
-};
-
 const struct program gfs_program = {
     .name = "gfs",
     .summary = "record append as in the Google File System: a master, leases, and chunks with versions",
@@ -116,5 +89,5 @@ const struct program gfs_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("gfs"),
 };

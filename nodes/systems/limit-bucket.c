@@ -446,24 +446,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "limit",
-    .faults = NODE_ALL_FAULTS,
-
-    .title = "Token buckets",
-    .topic = "Whole systems",
-    .order = 1410,
-    .algorithm = "token buckets; shares of the rate move to the nodes where clients ask",
-    .source = "Turner 1986; Raghavan et al. 2007",
-    .promise = "all nodes together stay within a key's rate and burst; without faults, steady demand below 80 % of the "
-	       "rate is granted",
-    .available = "where the key's home node is reachable",
-    .play = "--node-count 3 --opening 1000",
-    .breaks = {{.assumes = "that a limit's home answers in time",
-	.flags = "--rate 1 --time-limit 20 --latency 2000",
-	.finding = "limit-starved outcome=<<limit-refused>>"}},
-};
-
 const struct program limit_bucket_program = {
     .name = "limit-bucket",
     .summary = "token buckets, whose shares of the rate move to where clients ask",
@@ -473,5 +455,5 @@ const struct program limit_bucket_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("limit-bucket"),
 };

@@ -290,24 +290,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "limit",
-    .faults = "partition,kill,pause,loss,clock,slow,disk",
-
-    .title = "Sliding window",
-    .topic = "Whole systems",
-    .order = 1415,
-    .algorithm = "a sliding window: a home node logs the recent grants; optionally fixed windows",
-    .source = "Desgats 2017",
-    .promise = "all nodes together stay within a key's rate and burst; a take that fits into the window is granted, "
-	       "unless the network duplicates messages",
-    .available = "where the key's home node is reachable, from one window after its start",
-    .play = "--node-count 3 --opening 2100",
-    .breaks = {{.assumes = "that no message arrives twice",
-	.flags = "--rate 50 --time-limit 60 --nemesis duplicate",
-	.finding = "limit-starved outcome=<<limit-refused>>"}},
-};
-
 const struct program limit_window_program = {
     .name = "limit-window",
     .summary = "rate limit: a home node counts the grants in a sliding or a fixed window",
@@ -317,5 +299,5 @@ const struct program limit_window_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("limit-window"),
 };

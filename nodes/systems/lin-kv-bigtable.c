@@ -92,32 +92,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "lin-kv",
-    .faults = "partition,kill,pause,loss,clock,slow,disk,service",
-    .survives = "one,second-death",
-    .reach = {.latency_ms = 50,
-	.random_ms = 25,
-	.because =
-	    "operations wait while their tablet is compacted or split, which can take more than ten round trips"},
-    .variants = {{.args = ""}, {.args = "--log-records 2"}, {.args = "--log-records 1 --split-rows 2"}},
-    .swarm = "--live-keys 20",
-
-    .title = "Bigtable",
-    .topic = "Whole systems",
-    .order = 1440,
-    .algorithm =
-	"[Bigtable](bigtable/README.md): tablets that split and move, with commit logs, memtables and SSTables",
-    .source = "Chang et al. 2006",
-    .promise = "linearizable, if clocks run at nearly the same rate; under every fault but `duplicate` and `lie`",
-    .available = "at the nodes that reach the key's tablet server, while the service answers",
-    .state_limit = "[a number of tablets and rows](bigtable/README.md#limits), which no option changes",
-    .play = "--node-count 3 --latency 25 --live-keys 8 --rate 6",
-    .breaks = {{.assumes = "that a forwarded operation arrives once",
-	.flags = "--node-count 3 --concurrency 2n --rate 100 --time-limit 20 --nemesis duplicate --nemesis-interval 2",
-	.finding = "register-read"}},
-};
-
 const struct program lin_kv_bigtable_program = {
     .name = "lin-kv-bigtable",
     .summary = "registers as in Bigtable: tablets that split and move, with commit logs, memtables and SSTables",
@@ -127,5 +101,5 @@ const struct program lin_kv_bigtable_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("lin-kv-bigtable"),
 };

@@ -550,30 +550,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "mapreduce",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .reach = {.latency_ms = 200,
-	.random_ms = 50,
-	.because = "a worker is given up if a fetch takes half a second, and a job must end within 4 s"},
-
-    .title = "Spark",
-    .topic = "Whole systems",
-    .order = 1432,
-    .algorithm = "Spark: a graph of datasets is cut into stages, and lost partitions are computed again from their "
-		 "lineage",
-    .source = "Zaharia et al. 2012",
-    .promise = "as for `mapreduce`",
-    .available = "at every running node, if the job fits into 4 s; each of its three other workers that is silent "
-		 "may cost 1 s",
-    .play = "--node-count 4 --concurrency 1 --opening 2100",
-    .breaks = {{.assumes = "that all attempts of a task have the same output",
-	.flags = "--time-limit 60 --latency 50 --nemesis kill --nemesis-interval 1 -- --random-salt",
-	.finding = "mapreduce-wrong"}},
-};
-
 const struct program mapreduce_spark_program = {
     .name = "mapreduce-spark",
     .summary = "counts words in three stages, and computes lost partitions again from their lineage",
@@ -582,5 +558,5 @@ const struct program mapreduce_spark_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("mapreduce-spark"),
 };

@@ -142,31 +142,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "mapreduce",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .reach = {.latency_ms = 100,
-	.random_ms = 100,
-	.because = "a job takes a round trip for each turn of map tasks and two more, and must end within 4 s"},
-    .variants = {{.args = ""}, {.args = "--reducers 1"}, {.args = "--reducers 5"}, {.args = "--straggler n0"},
-	{.args = "--no-backups"}},
-
-    .title = "MapReduce",
-    .topic = "Whole systems",
-    .order = 1430,
-    .algorithm = "[MapReduce](mapreduce/README.md): a coordinator and workers, re-execution, backup tasks, and an "
-		 "atomic commit of outputs",
-    .source = "Dean and Ghemawat 2004",
-    .promise = "a job's word counts are those of a sequential run",
-    .available = "always, for jobs that fit into 4 s",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that only one attempt of a task counts",
-	.flags = "--time-limit 10 --latency 50 --latency-dist exponential -- --no-atomic-commit",
-	.finding = "mapreduce-wrong"}},
-};
-
 const struct program mapreduce_program = {
     .name = "mapreduce",
     .summary = "counts words with MapReduce: re-execution, backup tasks, and an atomic commit",
@@ -176,5 +151,5 @@ const struct program mapreduce_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("mapreduce"),
 };

@@ -57,34 +57,6 @@ describe(struct node *n)
 
 static const struct route routes[] = {ZOOKEEPER_ROUTES(handle), {NULL, NULL}};
 
-static const struct node_about about = {
-    .workload = "zookeeper",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority,clean",
-    .survives = "majority,clean,survivors",
-    .reach = {.nodes = 9,
-	.latency_ms = 250,
-	.random_ms = 150,
-	.because = "its time-outs are fixed, and nodes without a leader keep writing to all others"},
-
-    .title = "ZooKeeper",
-    .topic = "Whole systems",
-    .order = 1445,
-    .algorithm =
-	"[ZooKeeper](zookeeper/README.md): znodes, sessions and watches, on the atomic broadcast [Zab](zab/README.md)",
-    .source = "Hunt et al. 2010; Junqueira, Reed and Serafini 2011",
-    .promise = "writes are linearizable; a session never goes back; a watch fires before its client sees the change",
-    .available =
-	"in a connected majority, if the other nodes are down or cut off completely; an election takes about 2 s",
-    .without_disk = "the node must not be restarted, because it would forget its vote and its log",
-    .state_limit = "32 MiB for the tree. While 8 MiB of writes are not committed yet, further ones get error 11",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that a read without a sync may be stale",
-	.flags = "--rate 100 --concurrency 4n --time-limit 10 --latency 50 --latency-dist exponential "
-		 "--consistency-models linearizable",
-	.finding = "zookeeper/stale-read"}},
-};
-
 const struct program zookeeper_program = {
     .name = "zookeeper",
     .summary = "znodes, sessions and watches on Zab: linearizable writes, and fast reads that never go back",
@@ -93,5 +65,5 @@ const struct program zookeeper_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("zookeeper"),
 };

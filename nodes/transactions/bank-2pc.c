@@ -564,25 +564,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = NODE_ALL_FAULTS,
-    .reach = {.path_ms = 2500, .because = "all clients compete for the locks of ten accounts"},
-
-    .title = "Two-phase commit",
-    .topic = "Transactions",
-    .order = 1305,
-    .algorithm = "[locks and two-phase commit](bank/README.md) (Gray 1978); snapshots with markers",
-    .source = "Chandy and Lamport 1985",
-    .promise = "strict serializable; every snapshot has the right total; no balance is negative",
-    .available = "while the nodes that hold the accounts answer, and no dead coordinator holds a lock on the accounts",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that votes and decisions are on a disk",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	.finding = "bank/wrong-balance"}},
-};
-
 const struct program bank_2pc_program = {
     .name = "bank-2pc",
     .summary = "transfers and reads with locks and two-phase commit",
@@ -591,5 +572,5 @@ const struct program bank_2pc_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-2pc"),
 };

@@ -103,34 +103,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = "kill,duplicate,clock",
-    .reach = {.random_ms = 100,
-	.path_ms = 2500,
-	.because = "all clients compete for the locks of ten accounts, and it considers a node dead if a message takes "
-		   "longer than `--delay-ms`"},
-    .variants = {{.args = ""}, {.args = "--claims"}},
-
-    .title = "Three-phase commit",
-    .topic = "Transactions",
-    .order = 1310,
-    .algorithm = "[three-phase commit](three_phase/README.md), with elections and recovery from total failure",
-    .source = "Skeen 1981; Bernstein, Hadzilacos and Goodman 1987",
-    .promise =
-	"strict serializable, and no balance is negative, provided that every message arrives in time. The promise "
-	"therefore holds [only under `kill`, `duplicate` and `clock`](three_phase/README.md#promises-and-assumptions)",
-    .available =
-	"while the nodes that hold the accounts answer; the locks of a dead coordinator are released within seconds",
-    .without_disk =
-	"the node stops taking part as soon as a peer recognises it as a new incarnation, and its accounts are lost",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that a silent node is dead",
-	.flags =
-	    "--node-count 3 --rate 20 --time-limit 20 --latency 50 --nemesis partition --nemesis-interval 5 --seed 11",
-	.finding = "bank/wrong-total"}},
-};
-
 const struct program bank_3pc_program = {
     .name = "bank-3pc",
     .summary = "transfers with locks and three-phase commit, which goes on without its coordinator",
@@ -140,5 +112,5 @@ const struct program bank_3pc_program = {
     .routes = routes,
     .options = options,
     .describe = three_phase_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-3pc"),
 };

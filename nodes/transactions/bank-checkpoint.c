@@ -707,30 +707,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = "partition,kill,pause,loss,clock,slow,disk",
-    .model = "eventual",
-    .reach = {.latency_ms = 100,
-	.random_ms = 100,
-	.because = "a request and its vote may pass along a chain of ten cohorts, and the time-out is 2.5 s"},
-
-    .title = "Koo-Toueg checkpoints",
-    .topic = "Transactions",
-    .order = 1325,
-    .algorithm = "coordinated checkpoints and rollback recovery; a reply waits for a permanent checkpoint",
-    .source = "Koo and Toueg 1987",
-    .promise = "no acknowledged transfer is lost; the total is right in the end, and in every snapshot, unless the "
-	       "network duplicates messages",
-    .available = "while all nodes that hold accounts answer",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that checkpoints are on a disk",
-	.flags = "--node-count 3 --rate 50 --time-limit 10 --latency 20 --consistency-models eventual --nemesis kill "
-		 "--nemesis-interval 2",
-	.finding = "bank/wrong-balance"}},
-};
-
 const struct program bank_checkpoint_program = {
     .name = "bank-checkpoint",
     .summary = "bank in memory, with Koo and Toueg's coordinated checkpoints and rollback recovery",
@@ -739,5 +715,5 @@ const struct program bank_checkpoint_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-checkpoint"),
 };

@@ -550,27 +550,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = NODE_ALL_BUT_KILLS,
-    .reach = {.path_ms = 1000,
-	.because = "a transaction may wait for one of every other node, and its client waits only for 4 s"},
-
-    .title = "Deadlock detection",
-    .topic = "Transactions",
-    .order = 1315,
-    .algorithm = "two-phase locking without time-outs; probes along the wait-for graph find deadlocks",
-    .source = "Chandy, Misra and Haas 1983",
-    .promise = "strict serializable; no balance is negative; every deadlock ends",
-    .available = "while all nodes answer; the victim of a deadlock gets error 30",
-    .after_kill = "the node must not be restarted, because its balances and locks are only in memory",
-    .durable_sibling = "bank-2pc",
-    .play = "--node-count 3 --rate 4",
-    .breaks = {{.assumes = "that deadlocks are found",
-	.flags = "--node-count 3 --concurrency 3n --rate 20 --time-limit 40 --latency 50 -- --no-probes",
-	.finding = "check/always-refused"}},
-};
-
 const struct program bank_deadlock_program = {
     .name = "bank-deadlock",
     .summary = "bank with two-phase locking: probes along the wait-for graph find deadlocks",
@@ -580,5 +559,5 @@ const struct program bank_deadlock_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-deadlock", .durable_sibling = "bank-2pc"),
 };

@@ -181,27 +181,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = NODE_ALL_FAULTS ",service",
-    .core = "one",
-    .survives = "one,survivors",
-    .variants = {{.args = ""}, {.args = "--snapshot-every 3"}, {.args = "--snapshot-every 1 --poll-ms 5000"}},
-
-    .title = "Event sourcing",
-    .topic = "Transactions",
-    .order = 1330,
-    .algorithm = "[event sourcing](event_store/README.md) on the service `lin-kv`: optimistic appends, projections and "
-		 "snapshots",
-    .source = "Fowler 2005; Young 2010",
-    .promise = "strict serializable; no balance is negative",
-    .available = "while the service answers",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that a read waits for the projection",
-	.flags = "--node-count 3 --time-limit 5 -- --stale-reads",
-	.finding = "bank/impossible-balance"}},
-};
-
 const struct program bank_events_program = {
     .name = "bank-events",
     .summary = "event sourcing: a log of transfers in lin-kv, and projections that follow it",
@@ -211,5 +190,5 @@ const struct program bank_events_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-events"),
 };

@@ -313,27 +313,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "bank",
-    .faults = NODE_ALL_FAULTS,
-    .model = "eventual",
-    .variants = {{.args = ""}, {.args = "--ceiling 12"}},
-
-    .title = "Sagas",
-    .topic = "Transactions",
-    .order = 1320,
-    .algorithm =
-	"sagas: a transfer runs step by step, and is refunded if a step is refused; snapshots as in `bank-2pc`",
-    .source = "Garcia-Molina and Salem 1987",
-    .promise = "the total is right in the end, and in every snapshot",
-    .available = "while the nodes that hold the accounts answer",
-    .without_disk = "the node must not be restarted, because it would answer without the data that it had acknowledged",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that clients may see a half-done transfer",
-	.flags = "--rate 50 --time-limit 10 --latency 20",
-	.finding = "bank/wrong-total"}},
-};
-
 const struct program bank_saga_program = {
     .name = "bank-saga",
     .summary = "transfers as sagas: step by step without locks, and a refund if a step is refused",
@@ -343,5 +322,5 @@ const struct program bank_saga_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("bank-saga"),
 };

@@ -100,31 +100,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-list-append",
-    /* It has no core: the one node that is missing may be the only up-to-date replica of a partition. */
-    .faults = NODE_ALL_FAULTS,
-    .survives = "all-but-one,death,isolation,cut-link,deaf-node",
-    .variants = {{.args = ""}, {.args = "--replicas 1", .core = "all"}, {.args = "--replicas 3"}},
-
-    .title = "Calvin",
-    .topic = "Transactions",
-    .order = 1360,
-    .algorithm =
-	"[Calvin](calvin/README.md): one log of input, deterministic locks over partitions, no commit protocol",
-    .source = "Thomson et al. 2012",
-    .promise = "strict serializable; no transaction is aborted because of another",
-    .available = "in a connected majority that includes an up-to-date replica of each partition. A node refuses "
-		 "all transactions while 1024 of its own are unfinished",
-    .without_disk =
-	"the node no longer takes part, and each partition must keep an up-to-date replica that was never killed",
-    .state_limit = "32 MiB for all partitions together. The size of each append includes its key",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "disks, or replicas that survive",
-	.flags = "--concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --liveness 10",
-	.says = "incompatible-order"}},
-};
-
 const struct program txn_list_append_calvin_program = {
     .name = "txn-list-append-calvin",
     .summary = "strict serializable transactions over partitioned lists: Calvin's log and deterministic locks",
@@ -134,5 +109,5 @@ const struct program txn_list_append_calvin_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-list-append-calvin"),
 };

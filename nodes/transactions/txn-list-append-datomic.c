@@ -401,26 +401,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-list-append",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .variants = {{.args = ""}, {.args = "--recent 0"}, {.args = "--recent 4"}},
-
-    .title = "Datomic",
-    .topic = "Transactions",
-    .order = 1345,
-    .algorithm = "immutable maps, and optimistic changes of their root in the service `lin-kv`",
-    .source = "Kung and Robinson 1981; Hickey 2012",
-    .promise = "strict serializable",
-    .available = "while the service answers",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that the service answers",
-	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program txn_list_append_datomic_program = {
     .name = "txn-list-append-datomic",
     .summary = "strict serializable transactions over lists: immutable values and one root in lin-kv",
@@ -430,5 +410,5 @@ const struct program txn_list_append_datomic_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-list-append-datomic"),
 };

@@ -401,26 +401,6 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-list-append",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .reach = {.latency_ms = 100, .random_ms = 50, .because = "a transaction waits for each segment in turn"},
-
-    .title = "Transactions under one root",
-    .topic = "Transactions",
-    .order = 1343,
-    .algorithm = "immutable segments in `seq-kv`, and compare-and-set of their root in `lin-kv`",
-    .source = "Kung and Robinson 1981; Hickey 2012",
-    .promise = "strict serializable",
-    .available = "while the services answer; a transaction that keeps losing the root to others gets error 11",
-    .play = "--node-count 2 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that few transactions compete for the root",
-	.flags = "--concurrency 4n --rate 100 --time-limit 10 --latency 50 --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program txn_list_append_plain_program = {
     .name = "txn-list-append-plain",
     .summary = "strict serializable transactions over lists: immutable segments under one root",
@@ -428,5 +408,5 @@ const struct program txn_list_append_plain_program = {
     .start = start,
     .routes = routes,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-list-append-plain"),
 };

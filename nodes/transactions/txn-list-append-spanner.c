@@ -114,34 +114,6 @@ static const struct option_spec options[] = {
     {.name = NULL},
 };
 
-static const struct node_about about = {
-    .workload = "txn-list-append",
-    .faults = NODE_ALL_FAULTS,
-    .unless = "clock",
-    .otherwise = "serializable",
-    .core = "majority",
-    .survives = "majority,survivors",
-    .reach = {.latency_ms = 300,
-	.random_ms = 150,
-	.because = "a transaction that writes takes four round trips, and must end within 4 s"},
-    .variants = {{.args = ""}, {.args = "--clock-drift 50"}, {.args = "--clock-error 0 --clock-drift 0"},
-	{.args = "--clock-error 10 --clock-drift 20"}},
-
-    .title = "Spanner",
-    .topic = "Transactions",
-    .order = 1365,
-    .algorithm = "[Spanner](spanner/README.md): two-phase commit over Raft groups, TrueTime with commit wait, reads "
-		 "without locks",
-    .source = "Corbett et al. 2012",
-    .promise = "strict serializable while the clocks stay within their error bound; otherwise serializable",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "32 MiB for each of the 3 groups, with their unfinished transactions",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that clocks keep their bound",
-	.flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",
-	.finding = "check/G-single-item-realtime"}},
-};
-
 const struct program txn_list_append_spanner_program = {
     .name = "txn-list-append-spanner",
     .summary = "strict serializable transactions over several Raft groups, with TrueTime: Spanner",
@@ -151,5 +123,5 @@ const struct program txn_list_append_spanner_program = {
     .routes = routes,
     .options = options,
     .describe = describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-list-append-spanner"),
 };

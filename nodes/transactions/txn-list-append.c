@@ -28,27 +28,6 @@ start(struct node *n)
 	txn_replica_start(n, TXN_APPEND);
 }
 
-static const struct node_about about = {
-    .workload = "txn-list-append",
-    .faults = NODE_ALL_FAULTS,
-    .core = "majority",
-    .survives = "majority,survivors",
-    .variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
-
-    .title = "Transactions on Raft, lists",
-    .topic = "Transactions",
-    .order = 1335,
-    .algorithm = "a replicated state machine on Raft: a transaction is one command",
-    .source = "Schneider 1990",
-    .promise = "strict serializable; no transaction is aborted because of another",
-    .without_disk = "the node no longer takes part",
-    .state_limit = "256 MiB. Near this limit, a snapshot stalls the leader for a while",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that a node can reach a majority",
-	.flags = "--rate 50 --time-limit 10 --nemesis partition --nemesis-interval 5 --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program txn_list_append_program = {
     .name = "txn-list-append",
     .summary = "strict serializable transactions over lists, on Raft",
@@ -59,5 +38,5 @@ const struct program txn_list_append_program = {
     .options = txn_replica_options,
     .describe = txn_replica_describe,
     .describe_timer = txn_replica_describe_timer,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-list-append"),
 };

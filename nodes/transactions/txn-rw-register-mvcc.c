@@ -38,35 +38,11 @@ handle_txn(struct node *n, const struct message *m)
 
 static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
 
-static const struct node_about about = {
-    .workload = "txn-rw-register",
-    .faults = NODE_ALL_FAULTS,
-    .model = "strong-snapshot-isolation",
-    .core = "one",
-    .survives = "one,survivors",
-    .reach = {.latency_ms = 300,
-	.random_ms = 150,
-	.because = "a transaction takes five round trips or more, and must end within 4 s"},
-
-    .title = "Percolator, registers",
-    .topic = "Transactions",
-    .order = 1355,
-    .algorithm = "`txn-list-append-mvcc`, with registers",
-    .source = "Peng and Dabek 2010",
-    .promise = "strong snapshot isolation, which allows write skew",
-    .available = "while the services answer",
-    .play = "--node-count 3 --key-count 3 --max-txn-length 2",
-    .breaks = {{.assumes = "that the services answer",
-	.flags = "--rate 50 --time-limit 10 --nemesis service --nemesis-interval 5 --consistency-models "
-		 "snapshot-isolation --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 const struct program txn_rw_register_mvcc_program = {
     .name = "txn-rw-register-mvcc",
     .summary = "snapshot isolation over registers: Percolator on lin-kv and lin-tso",
     .state_size = sizeof(struct percolator),
     .routes = routes,
     .describe = percolator_describe,
-    .about = &about,
+    .about = NODE_CATALOGUE("txn-rw-register-mvcc"),
 };

@@ -433,18 +433,17 @@ no_program_ignores_its_disk(void **state)
 {
 	(void)state;
 	for (const struct registered *r = registry; r->name != NULL; r++) {
-		const struct node_about *about = r->program->about;
-		const struct program *sibling;
+		const struct node_about *about = promise_of_node(r->name), *own = r->program->about, *sibling;
 
-		if (about == NULL || registry_broken_name(r->name) != NULL || promise_includes(about, "kill"))
+		if (about == NULL || promise_includes(about, "kill"))
 			continue;
-		if (about->durable_sibling == NULL) {
+		if (own->durable_sibling == NULL) {
 			assert_true(
 			    store_records((struct start){.program = r->name, .cluster = "['n0','n1','n2','n3']"}));
-		} else if (about->durable_sibling[0] != '\0') {
-			sibling = registry_find(about->durable_sibling);
-			assert_true(promise_includes(sibling->about, "kill"));
-			assert_string_equal(sibling->about->workload, about->workload);
+		} else if (own->durable_sibling[0] != '\0') {
+			sibling = promise_of_node(own->durable_sibling);
+			assert_true(promise_includes(sibling, "kill"));
+			assert_string_equal(sibling->workload, about->workload);
 		}
 	}
 }

@@ -30,24 +30,6 @@ invoke(struct call *call)
 	call_rpc(call, &echo, fields, 0, echoed);
 }
 
-/* The record of nodes/echo.c is here, since that file shows the least that a node needs. */
-static const struct node_about about = {
-    .workload = "echo",
-    .faults = NODE_ALL_FAULTS,
-    .core = "one",
-    .survives = "one,survivors",
-    .always = true,
-
-    .title = "Echo",
-    .topic = "The six workloads",
-    .order = 105,
-    .promise = "any JSON value comes back unchanged, if its numbers fit into 64 bits",
-    .play = "--node-count 3",
-    .breaks = {{.assumes = "that the node is alive",
-	.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --availability total",
-	.finding = "too-few-succeeded"}},
-};
-
 static const char *const kinds[] = {"echo", NULL};
 
 static const struct op_kind ops[] = {{"echo", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
@@ -61,7 +43,6 @@ const struct workload echo_workload = {
     .name = "echo",
     .summary = "a message comes back as it was sent",
     .challenge = 1,
-    .about_namesake = &about,
 
     .generator.generate = generate,
     .generator.each_thread = true,

@@ -156,6 +156,12 @@ c_program_mentions(const char *word, const char *text)
 }
 
 bool
+c_program_has_record(const char *word)
+{
+	return c_program_mentions(word, "struct node_about") || c_program_mentions(word, "NODE_CATALOGUE(");
+}
+
+bool
 c_program_has_entry(const char *word)
 {
 	return c_program_mentions(word, "main(") || c_program_mentions(word, "main (") ||

@@ -53,6 +53,8 @@ const char *c_program_join(struct arena *, char *const *words, int *count);
 const char *c_program_real_name(struct arena *, const char *word);
 /* Returns whether one of the C files in a word has this text. */
 bool c_program_mentions(const char *word, const char *text);
+/* Returns whether their text has a record (node_about.h), or names a row of the catalogue. */
+bool c_program_has_record(const char *word);
 /* Returns whether its text mentions main() or a struct program. */
 bool c_program_has_entry(const char *word);
 

@@ -287,7 +287,7 @@ leave_unless_linked(struct build *b)
 	if (may_claim(b))
 		warnx(
 		    "warning: only linked nodes can compare their claims, so no invariant of node_claim() is checked");
-	return c_program_is_source(b->word) && c_program_mentions(b->word, "struct node_about") ? 0 : start_again(b);
+	return c_program_is_source(b->word) && c_program_has_record(b->word) ? 0 : start_again(b);
 }
 
 /* ---- all of it ------------------------------------------------------------- */

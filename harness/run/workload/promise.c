@@ -25,14 +25,23 @@ const struct node_about promise_unlisted = {
 
 /* Some broken nodes include the file of a right one, and with it a record that is not theirs. */
 const struct node_about *
-promise_of_node(const char *node)
+promise_in_program(const char *node)
 {
 	const struct program *program = registry_find(node);
-	const struct workload *namesake = workload_find(node);
 
-	if (program == NULL || registry_broken_name(node) != NULL)
-		return NULL;
-	return program->about != NULL || namesake == NULL ? program->about : namesake->about_namesake;
+	return program != NULL && registry_broken_name(node) == NULL ? program->about : NULL;
+}
+
+const struct node_about *
+promise_of_node(const char *node)
+{
+	const struct node_about *about = promise_in_program(node);
+
+	for (size_t i = 0; about != NULL && about->row != NULL && registry_catalogues[i] != NULL; i++)
+		for (const struct node_about *row = registry_catalogues[i]; row->row != NULL; row++)
+			if (strcmp(row->row, about->row) == 0)
+				return row;
+	return about;
 }
 
 const struct node_about *
@@ -119,6 +128,8 @@ promise_mistake(struct arena *arena, const struct node_about *about)
 {
 	const char *fault = unknown_fault(arena, about->faults);
 
+	if (about->row != NULL && about->workload == NULL)
+		return arena_printf(arena, "the catalogue has no row '%s'", about->row + strlen(NODE_ROW("")));
 	if (about->workload == NULL || about->faults == NULL)
 		return "it needs .workload and .faults, as in {.workload = \"NAME\", .faults = \"partition\"}";
 	if (workload_find(about->workload) == NULL && strchr(about->workload, '/') == NULL)

@@ -17,6 +17,8 @@ extern const struct node_about promise_unlisted;
 
 /* Returns the record of the node that --node would run, or NULL. Broken nodes have none. */
 const struct node_about *promise_of_node(const char *node);
+/* Returns the record as the program has it. That of a built-in node has only `row` and `durable_sibling`. */
+const struct node_about *promise_in_program(const char *node);
 /* Returns that record if it is about this workload, or else &promise_unlisted. */
 const struct node_about *promise_find(const struct workload *, const char *node);
 /*

@@ -2,6 +2,7 @@
 #ifndef REGISTRY_H
 #define REGISTRY_H
 
+struct node_about;
 struct program;
 
 #define REGISTRY_BROKEN "broken:"
@@ -15,6 +16,8 @@ struct registered {
 extern const struct registered registry[];
 /* The same for the references of labs, in tests/programs/labs/. Their names begin with "lab:". */
 extern const struct registered registry_of_labs[];
+/* The tables of nodes/catalogue.h and its like. Ends with NULL, and each table with a NULL row. */
+extern const struct node_about *const registry_catalogues[];
 /* The names of those that the user has added or changed, each with a space on both sides. */
 extern const char registry_edited[];
 /* Returns the program of that name in either table, or NULL. */

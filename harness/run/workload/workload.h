@@ -363,8 +363,6 @@ struct workload {
 	 */
 	const char *(*refuse)(struct arena *, const struct test_options *);
 	int nodes_max; /* the largest cluster that refuse() accepts; 0: any */
-	/* The record of the node that has the workload's name, if the node's own file has none. */
-	const struct node_about *about_namesake;
 
 	struct workload_generator generator;
 	struct workload_client client;

@@ -126,7 +126,7 @@ layer_rules() {
 		else if ($1 != "harness/main.c" && rank($4) > rank($1))
 			complain($4 " belongs to a higher layer (see harness/README.md)")
 	}'
-	echo "$current" | grep -v '^workloads/' | grep '\.h$' | awk -F / '
+	echo "$current" | grep -v -e '^workloads/' -e '/catalogue\.h$' | grep '\.h$' | awk -F / '
 		$NF in seen { print $0 ":1: " seen[$NF] " has the same name" }
 		{ seen[$NF] = $0 }'
 }

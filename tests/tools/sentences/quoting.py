@@ -26,7 +26,7 @@ EXPECTATIONS = {
     "tests/programs/causes/mistakes": r"^\t[-+] ([^\n]*)",
     "tests/recorded/histories/cases": r"^[^#\n]*\|([^\n]*)",
     "docs/tutorial/*.md": r"^<!-- ([^\n]*) -->",
-    "nodes/**/*.c": r'\.says = "([^"]*)"',
+    "nodes/**/catalogue.h": r'\.says = "([^"]*)"',
     "workloads/*/workload.c": r'\.says = "([^"]*)"',
 }
 

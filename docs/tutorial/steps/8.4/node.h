@@ -29,18 +29,8 @@ struct route {
 	void (*handler)(struct node *, const struct message *);
 };
 
-/* The project's own nodes describe themselves for eddy's pages. This runtime only lets them compile. */
-struct node_about {
-	const char *workload, *faults, *model, *checks, *core, *title, *topic, *algorithm, *source;
-	const char *promise, *available, *survives, *after_kill, *durable_sibling, *state_limit, *play;
-	bool always;
-	int order;
-	struct {
-		const char *assumes, *flags, *says, *finding;
-	} breaks[2];
-};
-#define NODE_ALL_FAULTS    ""
-#define NODE_ALL_BUT_KILLS ""
+/* The project's own nodes name their row in eddy's catalogue. This runtime only lets them compile. */
+#define NODE_CATALOGUE(...) NULL
 
 struct program {
 	const char *name, *summary;
@@ -49,7 +39,7 @@ struct program {
 	void (*start)(struct node *); /* is called after init; may be NULL */
 
 	json_t *(*describe)(struct node *); /* these two are ignored */
-	const struct node_about *about;
+	const void *about;
 };
 
 extern const struct program PROGRAM;

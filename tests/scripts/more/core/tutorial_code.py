@@ -24,8 +24,7 @@ def as_typed(file: Path) -> str:
     kept = [
         definition
         for definition in definitions(program)
-        if not definition.startswith(("/* ----", "static const struct node_about"))
-        and not function_name(definition).startswith("describe")
+        if not definition.startswith("/* ----") and not function_name(definition).startswith("describe")
     ]
     return "\n\n".join(kept) + "\n"
 

@@ -55,7 +55,7 @@ compares_truly() { # FILE
 
 can_be_broken() { # NODE
 	grep -q -F -e " --node $1 " "$scratch/commands" && return
-	echo "$1.c needs a record with .breaks, as common/node_about.h describes it"
+	echo "$1 needs a record with .breaks, as common/node_about.h describes it"
 	return 1
 }
 
