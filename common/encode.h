@@ -5,7 +5,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* Appends a string with its quotes. The bytes must be UTF-8. */
 void encode_string(struct buffer *, const char *bytes, size_t length);

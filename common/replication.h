@@ -5,7 +5,7 @@
  * Every node keeps a log of entries, JSON values of the program's own kind, in
  * the order in which it learned them: the changes of its clients, and those of
  * its peers that it passes on. It tells each peer the part of the log that the
- * peer lacks. The peer answers "I have all before place N", with its next
+ * peer lacks. The peer answers "I have all before index N", with its next
  * message or on its own a while later, and what is not acknowledged is told
  * again. A peer whose acknowledgement is overdue is suspected, and is asked. If
  * it does not answer that either, it is silent: it is only tried at intervals,
@@ -31,7 +31,7 @@
  * that must not see less than they know waits for that in replication_answer().
  * A node whose file has lost its end also begins a new incarnation, unless it has
  * `copies`. So such a program may set repairs_short_file to durable_has_peers, and
- * so may one that `retires`.
+ * so may one that sets `retires`.
  *
  * Sources: Almeida, Shoker and Baquero, Delta State Replicated Data Types (JPDC
  * 2018), algorithm 2, for logs with acknowledgements of their ends; Enes et
@@ -69,8 +69,8 @@
 enum replication_standing {
 	REPLICATION_UNINFORMED, /* it has started with an empty log, and its peers may know better */
 	REPLICATION_CUT,        /* it has cut off the end of its file, and its peers may have more */
-	REPLICATION_INFORMED,
-	REPLICATION_RETIRED, /* see `retires` below */
+	REPLICATION_INFORMED,   /* it has caught up */
+	REPLICATION_RETIRED,    /* it is fenced: see `retires` below */
 };
 
 STAILQ_HEAD(held_requests, held_request);
@@ -78,8 +78,8 @@ STAILQ_HEAD(held_requests, held_request);
 /* What apply() gets; all of it is borrowed. */
 struct replication_entry {
 	json_t *json;
-	int writer;    /* in the log of this node ... */
-	int64_t place; /* ... it stands at this place */
+	int writer;    /* the node in whose log it stands */
+	int64_t place; /* its index in that log */
 };
 
 enum replication_outcome {
@@ -131,9 +131,9 @@ struct replication_program {
 	bool copies;
 
 	/*
-	 * With `copies`, for a program that must never use a place of its log twice. Each node remembers the first
-	 * incarnation of every peer, ignores any other, and tells that one so. The node that is told retires: it takes
-	 * no further part, and to its peers it is silent. So does a node whose file has lost synced records. The
+	 * With `copies`, for a program that must never use an index of its log twice. Each node remembers the first
+	 * incarnation of every peer, ignores any other, and tells that one so. That node is then fenced: it takes
+	 * no further part, and to its peers it is silent. So is a node whose file has lost synced records. The
 	 * program must append nothing until replication_is_informed().
 	 */
 	bool retires;
@@ -169,7 +169,7 @@ struct replication {
 	struct replication_link **links; /* by peer; NULL: we have nothing to do with each other */
 	json_t *unwritten;               /* what was learned in this step, for its record */
 	bool applying;
-	int64_t safe; /* a majority has our log before this place */
+	int64_t safe; /* a majority has our log before this index */
 	uint64_t timer;
 	int64_t timer_due;
 	int64_t next_beat;
@@ -177,14 +177,14 @@ struct replication {
 	int asked;                           /* while a peer is suspected: the node that was asked last, ... */
 	int64_t ask_due;                     /* ... when the next one is, ... */
 	int fruitless;                       /* ... and how many were asked since anything was new */
-	int feeder;                          /* the spoke that is bringing this one up to date, ... */
-	int64_t fed_until;                   /* ... unless its next part has not come by then */
+	int source;                          /* the spoke that is bringing this one up to date, ... */
+	int64_t source_until;                /* ... unless its next part has not come by then */
 	struct prefixes *prefixes;           /* what a spoke has of other nodes' logs */
 	const struct log_message *answering; /* the peer's message, while we answer it */
 
 	enum replication_standing standing;
 	bool is_standing_stored;   /* the disk has said which it is */
-	uint64_t inquiry;          /* while it is uninformed: the timer of its next questions, ... */
+	uint64_t inquiry;          /* until it has caught up: the timer of its next questions, ... */
 	int questions;             /* ... how often it has asked, ... */
 	bool has_waited;           /* ... and whether REPLICATION_INQUIRY_MS are over */
 	struct held_requests held; /* these wait meanwhile */
@@ -222,7 +222,7 @@ void replication_store(struct node *, json_t *record);
 /* Tells the linked peers now what they lack, however long that could wait. */
 void replication_hurry(struct node *);
 bool replication_is_silent(struct node *, int peer);
-/* Returns whether a majority of all nodes is known to have the entry at this place of a node's log. */
+/* Returns whether a majority of all nodes is known to have the entry at this index of a node's log. */
 bool replication_is_safe(struct node *, int writer, int64_t place);
 /* Returns whether a majority of all nodes, this one included, is not silent. */
 bool replication_has_majority(struct node *);
@@ -232,25 +232,26 @@ json_t *replication_newest(struct node *, json_t *entry);
 int64_t replication_incarnation(struct node *);
 
 /*
- * Returns whether this node may act on its state. A node that has started with an empty log, or has cut off the end of
- * its file, may not until all its linked peers have answered. After REPLICATION_INQUIRY_MS it goes on without the
- * silent ones. If it `retires`, it also needs enough answers then, however long they take (replication/README.md).
+ * Returns whether this node has caught up, and may act on its state. A node that has started with an empty log, or has
+ * cut off the end of its file, may not until all its linked peers have answered. After REPLICATION_INQUIRY_MS it goes
+ * on without the silent ones. With `retires` it also needs enough answers then, however long they take
+ * (replication/README.md).
  *
  * The first call starts the questions, and progress() is called at their end. Call it only for a client's request,
  * which shows that all nodes exist.
  */
 bool replication_is_informed(struct node *);
-/* Returns whether this node has retired (see `retires`). progress() is called when that happens. */
+/* Returns whether this node is fenced (see `retires`). progress() is called when that happens. */
 bool replication_is_retired(struct node *);
 /*
- * Returns why this node refuses requests now, or NULL: it has retired, or too few peers have answered in time.
+ * Returns why this node refuses requests now, or NULL: it is fenced, or too few peers have answered in time.
  * progress() is called when that changes.
  */
 const char *replication_refusal(struct node *);
 /* Performs a client's request, and returns the body of the reply. Borrows the argument. */
 typedef json_t *replication_answer_fn(struct node *, json_t *argument);
 /*
- * Answers a request with answer(argument) as soon as this node is informed, or with error 11 as soon as it refuses
+ * Answers a request with answer(argument) as soon as this node has caught up, or with error 11 as soon as it refuses
  * requests. Borrows the argument.
  */
 void replication_answer(struct node *, const struct message *, replication_answer_fn *answer, json_t *argument);
@@ -265,7 +266,7 @@ void replication_receive(struct node *, const struct message *);
 	}
 
 /*
- * Adds to a description (shapes.h) the role, if the nodes form a star or this one has retired, and the peers that are
+ * Adds to a description (shapes.h) the role, if the nodes form a star or this one is fenced, and the peers that are
  * silent. Returns that same description.
  */
 json_t *replication_describe(struct node *, json_t *description);

@@ -5,7 +5,7 @@
 #ifndef WIRE_DIRECT_H
 #define WIRE_DIRECT_H
 
-#include "common/json/decode.h"
+#include "decode.h"
 #include "wire.h"
 
 /*

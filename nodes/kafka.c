@@ -39,7 +39,7 @@
  * killed node forgets which offsets it has given out, and its peers may lack the last
  * ones. So a node that starts empty answers error 11 until more than half of its peers
  * have met it. An earlier incarnation needed as many, so one of them has met both. The
- * node then retires: it refuses all requests, and counts as gone. So does a node whose
+ * node is then fenced: it refuses all requests, and counts as gone. So is a node whose
  * file has lost synced records. A new cluster therefore needs most of its nodes once:
  * all of two or three, and four of five. They meet before they answer init.
  *
@@ -91,7 +91,7 @@ struct kafka {
 	struct waiting *waiting; /* by owner */
 	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
 	json_int_t last_number;  /* of a send in this incarnation */
-	json_t *held;            /* entries that wait until this node is informed (replication.h) */
+	json_t *held;            /* entries that wait until this node has caught up (replication.h) */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
@@ -392,7 +392,7 @@ abandon_sends(struct node *n, const char *reason)
 		}
 }
 
-/* Called whenever entries or acknowledgements have come, and when this node is informed or refuses requests. */
+/* Called whenever entries or acknowledgements have come, and when this node has caught up or refuses requests. */
 static void
 progress(struct node *n)
 {
@@ -459,7 +459,7 @@ handle_send(struct node *n, const struct message *m)
 		log_forward(n, key, message, origin, owner);
 }
 
-/* ---- polls and committed offsets: any informed node answers at once ----------------- */
+/* ---- polls and committed offsets: a node that has caught up answers at once --------- */
 
 static json_t *
 poll_logs(struct node *n, json_t *offsets)

@@ -5,8 +5,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "array.h"
 #include "checked_internal.h"
-#include "common/toolkit/array.h"
 #include "common/toolkit/xoshiro.h"
 
 /* A run in real time has no last turn. So a node looks for warnings after so many messages, and ever more rarely. */

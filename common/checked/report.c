@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "array.h"
 #include "checked_internal.h"
-#include "common/toolkit/array.h"
 #include "fnv.h"
 
 static struct buffer report;

@@ -3,12 +3,12 @@
  * array of entries, each as [writer, place, entry]. All that one message led to
  * is in one record, so a kill undoes all of it or nothing.
  *
- * A program that retires also stores {"node", "incarnation"}: its own incarnation,
+ * A program that fences also stores {"node", "incarnation"}: its own incarnation,
  * and the first one that it has met of each peer. empty_start.c stores its standing.
  */
 #include "replication_internal.h"
 
-/* The incarnation of a node that does not retire, or whose records name none. Drawn ones are greater, and short. */
+/* The incarnation of a program that does not fence, or whose records name none. Drawn ones are greater, and short. */
 #define CONSTANT_INCARNATION 1
 #define DRAWN_INCARNATIONS   ((uint64_t)1 << 32)
 

@@ -6,9 +6,9 @@
  * Most programs then go on in any case. Their questions begin only when somebody needs the answer, and by then the
  * links have often brought it anyway.
  *
- * A program that retires goes on only with enough answers: see answers_needed(). A new cluster must get them before a
- * partition begins, so its nodes ask before they answer init. They store {"standing": NAME}, so that no restart skips
- * the wait or repeats it, and {"retired": true}.
+ * A program that fences (`retires`) goes on only with enough answers: see answers_needed(). A new cluster must get them
+ * before a partition begins, so its nodes ask before they answer init. They store {"standing": NAME}, so that no
+ * restart skips the wait or repeats it, and {"retired": true}.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -174,7 +174,7 @@ replication_answer_read(struct node *n, const struct message *m, replication_ans
 static bool
 is_awaited(const struct replication_link *link)
 {
-	return link != NULL && link->linked && !link->has_informed;
+	return link != NULL && link->linked && !link->has_answered;
 }
 
 static int
@@ -251,7 +251,7 @@ replication_is_informed(struct node *n)
 	return r->standing == REPLICATION_INFORMED;
 }
 
-/* A program that retires only needs to know that the peer does not object. Any other one needs the peer's log. */
+/* A program that fences only needs to know that the peer does not object. Any other one needs the peer's log. */
 void
 empty_start_note(struct node *n, int peer, const struct log_message *m)
 {
@@ -260,7 +260,7 @@ empty_start_note(struct node *n, int peer, const struct log_message *m)
 
 	if (!is_in_doubt(r) || (link->received < m->end && !r->program->retires))
 		return;
-	link->has_informed = true;
+	link->has_answered = true;
 	if (has_enough_answers(n)) {
 		set_standing(n, REPLICATION_INFORMED);
 		end_wait(n);
@@ -317,7 +317,7 @@ empty_start_begin(struct node *n)
 }
 
 void
-empty_start_retire(struct node *n, int peer)
+empty_start_fence(struct node *n, int peer)
 {
 	if (replication_is_retired(n))
 		return;

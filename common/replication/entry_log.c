@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 #include "encode.h"
 #include "memory.h"
 

@@ -59,7 +59,7 @@ take_part(struct node *n, int peer, const struct log_message *m)
 {
 	struct replication_link *link = link_of(n, peer);
 
-	feeder_note(n, peer, m);
+	catch_up_note(n, peer, m);
 	if (m->from <= link->received) {
 		part_take(n, peer, m->to, m->body);
 		return;
@@ -147,8 +147,8 @@ is_ahead_of_us(struct node *n, const struct log_message *m)
 }
 
 /*
- * For programs that retire: returns whether both nodes are in their first incarnations, and otherwise retires the one
- * that is not. A retired node still does that, as it may be the last one that remembers a peer.
+ * For programs that fence: returns whether both nodes are in their first incarnations, and otherwise fences the one
+ * that is not. A fenced node still does that, as it may be the last one that remembers a peer.
  */
 static bool
 are_both_first(struct node *n, int peer, const struct log_message *m)
@@ -158,7 +158,7 @@ are_both_first(struct node *n, int peer, const struct log_message *m)
 	if (link->incarnation == 0)
 		replication_meet_first(n, peer, m->incarnation);
 	if (is_mistaken(n, m) || is_ahead_of_us(n, m))
-		empty_start_retire(n, peer);
+		empty_start_fence(n, peer);
 	else if (link->incarnation != m->incarnation)
 		tell_known_incarnation(n, peer);
 	return link->incarnation == m->incarnation && !replication_is_retired(n);

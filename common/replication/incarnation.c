@@ -1,7 +1,7 @@
 /*
- * A message tells {"life": of who sends it, "known": of whom it is sent to, 0
- * if none, "met": whether the sender knows that its own is known}. It is
- * answered in kind unless it is.
+ * An announcement has three members. "life" is the sender's incarnation. "known" is the receiver's, as the sender has
+ * first met it, or 0. "met" says whether the sender knows that the receiver has met it. If not, the receiver answers
+ * with an announcement of its own.
  */
 #include "incarnation.h"
 
@@ -11,122 +11,122 @@
 #include "memory.h"
 #include "wire_direct.h"
 
-#define AGAIN_MIN_MS NODE_HOLD_MS /* who has not answered is told again; each time after twice as long */
+#define AGAIN_MIN_MS NODE_HOLD_MS /* a silent peer is told again, each time after twice as long */
 #define AGAIN_MAX_MS 8000
 
 void
 incarnations_init(
-    struct incarnations *lives, struct node *node, const char *type, int64_t own, void (*retire)(void *arg), void *arg)
+    struct incarnations *all, struct node *node, const char *type, int64_t own, void (*fence)(void *arg), void *arg)
 {
-	*lives = (struct incarnations){
-	    .node = node, .type = type, .own = own, .wait_ms = AGAIN_MIN_MS, .retire = retire, .arg = arg};
-	lives->known = memory_zero((size_t)node_count(node) * sizeof(*lives->known));
-	lives->met = memory_zero((size_t)node_count(node) * sizeof(*lives->met));
+	*all = (struct incarnations){
+	    .node = node, .type = type, .own = own, .wait_ms = AGAIN_MIN_MS, .fence = fence, .arg = arg};
+	all->known = memory_zero((size_t)node_count(node) * sizeof(*all->known));
+	all->met = memory_zero((size_t)node_count(node) * sizeof(*all->met));
 }
 
 void
-incarnations_free(struct incarnations *lives)
+incarnations_free(struct incarnations *all)
 {
-	node_cancel(lives->node, lives->timer);
-	free(lives->known);
-	free(lives->met);
+	node_cancel(all->node, all->timer);
+	free(all->known);
+	free(all->met);
 }
 
 static void
-tell(struct incarnations *lives, int peer)
+tell(struct incarnations *all, int peer)
 {
-	node_send(lives->node, node_peer(lives->node, peer),
-	    json_pack("{s:s, s:I, s:I, s:b}", "type", lives->type, "life", (json_int_t)lives->own, "known",
-		(json_int_t)lives->known[peer], "met", (int)lives->met[peer]));
+	node_send(all->node, node_peer(all->node, peer),
+	    json_pack("{s:s, s:I, s:I, s:b}", "type", all->type, "life", (json_int_t)all->own, "known",
+		(json_int_t)all->known[peer], "met", (int)all->met[peer]));
 }
 
 static void
 tell_all(struct node *node, void *arg)
 {
-	struct incarnations *lives = arg;
+	struct incarnations *all = arg;
 	bool more = false;
 
-	lives->timer = 0;
+	all->timer = 0;
 	for (int i = 0; i < node_count(node); i++) {
-		if (i == node_index(node) || lives->met[i])
+		if (i == node_index(node) || all->met[i])
 			continue;
-		tell(lives, i);
+		tell(all, i);
 		more = true;
 	}
-	if (!more || lives->over)
+	if (!more || all->is_fenced)
 		return;
-	lives->timer = node_after(node, lives->wait_ms, tell_all, lives, NULL);
-	lives->wait_ms = lives->wait_ms < AGAIN_MAX_MS / 2 ? 2 * lives->wait_ms : AGAIN_MAX_MS;
+	all->timer = node_after(node, all->wait_ms, tell_all, all, NULL);
+	all->wait_ms = all->wait_ms < AGAIN_MAX_MS / 2 ? 2 * all->wait_ms : AGAIN_MAX_MS;
 }
 
 void
-incarnations_revive(struct incarnations *lives)
+incarnations_announce(struct incarnations *all)
 {
-	if (lives->begun || lives->own == 0)
+	if (all->begun || all->own == 0)
 		return;
-	lives->begun = true;
-	tell_all(lives->node, lives);
+	all->begun = true;
+	tell_all(all->node, all);
 }
 
 json_t *
-incarnations_stamp(const struct incarnations *lives, json_t *message)
+incarnations_add(const struct incarnations *all, json_t *message)
 {
-	if (lives->own != 0)
-		json_object_set_new(message, "life", json_integer(lives->own));
+	if (all->own != 0)
+		json_object_set_new(message, "life", json_integer(all->own));
 	return message;
 }
 
-/* Whether that life counts (0: it does not say). If not, the peer is told. */
+/* Returns whether a peer's message with this incarnation counts (0: it names none). If not, tells the peer. */
 static bool
-heed(struct incarnations *lives, int peer, int64_t life)
+accept_from(struct incarnations *all, int peer, int64_t incarnation)
 {
-	if (lives->own == 0 || life <= 0)
+	if (all->own == 0 || incarnation <= 0)
 		return true;
-	if (lives->known[peer] == 0)
-		lives->known[peer] = life;
-	if (lives->known[peer] == life)
+	if (all->known[peer] == 0)
+		all->known[peer] = incarnation;
+	if (all->known[peer] == incarnation)
 		return true;
-	tell(lives, peer);
+	tell(all, peer);
 	return false;
 }
 
 /* Returns the incarnation that a message names, or 0. */
 static int64_t
-life_of(const struct incarnations *lives, const struct message *m)
+incarnation_of(const struct incarnations *all, const struct message *m)
 {
-	return json_integer_value(wire_direct_get(lives->node, m, "life"));
+	return json_integer_value(wire_direct_get(all->node, m, "life"));
 }
 
-/* A message about lives. */
+/* Handles an announcement. */
 static void
-receive(struct incarnations *lives, int peer, const struct message *m)
+receive(struct incarnations *all, int peer, const struct message *m)
 {
-	const json_t *their = wire_direct_get(lives->node, m, "known"), *met = wire_direct_get(lives->node, m, "met");
-	const int64_t life = life_of(lives, m), known = json_integer_value(their);
+	const json_t *their = wire_direct_get(all->node, m, "known"), *met = wire_direct_get(all->node, m, "met");
+	const int64_t incarnation = incarnation_of(all, m), known = json_integer_value(their);
 
-	if (lives->own == 0 || !json_is_integer(their) || !json_is_boolean(met) || life <= 0)
+	if (all->own == 0 || !json_is_integer(their) || !json_is_boolean(met) || incarnation <= 0)
 		return;
-	if (known != 0 && known != lives->own) {
-		bool first = !lives->over;
+	if (known != 0 && known != all->own) {
+		bool first = !all->is_fenced;
 
-		lives->over = true;
+		all->is_fenced = true;
 		if (first)
-			lives->retire(lives->arg);
+			all->fence(all->arg);
 		return;
 	}
-	if (known == lives->own)
-		lives->met[peer] = true;
-	if (heed(lives, peer, life) && json_is_false(met))
-		tell(lives, peer);
+	if (known == all->own)
+		all->met[peer] = true;
+	if (accept_from(all, peer, incarnation) && json_is_false(met))
+		tell(all, peer);
 }
 
 bool
-incarnations_admits(struct incarnations *lives, int peer, const struct message *m)
+incarnations_admits(struct incarnations *all, int peer, const struct message *m)
 {
-	incarnations_revive(lives);
-	if (strcmp(m->type, lives->type) == 0) {
-		receive(lives, peer, m);
+	incarnations_announce(all);
+	if (strcmp(m->type, all->type) == 0) {
+		receive(all, peer, m);
 		return false;
 	}
-	return !lives->over && heed(lives, peer, life_of(lives, m));
+	return !all->is_fenced && accept_from(all, peer, incarnation_of(all, m));
 }

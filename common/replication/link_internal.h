@@ -5,9 +5,9 @@
 #ifndef LINK_INTERNAL_H
 #define LINK_INTERNAL_H
 
-#include "common/toolkit/reorder.h"
 #include "entry_log.h"
 #include "node.h"
+#include "reorder.h"
 
 #define NEVER INT64_MAX
 
@@ -34,7 +34,7 @@ enum link_event {
 struct replication_link {
 	enum link_state state;
 	bool linked;       /* news go to the peer without a question */
-	bool has_informed; /* since our start the peer has answered the inquiry (empty_start.c) */
+	bool has_answered; /* since our start the peer has answered the inquiry (empty_start.c) */
 
 	/* Our log, as far as the peer is concerned: stored <= acked <= sent <= next. */
 	int64_t stored;    /* our disk says that the peer has all before this place */

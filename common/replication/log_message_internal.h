@@ -9,7 +9,7 @@
  *	"probe"		true: the sender has got no answer to its last question
  *	"heartbeat"	true: the link was idle
  *	"has", "within"			between two spokes: see prefixes.c
- *	"feed"				between two spokes: see feeder.c
+ *	"feed"				between two spokes: see catch_up.c
  *	"all", "summary"		from a log that forgets: see forget.c
  *
  * Places mean something in one incarnation only. Of several acknowledgements the farthest counts, in whatever order

@@ -4,11 +4,11 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "encode.h"
 #include "signed.h"
 
-#define RELAY_MS 200 /* well within a client's time-out, however patient the nodes have become */
+#define RELAY_MS 200 /* well within a client's time-out, however long the nodes wait for a leader */
 
 void
 pending_free(struct pending *p)
@@ -33,24 +33,25 @@ send_request(void *arg, json_t *request)
 bool
 pending_submit(struct pending *p, struct request *client, json_t *command)
 {
-	struct lane *lane = lanes_open(p->lanes, client, command);
+	struct session *session = sessions_open(p->sessions, client, command);
 
-	if (lane == NULL)
+	if (session == NULL)
 		return false;
-	json_object_set_new(lane->request, "type", json_string(p->type));
-	send_request(p, node_sign(p->lanes->node, lane->request));
+	json_object_set_new(session->request, "type", json_string(p->type));
+	send_request(p, node_sign(p->sessions->node, session->request));
 	return true;
 }
 
 void
 pending_resend(struct pending *p, int64_t ms)
 {
-	lanes_resend(p->lanes, ms, send_request, p);
+	sessions_resend(p->sessions, ms, send_request, p);
 }
 
 /* ---- as a replica -------------------------------------------------------- */
 
-/* A request is not added if it is there already, or a later one of its lane, or if its node has used up its share. */
+/* A request is not added if it is there already, or a later one of its session, or if its node has used up its share.
+ */
 static bool
 admits(const struct pending *p, struct request_id id)
 {
@@ -59,9 +60,9 @@ admits(const struct pending *p, struct request_id id)
 	for (size_t i = 0; i < p->count; i++) {
 		struct request_id other = p->requests[i].id;
 
-		if (other.lane == id.lane && other.stamp >= id.stamp)
+		if (other.session == id.session && other.sequence >= id.sequence)
 			return false;
-		if (lanes_owner(other) == lanes_owner(id))
+		if (sessions_owner(other) == sessions_owner(id))
 			of_owner++;
 	}
 	return of_owner < p->share;
@@ -71,11 +72,11 @@ admits(const struct pending *p, struct request_id id)
 void
 pending_on_request(struct pending *p, json_t *message)
 {
-	struct pending_request request = {.json = message, .came_ms = node_now_ms(p->lanes->node), .relayed_to = -1};
+	struct pending_request request = {.json = message, .came_ms = node_now_ms(p->sessions->node), .relayed_to = -1};
 
-	if (!signed_read_request(p->lanes, message, p->type, &request.id))
+	if (!signed_read_request(p->sessions, message, p->type, &request.id))
 		return;
-	if (lanes_done(p->lanes, request.id)) {
+	if (sessions_done(p->sessions, request.id)) {
 		p->answer(p->arg, request.id);
 	} else if (admits(p, request.id) && encode_length(message) <= p->bytes_max) {
 		json_incref(message);
@@ -94,12 +95,12 @@ pending_relay_oldest(const struct pending *p)
 void
 pending_relay_to_leader(struct pending *p, int leader)
 {
-	int self = node_index(p->lanes->node);
-	int64_t old_ms = node_now_ms(p->lanes->node) - RELAY_MS;
+	int self = node_index(p->sessions->node);
+	int64_t old_ms = node_now_ms(p->sessions->node) - RELAY_MS;
 
 	for (size_t i = 0; i < p->count && p->requests[i].came_ms <= old_ms && leader != self; i++) {
 		struct pending_request *request = &p->requests[i];
-		int owner = lanes_owner(request->id);
+		int owner = sessions_owner(request->id);
 
 		if (request->relayed_to != leader && owner != self && owner != leader)
 			signed_send(p->records, leader, json_incref(request->json));
@@ -115,7 +116,7 @@ pending_is_valid_batch(const struct pending *p, json_t *batch)
 	json_t *request;
 
 	json_array_foreach (batch, i, request) {
-		if (!signed_read_request(p->lanes, request, p->type, &id))
+		if (!signed_read_request(p->sessions, request, p->type, &id))
 			return false;
 		bytes += encode_length(request);
 	}
@@ -130,14 +131,14 @@ pending_execute(struct pending *p, json_t *batch)
 	size_t i;
 
 	json_array_foreach (batch, i, request)
-		if (lanes_perform(p->lanes, request, &id))
+		if (sessions_perform(p->sessions, request, &id))
 			p->answer(p->arg, id);
 }
 
 bool
 pending_oldest_is_done(const struct pending *p)
 {
-	return p->count > 0 && lanes_done(p->lanes, p->requests[0].id);
+	return p->count > 0 && sessions_done(p->sessions, p->requests[0].id);
 }
 
 void
@@ -146,7 +147,7 @@ pending_forget_done(struct pending *p)
 	size_t kept = 0;
 
 	for (size_t i = 0; i < p->count; i++) {
-		if (lanes_done(p->lanes, p->requests[i].id))
+		if (sessions_done(p->sessions, p->requests[i].id))
 			json_decref(p->requests[i].json);
 		else
 			p->requests[kept++] = p->requests[i];

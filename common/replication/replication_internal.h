@@ -92,7 +92,7 @@ void empty_start_free(struct node *);
 /* A peer's message that names our incarnation has been taken. */
 void empty_start_note(struct node *, int peer, const struct log_message *);
 /* A peer has shown that this node has lost its memory. */
-void empty_start_retire(struct node *, int peer);
+void empty_start_fence(struct node *, int peer);
 /* Returns whether an earlier incarnation may have filled the places of our log, so that we must not. */
 bool empty_start_forbids_appends(struct node *);
 
@@ -120,14 +120,14 @@ void prefixes_store(struct node *, int peer, json_t *record);
 /* Loads that member. Returns false if it is malformed. */
 bool prefixes_load(struct node *, int64_t incarnation, int64_t acked, json_t *hub);
 
-/* ---- feeder.c: one spoke at a time brings another one up to date ------------ */
+/* ---- catch_up.c: one spoke at a time brings another one up to date ------------ */
 
-/* Makes the sender of a part our feeder, if it has more and we have none. */
-void feeder_note(struct node *, int peer, const struct log_message *);
-/* Adds to a message whether the peer is our feeder. */
-void feeder_add(struct node *, int peer, json_t *body);
+/* Makes the sender of a part the source of our catch-up, if it has more and we have none. */
+void catch_up_note(struct node *, int peer, const struct log_message *);
+/* Adds to a message whether the peer is the source of our catch-up. */
+void catch_up_add(struct node *, int peer, json_t *body);
 /* Returns how many bytes of entries the peer wants now. 0: it wants only few news. */
-size_t feeder_room(struct node *, int peer);
+size_t catch_up_bytes(struct node *, int peer);
 
 /* ---- copies.c: what is stored by nodes that keep copies of their peers' logs ---- */
 

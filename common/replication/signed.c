@@ -43,11 +43,11 @@ is_deeper_than(json_t *value, int depth)
 
 /* A liar could nest a request so deeply that it can be read by itself, but not inside another message. */
 bool
-signed_read_request(const struct lanes *lanes, json_t *message, const char *type, struct request_id *id)
+signed_read_request(const struct sessions *sessions, json_t *message, const char *type, struct request_id *id)
 {
-	if (!signed_has_type(message, type) || !lanes_read(lanes, message, id))
+	if (!signed_has_type(message, type) || !sessions_read(sessions, message, id))
 		return false;
-	if (node_verify(lanes->node, message) != lanes_owner(*id))
+	if (node_verify(sessions->node, message) != sessions_owner(*id))
 		return false;
 	return !is_deeper_than(message, NODE_DEPTH_MAX);
 }

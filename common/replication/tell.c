@@ -28,7 +28,7 @@ add_part(struct node *n, int peer, struct log_message *m)
 	const struct entry_log *log = replication_of(n)->log;
 	struct replication_link *link = link_of(n, peer);
 	bool begins_wait = (link->state == LINK_NEW || link->state == LINK_OPEN) && link->acked >= link->told;
-	size_t room = feeder_room(n, peer), most = room > 0 ? MIN(room, link->part_bytes) : link->part_bytes;
+	size_t room = catch_up_bytes(n, peer), most = room > 0 ? MIN(room, link->part_bytes) : link->part_bytes;
 	struct part part = {.to = log->end, .bytes = 0};
 
 	if (tell_has_news(n, peer)) {
@@ -67,7 +67,7 @@ holds_news(struct node *n, int peer)
 
 	if (link->state == LINK_HOLDING)
 		return true;
-	return (link_is_lost(link) || feeder_room(n, peer) == 0) && part_is_much(n, peer, link->next);
+	return (link_is_lost(link) || catch_up_bytes(n, peer) == 0) && part_is_much(n, peer, link->next);
 }
 
 /* Sends a message with these flags, and with the news unless they are held back. */
@@ -89,7 +89,7 @@ send_log(struct node *n, int peer, struct log_message m)
 		add_part(n, peer, &m);
 	log_message_pack(&m);
 	prefixes_add(n, peer, m.body);
-	feeder_add(n, peer, m.body);
+	catch_up_add(n, peer, m.body);
 	forget_add_everywhere(n, m.body);
 	node_send(n, node_peer(n, peer), m.body);
 	link->time.last_sent = node_now_ms(n);

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "core.h"
 
 static bool

@@ -8,7 +8,7 @@
  *
  *	stdio.c     turn()            reads input and cuts it into lines (framing.c)
  *	node.c      node_receive()    gets one line
- *	message.c   message_parse()   makes a struct message of it (common/json/decode.h)
+ *	message.c   message_parse()   makes a struct message of it (common/decode.h)
  *	node.c      node_dispatch()   finds the handler and calls it
  *	nodes/...   the handler       calls node_reply(), say, and perhaps node_append()
  *	send.c      send_message()    appends a line to the output
@@ -21,7 +21,7 @@
 #include <sys/queue.h>
 #include <sys/tree.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 #include "host.h"
 #include "memory.h"
 #include "node.h"

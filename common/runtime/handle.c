@@ -4,7 +4,7 @@
  */
 #include <assert.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "core.h"
 
 #define SLOTS_MAX ((size_t)1 << HANDLE_SLOT_BITS)

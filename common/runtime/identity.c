@@ -5,8 +5,8 @@
  *
  * The cluster is node_ids of init. Their order counts, because records name nodes by their index.
  */
-#include "common/json/decode.h"
 #include "core.h"
+#include "decode.h"
 #include "encode.h"
 #include "record_line.h"
 

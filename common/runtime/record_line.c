@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <zlib.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 #include "encode.h"
 #include "storing.h"
 

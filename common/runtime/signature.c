@@ -1,5 +1,5 @@
 /* Signs with the key of this node, and names signers by their index. */
-#include "common/json/fingerprint.h"
+#include "fingerprint.h"
 #include "memory.h"
 #include "node.h"
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "encode.h"
 #include "memory.h"
 #include "shapes.h"

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "clocks.h"
-#include "common/json/utf8.h"
 #include "encode.h"
 #include "txn.h"
+#include "utf8.h"
 
 #define TEXT_BYTES 40 /* of a text, before its "…" */
 #define LIST_ITEMS 3  /* of a list that is shown as a text */

@@ -19,8 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "check.h"
-#include "common/toolkit/array.h"
 
 /* A read that is open, and between what the counter was since it began. */
 struct open_read {

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 /* ---- Murmur3, 32 bits, seed 0 --------------------------------------------------- */
 

@@ -18,8 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "check.h"
-#include "common/toolkit/array.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 

@@ -7,8 +7,8 @@
  */
 #include <stdlib.h>
 
+#include "array.h"
 #include "check.h"
-#include "common/toolkit/array.h"
 #include "harness/value/value_table.h"
 
 struct class

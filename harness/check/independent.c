@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/value/value_table.h"
 
 /* The operations of one key, without the key. */

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
-#include "common/toolkit/array.h"
+#include "array.h"
+#include "utf8.h"
 
 /* Whether an element is in the read that is being scanned. Kept apart, since it changes all the time. */
 struct set_mark {

@@ -17,8 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "check.h"
-#include "common/toolkit/array.h"
 
 struct tally {
 	const struct value *f; /* the operation's name, a keyword */

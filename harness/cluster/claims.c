@@ -11,7 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
 

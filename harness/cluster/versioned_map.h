@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include <sys/tree.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/value.h"
 
 struct state_item;

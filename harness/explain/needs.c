@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "abridge.h"
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "fault_effects.h"
 #include "fault_words.h"
 #include "harness/network/fault_kinds.h"

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "common/runtime/short_name.h"
-#include "common/toolkit/array.h"
 #include "harness/value/sentence.h"
 #include "unanswered.h"
 #include "words.h"

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "common/json/plain.h"
-#include "common/toolkit/array.h"
 #include "harness/value/bisect.h"
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"

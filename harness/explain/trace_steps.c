@@ -1,5 +1,5 @@
 /* Finds the request that a step names. Requests are indexed only when a step comes, since most runs have none. */
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "finding.h"
 #include "harness/network/step_line.h"
 #include "harness/value/digest.h"

@@ -4,7 +4,7 @@
 #include <jansson.h>
 #include <regex.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 char **
 name_match(struct arena *arena, const char *pattern, const char *name)

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/elle/consistency.h"
 #include "harness/check/recognition.h"
 #include "harness/explain/finding.h"

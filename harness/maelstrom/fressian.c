@@ -8,8 +8,8 @@
 
 #include <stdlib.h>
 
-#include "common/json/utf8.h"
-#include "common/toolkit/array.h"
+#include "array.h"
+#include "utf8.h"
 
 /* The names are those of org.fressian.impl.Codes. A packed code has a small number added to it. */
 enum code {

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/audit/audit.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/words.h"

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/explain/downtimes.h"
 #include "harness/explain/finding.h"
 #include "harness/value/bisect.h"

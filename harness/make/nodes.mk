@@ -19,7 +19,7 @@ $(common_o) $(nodes_o) $(BUILD)/obj/common/runtime/library_main.o $(patsubst %,$
 
 # A node of this tree takes only the pieces of the library that it includes. So it builds without the others, and a
 # change of an algorithm links only the nodes that use it.
-core_o	:= $(filter $(BUILD)/obj/common/runtime/% $(BUILD)/obj/common/json/%,$(common_o))
+core_o	:= $(call object,$(filter common/base/% common/json/% common/runtime/%,$(library_c)))
 $(BUILD)/obj/common/core.a: $(core_o)
 $(BUILD)/obj/common/extras.a: $(filter-out $(core_o) $(BUILD)/obj/nodes/%,$(common_o))
 $(foreach folder,$(algorithms),$(eval $(BUILD)/obj/$(folder).a: $(call object,$(wildcard $(folder)/*.c))))

@@ -71,7 +71,7 @@ specs: all
 
 # Only nodes and engines count their lines: they are linked before the libraries, which have the rest at full speed.
 coverage_o := $(patsubst %.c,$(BUILD)/coverage/%.o,$(sort $(nodes_c) $(algorithms_c) \
-	$(filter-out common/runtime/% common/json/%,$(wildcard common/*/*.c))))
+	$(filter-out common/base/% common/json/% common/runtime/%,$(wildcard common/*/*.c))))
 $(BUILD)/coverage/%.o: %.c $(BUILD)/config.mk $(precompiled)
 	$(mkdir)
 	$(call say,CC,$<)$(compile) -O0 --coverage

@@ -6,7 +6,7 @@
 #
 #	obj/FOLDER.a		an algorithm, if the program or one of its algorithms includes a header of that folder
 #	obj/common/extras.a	the rest of common/, unless node.h is the only header of ours that the program includes
-#	obj/common/core.a	the runtime and JSON
+#	obj/common/core.a	the runtime, and the layers below it
 #	libcommon.a		all of these, if the program includes a file that this script does not read
 #
 # A program in tests/broken/ may include a header beside it, or a correct node. Give those files, too.

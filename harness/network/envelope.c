@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/json/plain.h"
-#include "common/json/utf8.h"
 #include "harness/value/text/json_read.h"
+#include "utf8.h"
 
 /* ---- the parts of a message --------------------------------------------------- */
 

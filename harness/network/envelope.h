@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* Zero-initialise once, then reuse it from line to line. */
 struct parsed_envelope {

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define INVARIANTS_MAX 262144 /* facts kept; see invariants_agree() */
 /* Whoever finds a contradiction, a node or eddy, prints this before the fact's name and aborts. */

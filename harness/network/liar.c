@@ -6,9 +6,9 @@
 
 #include <stdlib.h>
 
-#include "common/json/decode.h"
-#include "common/json/fingerprint.h"
+#include "decode.h"
 #include "encode.h"
+#include "fingerprint.h"
 #include "fnv.h"
 #include "memory.h"
 #include "twin.h"

@@ -9,7 +9,7 @@
 #ifndef LIAR_H
 #define LIAR_H
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "net.h"
 
 #define LIAR_RARITY       10            /* a type is rare while fewer than one in so many messages have it */

@@ -4,10 +4,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "encode.h"
 #include "harness/value/excerpt.h"
 #include "step_line.h"
+#include "utf8.h"
 
 #define TYPE_LENGTH 4 /* of "send", "recv" and "drop" */
 

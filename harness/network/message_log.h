@@ -34,7 +34,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "net.h"
 
 #define MESSAGE_LOG_FULL_BYTES ((size_t)16 << 20)

@@ -19,7 +19,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/random.h"
 #include "invariants.h"
 #include "loop.h"

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "net_internal.h"
 
 void

@@ -1,7 +1,7 @@
 /* Ordered links: see net_order_links(). A message that comes too early waits at its receiver for those before it. */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/os/zeroed_array.h"
 #include "net_internal.h"
 

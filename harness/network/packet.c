@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "memory.h"
 
 #define POOL_MAX 4096 /* packets kept for reuse: 768 KiB */

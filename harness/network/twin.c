@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/json/fingerprint.h"
+#include "fingerprint.h"
 #include "fnv.h"
 #include "memory.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "flag_types.h"
 #include "harness/os/file_read.h"
 #include "harness/value/decimal.h"
+#include "utf8.h"
 
 #define NAMES_FILE_MAX 65535 /* bytes */
 

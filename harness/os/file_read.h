@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define FILE_READ_ALL SIZE_MAX /* as `max`: no limit */
 

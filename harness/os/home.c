@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "memory.h"
 #include "os.h"
 

@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "memory.h"
 #include "os_internal.h"
 

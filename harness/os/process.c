@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "os_internal.h"
 
 #define PRUNE_MS        100   /* the guard forgets a reaped child within this time, long before its id is used again */

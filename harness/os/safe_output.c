@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/json/utf8.h"
 #include "memory.h"
+#include "utf8.h"
 
 #define CHARACTER_MAX   4 /* bytes in UTF-8 */
 #define REPLACEMENT     "\xef\xbf\xbd"

@@ -8,7 +8,7 @@
 #include <limits.h>
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* Returns the folder in which all these directories lie: TMPDIR, or /tmp. */
 const char *workdir_parent(void);

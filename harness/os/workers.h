@@ -5,8 +5,8 @@
 #ifndef WORKERS_H
 #define WORKERS_H
 
+#include "buffer.h"
 #include "child.h"
-#include "common/runtime/buffer.h"
 
 #define WORKERS_MAX        1024
 #define WORKERS_ANSWER_MAX (1 << 28) /* bytes */

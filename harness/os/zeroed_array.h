@@ -1,6 +1,6 @@
 /*
  * Arrays that are indexed by a small number, such as a descriptor, and in which an item is zero until it is set. For
- * arrays that grow at their end, see common/toolkit/array.h.
+ * arrays that grow at their end, see common/array.h.
  */
 #ifndef ZEROED_ARRAY_H
 #define ZEROED_ARRAY_H

@@ -4,7 +4,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "handlers.h"
 #include "harness/explain/fault_words.h"
 #include "harness/explain/single_words.h"

@@ -2,7 +2,7 @@
 #ifndef WRITES_H
 #define WRITES_H
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define WRITES_KEYS 6
 

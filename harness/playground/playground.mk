@@ -21,7 +21,7 @@ page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
 tutorial_c	:= $(sort $(shell grep -h -o 'docs/tutorial/steps/[^ ]*' $(page_runs)))
 # The sources that it shows.
 shown_c		:= $(sort $(nodes_c) $(algorithms_c) \
-	$(wildcard tests/broken/*.c common/replication/*.c common/services/*.c)) $(tutorial_c)
+	$(wildcard tests/broken/*.c common/replication/*.c common/services/*.c common/storage/*.c)) $(tutorial_c)
 for_wasm	 = $(patsubst $(BUILD)/%,$(wasm)/%,$(1))
 wasm_own_o	:= $(call for_wasm,$(call object,$(wildcard harness/playground/*.c) $(editor_c)))
 wasm_nodes_o	:= $(call for_wasm,$(filter-out $(BUILD)/obj/common/checked/%,$(common_o)) $(nodes_o) \

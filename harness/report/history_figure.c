@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "common/json/utf8.h"
 #include "cycle_figure.h"
 #include "harness/explain/fault_words.h"
 #include "harness/value/excerpt.h"
 #include "markup.h"
+#include "utf8.h"
 
 #define OPERATIONS 24 /* beside the witnesses, and half as many faults */
 #define BARS_MAX   (FINDING_OPS + OPERATIONS + OPERATIONS / 2)

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "common/json/utf8.h"
 #include "harness/shell/variables.h"
+#include "utf8.h"
 
 /* Escapes text for an attribute or an element alike. */
 static void

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define JUNIT_TEXT_MAX 16384 /* bytes of one text; the middle of a longer one is left out */
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 #define LINE_BYTES 80
 #define ASCENT     11 /* of letters above their baseline, with some air */

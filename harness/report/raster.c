@@ -6,7 +6,7 @@
 #include <string.h>
 #include <zlib.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "memory.h"
 
 static const struct {

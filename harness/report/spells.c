@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "array.h"
 #include "bands.h"
-#include "common/toolkit/array.h"
 #include "focus.h"
 #include "harness/explain/single_words.h"
 

@@ -1,7 +1,7 @@
 /* Makes, writes and reads the choices of a controlled scheduler. */
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "controlled_scheduler.h"
 #include "harness/cluster/cluster.h"
 #include "harness/run/generator/generator.h"

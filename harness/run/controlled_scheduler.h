@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 struct arena;
 

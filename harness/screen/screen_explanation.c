@@ -3,13 +3,13 @@
 
 #include <unistd.h>
 
-#include "common/json/utf8.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
 #include "screen.h"
+#include "utf8.h"
 
 /* Longer texts do not widen their column. */
 #define WHO_WIDTH  14

@@ -6,11 +6,11 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "common/json/utf8.h"
 #include "harness/os/safe_output.h"
 #include "harness/os/trouble.h"
 #include "memory.h"
 #include "screen.h"
+#include "utf8.h"
 
 #define WIDTH_MIN   60
 #define WIDTH_MAX   110 /* also that of a pipe */

@@ -3,7 +3,7 @@
 
 #include <stdint.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 static const struct kind {
 	int32_t first, last;

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /*
  * Names the first typographic character in a word, for use in a message ("a typographic dash").

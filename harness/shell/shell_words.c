@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 struct shell_words *
 shell_words_new(struct arena *arena)

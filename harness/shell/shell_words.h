@@ -2,7 +2,7 @@
 #ifndef SHELL_WORDS_H
 #define SHELL_WORDS_H
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/arena.h"
 
 #define SHELL_WORDS_MAX 512

@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define FLAG   "--env"
 #define BLANKS " \t\n"

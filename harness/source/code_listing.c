@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/explain/words.h"
 #include "harness/value/digest.h"
 

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
+#include "array.h"
 #include "code_listing.h"
-#include "common/toolkit/array.h"
 #include "harness/value/digest.h"
 
 #define ROWS_MAX 8 /* that are named for a function */

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "open_request.h"
 
 struct choosing {

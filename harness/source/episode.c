@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/explain/explanation.h"
 
 static void

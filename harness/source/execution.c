@@ -7,7 +7,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "fnv.h"
 #include "harness/os/file_read.h"
 #include "harness/value/digest.h"

@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/explain/finding.h"
 #include "harness/value/bisect.h"
 #include "harness/value/excerpt.h"

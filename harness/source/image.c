@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <limits.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "fnv.h"
 #include "harness/cluster/compile/c_program.h"
 #include "harness/os/home.h"

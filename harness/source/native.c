@@ -2,7 +2,7 @@
 #include "native.h"
 
 #if TRACER
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "fnv.h"
 #include "harness/cluster/claims.h"
 #include "harness/source/state/c_watch.h"

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define REMOTE_PACKET_MAX 16384 /* bytes of text */
 

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* Values are hexadecimal bytes. All three return false if there is no such register, or if the kernel refuses. */
 bool remote_registers_read(pid_t, uint64_t number, struct buffer *value);

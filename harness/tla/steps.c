@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/run/store/state_log.h"
 #include "harness/value/json_lines.h"
 #include "memory.h"

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "memory.h"
 
 #define BLOCK_FIRST 4096

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 #define ELLIPSIS   " ... "
 #define SEPARATORS ",:[{ "

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define WRITE_BYTES 65536 /* write and free the text whenever it reaches this size */
 

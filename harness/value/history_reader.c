@@ -6,8 +6,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "common/json/utf8.h"
 #include "memory.h"
+#include "utf8.h"
 
 #define RELEASED_MIN ((size_t)1 << 18) /* free the text in pieces of this size or more */
 #define SHOWN_MAX    60                /* bytes of a bad value shown in an error */

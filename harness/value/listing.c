@@ -5,7 +5,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 char **
 listing_names(struct arena *arena, const char *folder)

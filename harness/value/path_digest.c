@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "digest.h"
 
 #ifdef __APPLE__

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "arena.h"
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 enum value_type {
 	VALUE_NIL,

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "fnv.h"
 #include "memory.h"
 #include "number.h"
+#include "utf8.h"
 #include "value.h"
 #include "value_table.h"
 

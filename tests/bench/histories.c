@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/random.h"
 #include "memory.h"
 

@@ -20,7 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define NODES_MAX  25
 #define WINDOW     128 /* requests in flight */

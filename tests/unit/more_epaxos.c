@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "common/replication/record_log.h"
 #include "harness/run/workload/registry.h"
+#include "record_log.h"
 #include "world.h"
 
 #define WRITES 1000 /* in each half of a run */

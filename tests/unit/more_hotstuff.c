@@ -81,7 +81,7 @@ by(int signer, json_t *message)
 	return node_sign(w.nodes[signer].node, keep(json_copy(message)));
 }
 
-/* A write in the first lane of n3. */
+/* A write in the first session of n3. */
 static json_t *
 request(int value)
 {
@@ -236,7 +236,7 @@ commits_with_direct_parents_only(void **state)
 	assert_int_equal(h->b_exec.height, 0);
 	propose(block(TERM(1) + 3, b, NULL));
 	assert_int_equal(h->b_exec.height, TERM(1));
-	assert_true(lanes_done(&h->lanes, (struct request_id){(json_int_t)3 * MACHINE_REQUESTS_MAX, 1}));
+	assert_true(sessions_done(&h->sessions, (struct request_id){(json_int_t)3 * MACHINE_REQUESTS_MAX, 1}));
 }
 
 static void
@@ -278,7 +278,7 @@ follows_two_and_does_not_run_ahead(void **state)
 	restart();
 	assert_int_equal(h->pacemaker.term, 5);
 	tell(3, request(1));
-	world_run(&w, 5 * PATIENCE_MAX_MS);
+	world_run(&w, 5 * LEADER_TIMEOUT_MAX_MS);
 	assert_int_equal(h->pacemaker.term, 5);
 	assert_int_equal(h->peers[2].wanted, 6);
 }
@@ -294,7 +294,7 @@ leaves_a_leader_that_starves_a_request(void **state)
 	assert_int_equal(h->pending.count, HOTSTUFF_PENDING_MAX);
 	for (int height = 1; height <= 15; height++) {
 		b = propose(block(height, b, NULL));
-		world_run(&w, PATIENCE_FIRST_MS / 4);
+		world_run(&w, LEADER_TIMEOUT_FIRST_MS / 4);
 	}
 	assert_int_equal(h->b_exec.height, 12);
 	assert_int_equal(h->peers[2].wanted, 1);
@@ -363,7 +363,7 @@ drops_malformed_messages(void **state)
 			for (size_t k = 0; k < json_array_size(wrong) && strcmp(key, "type") != 0; k++) {
 				tell(0, with(message, key, json_array_get(wrong, k)));
 				tell(1, with(message, key, json_array_get(wrong, k)));
-				world_run(&w, PATIENCE_TICK_MS);
+				world_run(&w, LEADER_TIMEOUT_TICK_MS);
 			}
 		}
 	}

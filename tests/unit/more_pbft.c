@@ -65,7 +65,7 @@ tell(json_t *m)
 	world_tell(&w, "n0", 2, m);
 }
 
-/* A write in the first lane of n3. */
+/* A write in the first session of n3. */
 static json_t *
 request(int value)
 {
@@ -205,7 +205,7 @@ follows_two_and_votes_no_more(void **state)
 	tell(pre_prepare(0, 0, 2, batch(2)));
 	assert_int_equal(pbft_own_vote(p, VOTE_COMMIT, 1)->digest, 0);
 	assert_int_equal(pbft_own_vote(p, VOTE_PREPARE, 2)->digest, 0);
-	world_run(&w, 5 * PATIENCE_MAX_MS);
+	world_run(&w, 5 * LEADER_TIMEOUT_MAX_MS);
 	assert_int_equal(p->wanted, 1);
 }
 
@@ -258,7 +258,7 @@ leaves_a_primary_that_starves_a_request(void **state)
 		tell(request(i));
 	assert_int_equal(p->pending.count, PBFT_PENDING_MAX);
 	for (int slot = 1; slot <= 6; slot++) {
-		world_run(&w, PATIENCE_FIRST_MS / 4);
+		world_run(&w, LEADER_TIMEOUT_FIRST_MS / 4);
 		tell(missed(NULL, NULL, certificate("013", "pbft_commit", 0, slot, json_array())));
 	}
 	assert_int_equal(p->executed, 6);

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 static void
 empty_is_empty(void **state)

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 
 #include "canonical.h"
-#include "common/json/decode.h"
 #include "common/json/real.h"
+#include "decode.h"
 #include "encode.h"
 #include "harness/value/random.h"
 

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 
 /* ---- values --------------------------------------------------------------- */
 

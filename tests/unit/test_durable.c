@@ -264,9 +264,8 @@ refuses_unknown_records(void **state)
 		put(&disk, is_first ? "[0,1]" : others[i - sizeof(firsts) / sizeof(*firsts)]);
 		begin(&disk);
 		assert_true(node_has_failed(disk.fake.node));
-		assert_non_null(
-		    strstr(buffer_string(&disk.fake.logs), is_first ? "the first stored record is not that of a life"
-								    : "a stored record is of no known form"));
+		assert_non_null(strstr(buffer_string(&disk.fake.logs),
+		    is_first ? "the first stored record names no incarnation" : "a stored record is of no known form"));
 		fake_close(&disk.fake);
 	}
 	buffer_free(&disk.bytes);

@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/network/loop.h"
 #include "harness/value/random.h"
 

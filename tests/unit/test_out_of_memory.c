@@ -8,7 +8,7 @@
  * SEED (default 1). With EVERY=1, as in `make soak`, each of them does, one
  * after the other.
  *
- * The runtime has two doors to malloc(3), common/runtime/memory.c and jansson's
+ * The runtime has two doors to malloc(3), common/base/memory.c and jansson's
  * functions. Both lead through here. At each allocation the run forks: in the
  * child it fails.
  */
@@ -26,7 +26,7 @@ static void *hooked_reallocarray(void *, size_t, size_t);
 #define malloc       hooked_malloc
 #define calloc       hooked_calloc
 #define reallocarray hooked_reallocarray
-#include "../../common/runtime/memory.c"
+#include "../../common/base/memory.c"
 #undef malloc
 #undef calloc
 #undef reallocarray

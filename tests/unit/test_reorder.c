@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "common/toolkit/reorder.h"
+#include "reorder.h"
 
 #define LIMIT 3
 

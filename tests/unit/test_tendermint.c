@@ -85,7 +85,7 @@ by(int signer, json_t *message)
 	return node_sign(w.nodes[signer].node, keep(json_copy(message)));
 }
 
-/* A write in the first lane of n0. */
+/* A write in the first session of n0. */
 static json_t *
 request(int value)
 {
@@ -400,7 +400,7 @@ catches_up_on_proof_only(void **state)
 	tell(0, decisions(truth, snapshot(1)));
 	restart();
 	assert_int_equal(t->at.height, TENDERMINT_CHECKPOINT + 2);
-	assert_true(lanes_done(&t->lanes, (struct request_id){0, 3}));
+	assert_true(sessions_done(&t->sessions, (struct request_id){0, 3}));
 }
 
 static void
@@ -412,7 +412,7 @@ prevotes_for_the_true_state_only(void **state)
 	for (int height = 0; height < TENDERMINT_CHECKPOINT; height++)
 		tell(0, decisions(decision(height, block(1)), NULL));
 	restart();
-	truth = with(block(2), "state", keep(json_integer(fingerprint(keep(lanes_snapshot(&t->lanes))))));
+	truth = with(block(2), "state", keep(json_integer(fingerprint(keep(sessions_snapshot(&t->sessions))))));
 	propose("block", block(2));
 	assert_int_equal(t->at.prevote, TENDERMINT_NIL);
 	begin_round(1);
@@ -507,7 +507,7 @@ agrees_although_the_proposer_equivocates(void **state)
 	world_run(&w, 1000);
 	assert_written(asked);
 	for (int i = 1; i < 4; i++)
-		assert_int_equal(engine_of(i)->lanes.last[0].stamp, 1);
+		assert_int_equal(engine_of(i)->sessions.last[0].sequence, 1);
 }
 
 /* If two nodes have prevoted for the proposal, the liar completes the polka at its proposer, or else at n2. */

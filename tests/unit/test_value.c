@@ -3,10 +3,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "common/json/utf8.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/number.h"
 #include "harness/value/value_table.h"
+#include "utf8.h"
 #include "value_help.h"
 
 static struct arena arena;

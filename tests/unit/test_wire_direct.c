@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 #include "harness/value/random.h"
 #include "tests/tools/fuzz/wire_paths.h"
 

@@ -20,8 +20,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "cache.h"
-#include "common/toolkit/array.h"
 #include "harness/check/named_errors.h"
 #include "harness/check/refusals.h"
 #include "harness/network/loop.h"

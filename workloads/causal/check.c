@@ -23,7 +23,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/calm.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"

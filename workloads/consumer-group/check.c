@@ -11,7 +11,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "consumer_group.h"
 #include "harness/check/calm.h"
 #include "harness/check/final_reads.h"

@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/named_errors.h"
 #include "harness/value/value_table.h"
 #include "majority.h"

@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "chunks.h"
-#include "common/json/utf8.h"
-#include "common/toolkit/array.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/refusals.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
+#include "utf8.h"
 
 enum { OVERLAP, OFFSET_ORDER, DAMAGED, MISSING, REFUSED_RECORD, PHANTOM_CHUNK, ALWAYS_REFUSED, ERRORS };
 

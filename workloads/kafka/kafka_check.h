@@ -12,7 +12,7 @@
 #ifndef KAFKA_CHECK_H
 #define KAFKA_CHECK_H
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/check.h"
 #include "harness/explain/explainer.h"
 #include "harness/explain/picture.h"

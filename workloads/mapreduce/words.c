@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "word_count.h"
 
 const struct value *

@@ -24,7 +24,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"
 #include "harness/check/refusals.h"

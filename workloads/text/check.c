@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "documents.h"
 #include "harness/check/calm.h"
 #include "harness/check/final_reads.h"

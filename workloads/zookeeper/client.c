@@ -4,8 +4,8 @@
  */
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "harness/value/sentence.h"
+#include "utf8.h"
 #include "znodes.h"
 
 #define SESSION_EXPIRED 1000 /* the error code */

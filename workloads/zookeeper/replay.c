@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/queue.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/network/loop.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"

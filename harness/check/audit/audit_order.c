@@ -7,8 +7,8 @@
  */
 #include <stdlib.h>
 
+#include "array.h"
 #include "audit.h"
-#include "common/toolkit/array.h"
 #include "harness/value/value_table.h"
 
 #define MOMENT_PARTS 10 /* a moment is shorter than this part of the whole history */

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "elle_internal.h"
 #include "elle_state.h"
 #include "harness/check/champ.h"

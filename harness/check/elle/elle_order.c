@@ -4,7 +4,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "elle_internal.h"
 #include "harness/value/number_map.h"
 

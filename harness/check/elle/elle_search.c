@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "elle_internal.h"
 #include "harness/check/champ.h"
 #include "harness/check/components.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "list_append.h"
 
 /* Reports that a read returned a version that the operation at position `writer` had appended. */

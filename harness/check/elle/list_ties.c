@@ -8,7 +8,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/champ.h"
 #include "list_append.h"
 #include "memory.h"

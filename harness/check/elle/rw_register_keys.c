@@ -13,7 +13,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "rw_register.h"
 
 /* The last version of the key that a transaction met. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/check/components.h"
 #include "harness/value/bisect.h"
 #include "rw_register.h"

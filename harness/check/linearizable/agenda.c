@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 void
 agenda_init(struct agenda *a, size_t priority_max)

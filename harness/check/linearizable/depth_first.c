@@ -17,7 +17,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "depth_first_internal.h"
 
 #define VISITS_MAX ((size_t)1 << 31)

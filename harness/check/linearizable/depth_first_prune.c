@@ -2,7 +2,7 @@
  * Tells the depth-first search which moves it can skip without losing a linearization. depth_first.h lists the rules.
  * This file also works out which values of a register are wanted, which means that an open operation needs them.
  */
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "depth_first_internal.h"
 
 bool

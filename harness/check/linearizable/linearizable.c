@@ -21,7 +21,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "object.h"
 
 struct key {

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 void
 linearization_add(struct linearization *order, size_t op, size_t moment)

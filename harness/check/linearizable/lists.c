@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define EMPTY       REGISTER_INITIAL
 #define SLOTS_FIRST 1024

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 struct share {
 	size_t op, index;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 void
 spendings_init(struct spendings *s, size_t kinds)

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "object.h"
 
 #define NODES_MAX ((size_t)1 << 31)

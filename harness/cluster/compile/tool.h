@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/arena.h"
 
 /* For C. */

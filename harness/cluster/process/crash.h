@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* Returns the usual mistakes of a program that this signal has ended, to follow "usual causes"; NULL: unknown. */
 const char *crash_cause(int signal);

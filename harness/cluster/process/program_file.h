@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define NODE_DIRECTORY "/tmp" /* where a program runs that has no directory of its own, as under Maelstrom */
 

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 struct node_options;
 

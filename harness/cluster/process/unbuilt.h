@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /* If a path is such a file, or a folder with a Makefile or its like, appends a sentence and returns true. */
 bool unbuilt_advise(const char *path, struct buffer *);

@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "cost_internal.h"
 
 /* From the last one on. Zero-initialise it. */

@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "cost_internal.h"
 #include "harness/value/decimal.h"
 #include "harness/value/digest.h"

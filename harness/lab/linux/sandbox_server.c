@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/os/os.h"
 #include "harness/vtime/fork_server.h"
 

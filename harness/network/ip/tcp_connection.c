@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "ip_internal.h"
 #include "memory.h"
 

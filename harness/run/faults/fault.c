@@ -1,7 +1,7 @@
 /* Applies the events of faults to the network and the nodes, and says what the history records of them. */
 #include "fault.h"
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/cluster/cluster.h"
 
 bool

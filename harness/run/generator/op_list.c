@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 bool
 op_list_add(struct op_list *list, const struct listed_op *op)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "followers.h"
 #include "harness/check/calm.h"
 #include "harness/check/named_errors.h"

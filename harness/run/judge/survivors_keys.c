@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/explain/finding.h"
 #include "harness/os/zeroed_array.h"
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/text/json_read.h"
 #include "harness/value/value_table.h"

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "harness/exit.h"
 #include "harness/options/flag_parser.h"
 #include "harness/os/version.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "sweep_inputs.h"
 
 #define BEGINNING "{\"part\":"

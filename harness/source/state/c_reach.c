@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define WORD         8
 #define ADDRESS_MASK (((uint64_t)1 << 48) - 1)

@@ -8,12 +8,12 @@
 
 #include <stdlib.h>
 
+#include "array.h"
 #include "c_json.h"
 #include "c_links.h"
 #include "c_runtime.h"
 #include "c_scalar.h"
 #include "common/checked/checked_journal.h"
-#include "common/toolkit/array.h"
 #include "datum_words.h"
 #include "harness/value/digest.h"
 

@@ -7,7 +7,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 #define BYTES_PER_ITEM 64 /* of text, in the count of work */
 

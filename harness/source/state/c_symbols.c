@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "fnv.h"
 #include "harness/os/file_read.h"
 #include "harness/value/digest.h"

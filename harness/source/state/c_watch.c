@@ -8,11 +8,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "array.h"
 #include "c_reader.h"
 #include "c_runtime.h"
 #include "c_symbols.h"
 #include "common/checked/checked_journal.h"
-#include "common/toolkit/array.h"
 #include "fnv.h"
 #include "harness/value/bisect.h"
 #include "harness/value/digest.h"

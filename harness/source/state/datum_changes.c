@@ -8,9 +8,9 @@
 
 #include <strings.h>
 
-#include "common/json/utf8.h"
 #include "datum_words.h"
 #include "fnv.h"
+#include "utf8.h"
 
 #define ITEM_CHANGES 3  /* an item with more is shown whole, if it is short or is another object */
 #define SHORT        28 /* bytes of a short collection */

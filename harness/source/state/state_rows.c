@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "state_places.h"
 
 #define COLUMNS    92 /* of a line with its place */

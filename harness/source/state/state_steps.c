@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "datum_words.h"
 #include "fnv.h"
 #include "state_limits.h"

@@ -1,9 +1,9 @@
 /* Reads what EDN's collections consist of: numbers, symbols, keywords, strings and characters. */
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "edn_reader.h"
 #include "text_read.h"
+#include "utf8.h"
 
 const unsigned char edn_kinds[UCHAR_MAX + 1] = {
     [' '] = EDN_SPACE | EDN_DELIMITER,

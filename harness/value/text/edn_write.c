@@ -6,11 +6,11 @@
 #include <math.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "encode.h"
 #include "harness/value/number.h"
 #include "harness/value/value.h"
 #include "text_write.h"
+#include "utf8.h"
 
 #define LINE_WIDTH 70
 /* Columns: deeper items are indented no further, since white space would grow with depth times items. */

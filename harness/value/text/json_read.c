@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "common/json/plain.h"
-#include "common/json/utf8.h"
 #include "harness/value/value_table.h"
 #include "text_read.h"
+#include "utf8.h"
 
 static const struct string_rules string_rules = {.escapes = "\"\"\\\\//b\bf\fn\nr\rt\t"};
 

@@ -2,11 +2,11 @@
 #include <math.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
 #include "encode.h"
 #include "harness/value/number.h"
 #include "harness/value/value.h"
 #include "text_write.h"
+#include "utf8.h"
 
 static void
 write_real(struct buffer *out, const struct value *value)

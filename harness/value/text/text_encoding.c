@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 #define BYTE_ORDER_MARK 0xfeff
 

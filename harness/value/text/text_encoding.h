@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /*
  * Removes a byte order mark, and converts UTF-16 of either byte order, with or without a mark. Other text stays as it

@@ -2,7 +2,7 @@
 #ifndef TEXT_GZIP_H
 #define TEXT_GZIP_H
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 enum gunzip {
 	GUNZIP_WHOLE,    /* also if the text was not compressed */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/json/plain.h"
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 /* A string while it is being read. Two escapes in a row that form a surrogate pair become one character. */
 struct text {

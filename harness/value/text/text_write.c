@@ -3,7 +3,7 @@
 
 #include <stdint.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 
 /* The end of a run that is copied as it is. Bytes after it are looked at one by one. */
 static const char *

@@ -2,7 +2,7 @@
 #ifndef TEXT_WRITE_H
 #define TEXT_WRITE_H
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /*
  * The two differ in two points. A surrogate without its other half cannot be written in UTF-8, and

@@ -8,7 +8,7 @@
 #include "harness/vtime/tracer/time/virtual_time.h"
 
 #if TRACER
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define DESCRIPTORS_MAX 1024 /* in one call */
 

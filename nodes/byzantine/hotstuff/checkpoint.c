@@ -19,7 +19,7 @@ hotstuff_take_checkpoint(struct hotstuff *h, const struct hotstuff_block *b)
 	if (b->id.height / h->interval == b->justify.id.height / h->interval)
 		return;
 	json_decref(s->json);
-	s->json = json_pack("{s:O, s:o}", "block", b->json, "state", lanes_snapshot(&h->lanes));
+	s->json = json_pack("{s:O, s:o}", "block", b->json, "state", sessions_snapshot(&h->sessions));
 	s->id = (struct hotstuff_id){.height = b->id.height, .digest = fingerprint(s->json)};
 	hotstuff_check_snapshot(h, s->id);
 	hotstuff_cast_vote(h, SUBJECT_SNAPSHOT, s->id, hotstuff_leader_at(h, b->id.height));
@@ -76,7 +76,7 @@ hotstuff_install(struct hotstuff *h, json_t *qc_json, json_t *snapshot)
 		return false;
 	if (!hotstuff_qc_is_valid(h, SUBJECT_SNAPSHOT, &qc) || fingerprint(snapshot) != qc.id.digest)
 		return false;
-	if (!lanes_restore(&h->lanes, json_object_get(snapshot, "state")))
+	if (!sessions_restore(&h->sessions, json_object_get(snapshot, "state")))
 		return false;
 	h->b_exec = root.id;
 	make_stable(h, &qc, snapshot, &root);

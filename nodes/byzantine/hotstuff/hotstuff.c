@@ -53,10 +53,10 @@ hotstuff_new(struct node *n, const struct state_machine *machine)
 	h->term_heights = (int64_t)node_limit(n, "hotstuff term", HOTSTUFF_TERM, 1 + HOTSTUFF_FLUSH);
 	h->interval = (int64_t)node_limit(n, "hotstuff checkpoint", HOTSTUFF_CHECKPOINT, 2);
 	h->peers = memory_zero((size_t)node_count(n) * sizeof(*h->peers));
-	h->pacemaker.timeout_ms = PATIENCE_FIRST_MS;
+	h->pacemaker.timeout_ms = LEADER_TIMEOUT_FIRST_MS;
 	h->pacemaker.since_ms = node_now_ms(n);
-	h->timer = node_every(n, PATIENCE_TICK_MS, tick, h, NULL);
-	lanes_init(&h->lanes, n, machine);
+	h->timer = node_every(n, LEADER_TIMEOUT_TICK_MS, tick, h, NULL);
+	sessions_init(&h->sessions, n, machine);
 	hotstuff_requests_init(h);
 	plant_genesis(h);
 	hotstuff_load(h);
@@ -81,7 +81,7 @@ hotstuff_free(struct hotstuff *h)
 	json_decref(h->stable_qc.json);
 	pending_free(&h->pending);
 	free(h->peers);
-	lanes_free(&h->lanes);
+	sessions_free(&h->sessions);
 	free(h);
 }
 
@@ -133,5 +133,5 @@ hotstuff_describe(const struct hotstuff *h)
 	json_object_set_new(description, "b_exec", json_integer(h->b_exec.height));
 	json_object_set_new(description, "stable", json_integer(h->blocks[0].id.height));
 	json_object_set_new(description, "log", describe_log(h));
-	return lanes_add_state(&h->lanes, description);
+	return sessions_add_state(&h->sessions, description);
 }

@@ -38,13 +38,13 @@
 
 #include <assert.h>
 
-#include "common/json/fingerprint.h"
-#include "common/replication/lanes.h"
-#include "common/replication/patience.h"
-#include "common/replication/pending.h"
-#include "common/replication/record_log.h"
-#include "common/replication/signed.h"
+#include "fingerprint.h"
 #include "hotstuff.h"
+#include "leader_timeout.h"
+#include "pending.h"
+#include "record_log.h"
+#include "sessions.h"
+#include "signed.h"
 #include "wire.h"
 
 /* So many empty blocks must follow a block directly before all nodes see that it is committed: b', b'' and b*. */
@@ -138,7 +138,7 @@ struct hotstuff {
 	int faulty; /* f */
 	int quorum;
 	int64_t term_heights, interval; /* HOTSTUFF_TERM and HOTSTUFF_CHECKPOINT, or less: see node_limit() */
-	struct lanes lanes;
+	struct sessions sessions;
 	struct record_log records;
 	struct hotstuff_peer *peers; /* by node, with this one */
 	uint64_t timer;

@@ -20,7 +20,7 @@
 #define STEPS_MAX 6
 
 /* The time-out for a suspect leader. Otherwise a dead or deaf node would cost a full one whenever its turn comes. */
-#define SUSPECT_MS (PATIENCE_MIN_MS / 2)
+#define SUSPECT_MS (LEADER_TIMEOUT_MIN_MS / 2)
 
 /* ---- terms --------------------------------------------------------------- */
 
@@ -121,7 +121,7 @@ hotstuff_oldest_done(struct hotstuff *h)
 	struct hotstuff_pacemaker *p = &h->pacemaker;
 
 	if (p->steps > 0)
-		p->timeout_ms = patience_learn(p->timeout_ms, p->longest_ms);
+		p->timeout_ms = leader_timeout_learn(p->timeout_ms, p->longest_ms);
 	restart_timer(h);
 }
 
@@ -169,7 +169,7 @@ synchronize(struct hotstuff *h)
 		return;
 	node_log(h->node, LOG_LEVEL_INFO, "term %lld begins after a time-out", (long long)term);
 	if (!leader_is_suspect(h))
-		p->timeout_ms += MIN(p->timeout_ms, PATIENCE_MAX_MS);
+		p->timeout_ms += MIN(p->timeout_ms, LEADER_TIMEOUT_MAX_MS);
 	current_leader(h)->replaced_in = p->term + 1;
 	enter_term(h, term);
 	hotstuff_send_new_view(h);

@@ -131,7 +131,7 @@ hotstuff_load(struct hotstuff *h)
 {
 	int64_t earlier_starts = record_log_start(&h->records, h->node, "hotstuff", load, all_records, h);
 
-	lanes_start(&h->lanes, earlier_starts);
+	sessions_start(&h->sessions, earlier_starts);
 	hotstuff_check_lock(h);
 	if (h->voted.height > h->qc_high.id.height)
 		hotstuff_send_vote(h); /* a leader counts its own vote, too */

@@ -17,18 +17,18 @@ static void
 answer(void *arg, struct request_id id)
 {
 	struct hotstuff *h = arg;
-	struct lane *lane = lanes_find(&h->lanes, id);
-	json_t *result = lanes_result(&h->lanes, id);
+	struct session *session = sessions_find(&h->sessions, id);
+	json_t *result = sessions_result(&h->sessions, id);
 
-	if (lane != NULL && result != NULL)
-		lanes_answer(&h->lanes, lane, result);
+	if (session != NULL && result != NULL)
+		sessions_answer(&h->sessions, session, result);
 }
 
 void
 hotstuff_requests_init(struct hotstuff *h)
 {
 	h->pending = (struct pending){
-	    .lanes = &h->lanes,
+	    .sessions = &h->sessions,
 	    .records = &h->records,
 	    .type = "hotstuff_request",
 	    .share = node_limit(h->node, "hotstuff pending", HOTSTUFF_PENDING_MAX, 4),
@@ -47,7 +47,7 @@ hotstuff_has_request_of(const struct hotstuff *h, const struct hotstuff_block *b
 	size_t i;
 
 	json_array_foreach (b->cmd, i, request)
-		if (lanes_read(&h->lanes, request, &id) && lanes_owner(id) == owner)
+		if (sessions_read(&h->sessions, request, &id) && sessions_owner(id) == owner)
 			return true;
 	return false;
 }

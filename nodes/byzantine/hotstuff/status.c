@@ -26,12 +26,12 @@ void
 hotstuff_status_tick(struct hotstuff *h)
 {
 	int64_t now = node_now_ms(h->node);
-	int64_t patience_ms = patience_limit(h->pacemaker.timeout_ms);
+	int64_t timeout_ms = leader_timeout_limit(h->pacemaker.timeout_ms);
 	int64_t waited_ms = now - h->pacemaker.since_ms;
-	bool stalled = h->pending.count > 0 && waited_ms >= patience_ms / 2;
+	bool stalled = h->pending.count > 0 && waited_ms >= timeout_ms / 2;
 
-	pending_resend(&h->pending, stalled ? patience_ms / 2 : patience_ms * 3 / 2);
-	if (!stalled || now - h->status_ms < MIN(waited_ms, PATIENCE_MAX_MS) / 3)
+	pending_resend(&h->pending, stalled ? timeout_ms / 2 : timeout_ms * 3 / 2);
+	if (!stalled || now - h->status_ms < MIN(waited_ms, LEADER_TIMEOUT_MAX_MS) / 3)
 		return;
 	h->status_ms = now;
 	send_status(h);
@@ -122,7 +122,7 @@ hotstuff_on_status(struct hotstuff *h, const struct hotstuff_message *status)
 
 	if (now < h->peers[signer].help_ms)
 		return;
-	h->peers[signer].help_ms = now + PATIENCE_TICK_MS;
+	h->peers[signer].help_ms = now + LEADER_TIMEOUT_TICK_MS;
 	if (wanted > status->term)
 		hotstuff_send(h, signer, MESSAGE_TIMEOUT, &(struct hotstuff_message){.wanted = wanted});
 	if (h->qc_high.id.height > status->leaf.height)

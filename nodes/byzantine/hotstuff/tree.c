@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "hotstuff_internal.h"
 
 bool

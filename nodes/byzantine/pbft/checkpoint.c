@@ -63,7 +63,7 @@ transfer_state(struct pbft *p, const struct pbft_certificate *checkpoint, json_t
 	assert(checkpoint->slot > p->executed);
 	if (fingerprint(state) != checkpoint->digest)
 		return;
-	if (!lanes_restore(&p->lanes, state))
+	if (!sessions_restore(&p->sessions, state))
 		return;
 	p->executed = checkpoint->slot;
 	pbft_forget_done(p);
@@ -104,7 +104,7 @@ pbft_take_checkpoint(struct pbft *p)
 	struct pbft_vote vote = {.phase = VOTE_CHECKPOINT, .slot = p->executed};
 
 	assert(is_later_checkpoint(p, p->executed) && s->state == NULL);
-	s->state = lanes_snapshot(&p->lanes);
+	s->state = sessions_snapshot(&p->sessions);
 	vote.digest = fingerprint(s->state);
 	pbft_check_state(p, vote.digest);
 	pbft_cast_vote(p, vote);

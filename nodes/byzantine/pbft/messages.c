@@ -24,8 +24,8 @@ static const struct wire_member vote[] = {
     {0},
 };
 static const struct wire_member reply[] = {
-    {WIRE_NUMBER(M, id.lane), .as = "lane"},
-    {WIRE_NUMBER(M, id.stamp), .as = "stamp"},
+    {WIRE_NUMBER(M, id.session), .as = "lane"},
+    {WIRE_NUMBER(M, id.sequence), .as = "stamp"},
     {WIRE_OBJECT(M, result)},
     {0},
 };

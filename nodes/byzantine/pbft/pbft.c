@@ -109,11 +109,11 @@ pbft_new(struct node *n, const struct state_machine *machine)
 	for (int i = 0; i < p->window; i++)
 		for (int phase = 0; phase < VOTE_PHASES; phase++)
 			p->slots[i].votes[phase] = memory_zero(count * sizeof(struct pbft_vote));
-	p->patience_ms = PATIENCE_FIRST_MS;
+	p->timeout_ms = LEADER_TIMEOUT_FIRST_MS;
 	p->waiting_ms = node_now_ms(n);
 	p->moved_ms = node_now_ms(n);
-	p->timer = node_every(n, PATIENCE_TICK_MS, tick, p, NULL);
-	lanes_init(&p->lanes, n, machine);
+	p->timer = node_every(n, LEADER_TIMEOUT_TICK_MS, tick, p, NULL);
+	sessions_init(&p->sessions, n, machine);
 	pbft_requests_init(p);
 	pbft_load(p);
 	return p;
@@ -138,7 +138,7 @@ pbft_free(struct pbft *p)
 	free(p->new_view.changes);
 	pbft_certificate_clear(&p->checkpoint);
 	json_decref(p->state);
-	lanes_free(&p->lanes);
+	sessions_free(&p->sessions);
 	free(p);
 }
 
@@ -200,5 +200,5 @@ pbft_describe(const struct pbft *p)
 	json_object_set_new(description, "stable", json_integer(p->stable));
 	json_object_set_new(description, "executed", json_integer(p->executed));
 	json_object_set_new(description, "log", describe_log(p));
-	return lanes_add_state(&p->lanes, description);
+	return sessions_add_state(&p->sessions, description);
 }

@@ -33,13 +33,13 @@
 
 #include <assert.h>
 
-#include "common/json/fingerprint.h"
-#include "common/replication/lanes.h"
-#include "common/replication/patience.h"
-#include "common/replication/pending.h"
-#include "common/replication/record_log.h"
-#include "common/replication/signed.h"
+#include "fingerprint.h"
+#include "leader_timeout.h"
 #include "pbft.h"
+#include "pending.h"
+#include "record_log.h"
+#include "sessions.h"
+#include "signed.h"
 #include "wire.h"
 
 /* ---- messages ------------------------------------------------------------ */
@@ -138,7 +138,7 @@ struct pbft {
 	int faulty; /* f */
 	int quorum;
 	int64_t interval, window; /* PBFT_CHECKPOINT and PBFT_WINDOW, or less: see node_limit() */
-	struct lanes lanes;
+	struct sessions sessions;
 	struct record_log records;
 	struct pbft_peer *peers; /* by node, with this one */
 	uint64_t timer;
@@ -156,8 +156,8 @@ struct pbft {
 
 	struct pending pending;
 
-	int64_t patience_ms;
-	int64_t view_ms;    /* the time for a new view until it executes a request; 0: it has, and patience_ms counts */
+	int64_t timeout_ms;
+	int64_t view_ms;    /* the time for a new view until it executes a request; 0: it has, and timeout_ms counts */
 	int64_t waiting_ms; /* since when the node waits for the oldest request, or for the new view */
 	int64_t moved_ms;   /* when it last made progress, or had nothing to wait for */
 	int64_t status_ms;  /* when it last sent its status */

@@ -170,7 +170,7 @@ pbft_load(struct pbft *p)
 {
 	int64_t earlier_starts = record_log_start(&p->records, p->node, "pbft", load, all_records, p);
 
-	lanes_start(&p->lanes, earlier_starts);
+	sessions_start(&p->sessions, earlier_starts);
 	if (pbft_has_left(p))
 		pbft_leave(p, p->wanted); /* makes its view change anew: that is not stored */
 }

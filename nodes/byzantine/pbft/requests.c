@@ -17,17 +17,17 @@ pbft_submit(struct pbft *p, struct request *client, json_t *command)
 void
 pbft_on_reply(struct pbft *p, const struct pbft_message *reply)
 {
-	struct lane *lane = lanes_find(&p->lanes, reply->id);
+	struct session *session = sessions_find(&p->sessions, reply->id);
 	int equal = 0;
 
-	if (lane == NULL)
+	if (session == NULL)
 		return;
-	lane->results[reply->signer] = fingerprint(reply->result);
+	session->results[reply->signer] = fingerprint(reply->result);
 	for (int i = 0; i < node_count(p->node); i++)
-		if (lane->results[i] == lane->results[reply->signer])
+		if (session->results[i] == session->results[reply->signer])
 			equal++;
 	if (equal >= p->faulty + 1)
-		lanes_answer(&p->lanes, lane, reply->result);
+		sessions_answer(&p->sessions, session, reply->result);
 }
 
 /* ---- as a replica -------------------------------------------------------- */
@@ -38,13 +38,13 @@ send_reply(void *arg, struct request_id id)
 {
 	struct pbft *p = arg;
 	const struct pbft_message reply = {
-	    .signer = node_index(p->node), .id = id, .result = lanes_result(&p->lanes, id)};
+	    .signer = node_index(p->node), .id = id, .result = sessions_result(&p->sessions, id)};
 
-	assert(lanes_done(&p->lanes, id));
+	assert(sessions_done(&p->sessions, id));
 	if (reply.result == NULL)
-		return; /* the lane has gone on to a later request, so nobody waits */
-	if (lanes_owner(id) != node_index(p->node))
-		pbft_send(p, lanes_owner(id), MESSAGE_REPLY, &reply);
+		return; /* the session has gone on to a later request, so nobody waits */
+	if (sessions_owner(id) != node_index(p->node))
+		pbft_send(p, sessions_owner(id), MESSAGE_REPLY, &reply);
 	else if (json_is_object(reply.result))
 		pbft_on_reply(p, &reply);
 }
@@ -53,7 +53,7 @@ void
 pbft_requests_init(struct pbft *p)
 {
 	p->pending = (struct pending){
-	    .lanes = &p->lanes,
+	    .sessions = &p->sessions,
 	    .records = &p->records,
 	    .type = "pbft_request",
 	    .share = node_limit(p->node, "pbft pending", PBFT_PENDING_MAX, 4),
@@ -68,9 +68,9 @@ pbft_requests_init(struct pbft *p)
 void
 pbft_requests_tick(struct pbft *p)
 {
-	int64_t old_ms = node_now_ms(p->node) - p->patience_ms / 2;
+	int64_t old_ms = node_now_ms(p->node) - p->timeout_ms / 2;
 
-	pending_resend(&p->pending, p->patience_ms / 2);
+	pending_resend(&p->pending, p->timeout_ms / 2);
 	pending_relay_to_leader(&p->pending, pbft_primary(p, p->view));
 	if (p->pending.count > 0 && p->pending.requests[0].came_ms <= old_ms && p->relayed_ms <= old_ms) {
 		p->relayed_ms = node_now_ms(p->node);
@@ -88,7 +88,7 @@ pbft_forget_done(struct pbft *p)
 
 	p->moved_ms = now;
 	if (pending_oldest_is_done(&p->pending)) {
-		p->patience_ms = patience_learn(p->patience_ms, now - p->pending.requests[0].came_ms);
+		p->timeout_ms = leader_timeout_learn(p->timeout_ms, now - p->pending.requests[0].came_ms);
 		p->view_ms = 0;
 		p->waiting_ms = now;
 	}
@@ -109,7 +109,7 @@ pbft_execute(struct pbft *p)
 		return false;
 	assert(committed->slot == slot);
 	p->executed = slot;
-	lanes_claim(&p->lanes, slot, committed->batch);
+	sessions_claim(&p->sessions, slot, committed->batch);
 	pending_execute(&p->pending, committed->batch);
 	pbft_forget_done(p);
 	if (slot % p->interval == 0)

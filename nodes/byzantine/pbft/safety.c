@@ -11,7 +11,7 @@
 #define FACT  "batch committed in slot and view"
 #define VIEWS 4 /* how many earlier views are looked at */
 
-/* Two batches for one slot come to light when they are executed: lanes_claim(). */
+/* Two batches for one slot come to light when they are executed: sessions_claim(). */
 void
 pbft_claim_committed(const struct pbft *p, const struct pbft_certificate *commits)
 {

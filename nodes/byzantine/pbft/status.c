@@ -27,13 +27,13 @@ pbft_status_tick(struct pbft *p)
 {
 	int64_t now = node_now_ms(p->node);
 	int64_t stalled_ms = now - p->moved_ms;
-	int64_t pause_ms = MIN(stalled_ms, PATIENCE_MAX_MS) / 3;
+	int64_t pause_ms = MIN(stalled_ms, LEADER_TIMEOUT_MAX_MS) / 3;
 
 	if (p->pending.count == 0) {
 		p->moved_ms = now;
 		return;
 	}
-	if (stalled_ms < p->patience_ms / 4 || now - p->status_ms < pause_ms)
+	if (stalled_ms < p->timeout_ms / 4 || now - p->status_ms < pause_ms)
 		return;
 	p->status_ms = now;
 	send_status(p);
@@ -129,7 +129,7 @@ pbft_on_status(struct pbft *p, const struct pbft_message *status)
 
 	if (now < p->peers[peer].help_ms)
 		return;
-	p->peers[peer].help_ms = now + PATIENCE_TICK_MS;
+	p->peers[peer].help_ms = now + LEADER_TIMEOUT_TICK_MS;
 	resend_views(p, peer, status);
 	send_missed(p, peer, status);
 	for (int64_t slot = p->stable + 1; pbft_in_window(p, slot); slot++) {

@@ -268,7 +268,7 @@ send_view_change(struct pbft *p)
 static int64_t
 view_timeout_ms(const struct pbft *p)
 {
-	return p->view_ms > 0 ? p->view_ms : p->patience_ms;
+	return p->view_ms > 0 ? p->view_ms : p->timeout_ms;
 }
 
 void
@@ -277,7 +277,7 @@ pbft_leave(struct pbft *p, int64_t view)
 	assert(view > p->view && view >= p->wanted);
 	p->wanted = view;
 	p->view_ms = MIN(2 * view_timeout_ms(p), VIEW_MAX_MS);
-	p->patience_ms = patience_limit(2 * p->patience_ms);
+	p->timeout_ms = leader_timeout_limit(2 * p->timeout_ms);
 	restart_timers(p);
 	pbft_store_wanted(p);
 	send_view_change(p);

@@ -33,7 +33,7 @@ void
 tendermint_decide(struct tendermint *t, const struct tendermint_certificate *decision)
 {
 	assert(decision->height == t->at.height);
-	lanes_claim(&t->lanes, decision->height, decision->block);
+	sessions_claim(&t->sessions, decision->height, decision->block);
 	if (t->next_snapshot != NULL) {
 		json_decref(t->snapshot);
 		t->snapshot = t->next_snapshot;
@@ -45,7 +45,7 @@ tendermint_decide(struct tendermint *t, const struct tendermint_certificate *dec
 	pending_forget_done(&t->pending);
 	tendermint_start_height(t, decision->height + 1);
 	if (t->at.height % t->interval == 0) {
-		t->next_snapshot = lanes_snapshot(&t->lanes);
+		t->next_snapshot = sessions_snapshot(&t->sessions);
 		t->next_digest = fingerprint(t->next_snapshot);
 	}
 }
@@ -55,7 +55,7 @@ static bool
 jump(struct tendermint *t, const struct tendermint_certificate *decision, json_t *snapshot)
 {
 	if (snapshot == NULL || ordinal(decision->block, "state") != fingerprint(snapshot) ||
-	    !lanes_restore(&t->lanes, snapshot))
+	    !sessions_restore(&t->sessions, snapshot))
 		return false;
 	json_decref(t->next_snapshot);
 	t->next_snapshot = json_incref(snapshot);

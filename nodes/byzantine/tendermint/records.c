@@ -98,7 +98,7 @@ load(void *arg, json_t *record)
 void
 tendermint_load(struct tendermint *t)
 {
-	lanes_start(&t->lanes, record_log_start(&t->records, t->node, "tendermint", load, all_records, t));
+	sessions_start(&t->sessions, record_log_start(&t->records, t->node, "tendermint", load, all_records, t));
 	tendermint_send_vote(t, PREVOTE, SIGNED_TO_ALL); /* the node counts its own votes, too */
 	tendermint_send_vote(t, PRECOMMIT, SIGNED_TO_ALL);
 }

@@ -18,10 +18,10 @@ tendermint_submit(struct tendermint *t, struct request *client, json_t *command)
 static void
 answer(void *arg, struct request_id id)
 {
-	struct lanes *lanes = arg;
+	struct sessions *sessions = arg;
 
-	if (lanes_find(lanes, id) != NULL && lanes_result(lanes, id) != NULL)
-		lanes_answer(lanes, lanes_find(lanes, id), lanes_result(lanes, id));
+	if (sessions_find(sessions, id) != NULL && sessions_result(sessions, id) != NULL)
+		sessions_answer(sessions, sessions_find(sessions, id), sessions_result(sessions, id));
 }
 
 static void
@@ -45,19 +45,19 @@ tendermint_new(struct node *n, const struct state_machine *machine, bool forgets
 	    .quorum = (node_count(n) + faulty) / 2 + 1,
 	    .interval = (int64_t)node_limit(n, "tendermint checkpoint", TENDERMINT_CHECKPOINT, 2),
 	    .forgets_locks = forgets_locks,
-	    .pending = {.lanes = &t->lanes,
+	    .pending = {.sessions = &t->sessions,
 		.records = &t->records,
 		.type = "request",
 		.share = node_limit(n, "tendermint pending", TENDERMINT_PENDING_MAX, 4),
 		.bytes_max = TENDERMINT_BLOCK_BYTES,
 		.batch_bytes = node_limit(n, "tendermint block bytes", TENDERMINT_BLOCK_BYTES, 1024),
 		.answer = answer,
-		.arg = &t->lanes},
+		.arg = &t->sessions},
 	    .peers = memory_zero((size_t)node_count(n) * sizeof(struct tendermint_peer)),
 	    .timer = node_every(n, TICK_MS, tick, t, NULL),
 	    .decisions = json_array(),
 	};
-	lanes_init(&t->lanes, n, machine);
+	sessions_init(&t->sessions, n, machine);
 	tendermint_start_height(t, 0);
 	tendermint_load(t);
 	return t;
@@ -81,7 +81,7 @@ tendermint_free(struct tendermint *t)
 	json_decref(t->snapshot);
 	json_decref(t->next_snapshot);
 	pending_free(&t->pending);
-	lanes_free(&t->lanes);
+	sessions_free(&t->sessions);
 	free(t->peers);
 	free(t);
 }
@@ -136,5 +136,5 @@ tendermint_describe(const struct tendermint *t)
 	json_object_set_new(description, "log", describe_log(t));
 	json_object_set_new(description, "prevotes", describe_votes(t, PREVOTE));
 	json_object_set_new(description, "precommits", describe_votes(t, PRECOMMIT));
-	return lanes_add_state(&t->lanes, description);
+	return sessions_add_state(&t->sessions, description);
 }

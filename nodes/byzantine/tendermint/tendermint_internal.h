@@ -30,9 +30,9 @@
 
 #include <assert.h>
 
-#include "common/json/fingerprint.h"
-#include "common/replication/pending.h"
-#include "common/replication/signed.h"
+#include "fingerprint.h"
+#include "pending.h"
+#include "signed.h"
 #include "tendermint.h"
 #include "wire.h"
 
@@ -96,7 +96,7 @@ struct tendermint {
 	int quorum;
 	int64_t interval; /* TENDERMINT_CHECKPOINT, or less: see node_limit() */
 	bool forgets_locks;
-	struct lanes lanes;
+	struct sessions sessions;
 	struct pending pending;
 	struct record_log records;
 	struct tendermint_peer *peers; /* by node, with this one */

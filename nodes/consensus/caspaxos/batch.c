@@ -18,7 +18,7 @@
 #define PATIENCE_TRIPS  4   /* ... or so many round trips, if these take longer, ... */
 #define PATIENCE_MAX_MS 3500
 
-#define RETIRED "this node was started again without its memory"
+#define FENCED "this node was started again without its memory"
 
 /* ---- operations ---------------------------------------------------------- */
 
@@ -40,8 +40,8 @@ operation_queue(struct operation *op)
 {
 	struct reg *reg;
 
-	if (op->paxos->incarnations.over) {
-		request_error(op->request, ERROR_TEMPORARILY_UNAVAILABLE, RETIRED);
+	if (op->paxos->incarnations.is_fenced) {
+		request_error(op->request, ERROR_TEMPORARILY_UNAVAILABLE, FENCED);
 		operation_free(op);
 		return;
 	}
@@ -64,7 +64,7 @@ operation_take(
 {
 	struct operation *op = memory_zero(sizeof(*op));
 
-	incarnations_revive(&paxos->incarnations);
+	incarnations_announce(&paxos->incarnations);
 	op->paxos = paxos;
 	op->request = request;
 	op->key = json_incref(key);
@@ -83,22 +83,22 @@ operation_free(struct operation *op)
 }
 
 static void
-retire(struct operations *operations)
+fence(struct operations *operations)
 {
 	struct operation *op;
 
 	while ((op = STAILQ_FIRST(operations)) != NULL) {
 		STAILQ_REMOVE_HEAD(operations, entry);
-		request_error(op->request, op->uncertain ? ERROR_TIMEOUT : ERROR_TEMPORARILY_UNAVAILABLE, RETIRED);
+		request_error(op->request, op->uncertain ? ERROR_TIMEOUT : ERROR_TEMPORARILY_UNAVAILABLE, FENCED);
 		operation_free(op);
 	}
 }
 
 void
-operations_retire(struct reg *reg)
+operations_fence(struct reg *reg)
 {
-	retire(&reg->batch);
-	retire(&reg->queue);
+	fence(&reg->batch);
+	fence(&reg->queue);
 }
 
 /* ---- what is in a batch -------------------------------------------------- */

@@ -198,7 +198,7 @@ caspaxos_on_state(struct caspaxos *paxos, const struct caspaxos_message *m)
  * others may count on it. So this node takes no part from now on.
  */
 static void
-retire(void *arg)
+fence(void *arg)
 {
 	struct caspaxos *paxos = arg;
 	struct reg *reg, *next;
@@ -206,7 +206,7 @@ retire(void *arg)
 	node_log(paxos->node, LOG_LEVEL_WARN,
 	    "caspaxos: this node was started again without what it had promised, and takes no part any more");
 	RB_FOREACH_SAFE (reg, reg_tree, &paxos->registers, next) {
-		operations_retire(reg);
+		operations_fence(reg);
 		reg_free(reg);
 	}
 }
@@ -241,7 +241,7 @@ caspaxos_new(struct node *n, caspaxos_apply_fn *apply)
 	RB_INIT(&paxos->registers);
 	acceptor_begin(paxos);
 	incarnations_init(
-	    &paxos->incarnations, n, "caspaxos_life", node_is_durable(n) ? 0 : paxos->incarnation, retire, paxos);
+	    &paxos->incarnations, n, "caspaxos_life", node_is_durable(n) ? 0 : paxos->incarnation, fence, paxos);
 	return paxos;
 }
 

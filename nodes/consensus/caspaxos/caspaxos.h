@@ -12,7 +12,7 @@
  * Stable storage. With --data-dir, promises and accepted states are durable before anybody is told of them, and a node
  * that was killed may be started again at any time. Without it, a node that was killed is lost for good. If it is
  * started again all the same, peers that had met it before ignore it and tell it so. From then on it takes no part, and
- * its clients get error 11 (common/replication/incarnation.h). So such a cluster works as long as a majority was never
+ * its clients get error 11 (common/incarnation.h). So such a cluster works as long as a majority was never
  * killed. It is safe if every node that counts a restarted node's messages had met that node before. Nodes look for
  * each other when they start, and do not stop until they have met.
  *

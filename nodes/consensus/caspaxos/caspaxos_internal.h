@@ -11,8 +11,8 @@
 #include <sys/tree.h>
 
 #include "caspaxos.h"
-#include "common/replication/incarnation.h"
-#include "common/toolkit/dedup.h"
+#include "dedup.h"
+#include "incarnation.h"
 #include "rtt.h"
 #include "wire.h"
 
@@ -232,7 +232,7 @@ void operation_take(struct caspaxos *, struct request *, json_t *key, json_t *co
 void operation_queue(struct operation *);
 void operation_free(struct operation *);
 /* Answers all requests on that register with an error: this node takes no part any more. */
-void operations_retire(struct reg *);
+void operations_fence(struct reg *);
 
 /* Moves operations from the queue to the batch, if that can still change. */
 void batch_fill(struct reg *);

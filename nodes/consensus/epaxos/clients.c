@@ -89,7 +89,7 @@ epaxos_propose_waiting(struct epaxos *e)
 static bool
 admits(struct epaxos *e, struct request *client, size_t bytes)
 {
-	if (e->incarnations.over)
+	if (e->incarnations.is_fenced)
 		request_error(client, ERROR_TEMPORARILY_UNAVAILABLE, "restarted without --data-dir: ask another node");
 	else if (bytes > EPAXOS_COMMAND_BYTES)
 		request_error(
@@ -117,7 +117,7 @@ epaxos_submit(struct epaxos *e, struct request *client, json_t *key, json_t *ope
 	epaxos_propose_waiting(e); /* to drop the requests whose clients have given up */
 	if (!admits(e, client, bytes))
 		return;
-	incarnations_revive(&e->incarnations);
+	incarnations_announce(&e->incarnations);
 	(void)wire_decode(e->node, epaxos_command_members, json, &command); /* so that it points into its JSON */
 	enqueue(e, client, &command);
 	epaxos_propose_waiting(e);

@@ -70,7 +70,7 @@ epaxos_advance(struct epaxos *e)
 
 /* A peer has met an earlier process of this node, whose answers this one does not know. */
 static void
-retire(void *arg)
+fence(void *arg)
 {
 	struct epaxos *e = arg;
 
@@ -89,10 +89,10 @@ epaxos_new(struct node *n, epaxos_apply_fn *apply, int64_t keep)
 	e->apply = apply;
 	e->registers = json_object();
 	TAILQ_INIT(&e->waiting);
-	incarnations_init(&e->incarnations, n, "epaxos_life", incarnation, retire, e);
+	incarnations_init(&e->incarnations, n, "epaxos_life", incarnation, fence, e);
 	if (node_count(n) > EPAXOS_NODES_MAX) {
 		node_fail(n, "EPaxos serves at most %d nodes", EPAXOS_NODES_MAX);
-		e->incarnations.over = true; /* for the rest of this turn */
+		e->incarnations.is_fenced = true; /* for the rest of this turn */
 		return e;
 	}
 	e->self = node_index(n);

@@ -7,7 +7,7 @@
  * linearizable, and come as long as a majority of the nodes of init can talk to each other.
  *
  * With --data-dir a node may be killed and started again, and the program has nothing to store itself. Without it, a
- * node that is started again takes no part (common/replication/incarnation.h).
+ * node that is started again takes no part (common/incarnation.h).
  *
  * nodes/consensus/epaxos/README.md is a tour through this folder.
  */

@@ -44,9 +44,9 @@
 
 #include <assert.h>
 
-#include "common/replication/incarnation.h"
-#include "common/replication/record_log.h"
 #include "epaxos.h"
+#include "incarnation.h"
+#include "record_log.h"
 #include "rtt.h"
 #include "wire.h"
 

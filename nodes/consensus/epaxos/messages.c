@@ -101,7 +101,7 @@ epaxos_send(struct epaxos *e, int peer, enum epaxos_type type, const struct epax
 
 	assert(peer != e->self);
 	json_object_set_new(body, "type", json_string(types[type].wire.name));
-	incarnations_stamp(&e->incarnations, body);
+	incarnations_add(&e->incarnations, body);
 	if (e->incarnations.own != 0)
 		json_object_set_new(body, "to_life", json_integer(e->incarnations.known[peer]));
 	node_send(e->node, node_peer(e->node, peer), body);

@@ -6,8 +6,8 @@
 #include <stdio.h>
 
 #include "assertions.h"
-#include "common/json/fingerprint.h"
 #include "epaxos_internal.h"
+#include "fingerprint.h"
 
 static void
 claim(const struct epaxos *e, const char *what, struct epaxos_id id, int64_t value)

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "memory.h"
 #include "paxos_internal.h"
 
@@ -70,7 +70,7 @@ resend_accepts(struct paxos *p, int64_t slot)
 static void
 tell_owner(struct paxos *p, struct request_id id)
 {
-	int owner = lanes_owner(id);
+	int owner = sessions_owner(id);
 
 	if (owner == node_index(p->node))
 		return;
@@ -90,7 +90,7 @@ learn_chosen(struct paxos *p)
 		if (!paxos_is_quorum2(p, next->accepted))
 			return;
 		paxos_learn(p, next->value);
-		if (next->id.stamp != 0)
+		if (next->id.sequence != 0)
 			tell_owner(p, next->id);
 		forget_proposal(next);
 	}
@@ -109,7 +109,7 @@ propose(struct paxos *p, json_t *value)
 	proposal = proposal_of(p, slot);
 	assert(proposal->value == NULL); /* a ballot has one value for a slot */
 	*proposal = (struct paxos_proposal){.value = json_incref(value), .accepted = only_self(p)};
-	if (lanes_read(&p->lanes, value, &id))
+	if (sessions_read(&p->sessions, value, &id))
 		proposal->id = id;
 	paxos_accept(p, slot, value);
 	send_accepts(p, slot);
@@ -143,7 +143,7 @@ is_proposed(struct paxos *p, struct request_id id)
 	for (int64_t slot = p->applied + 1; slot <= p->proposed; slot++) {
 		struct request_id other = proposal_of(p, slot)->id;
 
-		if (other.lane == id.lane && other.stamp == id.stamp)
+		if (other.session == id.session && other.sequence == id.sequence)
 			return true;
 	}
 	return false;
@@ -162,7 +162,7 @@ paxos_take_request(struct paxos *p, json_t *request)
 {
 	struct request_id id;
 
-	if (paxos_leader(p) != node_index(p->node) || !lanes_read(&p->lanes, request, &id))
+	if (paxos_leader(p) != node_index(p->node) || !sessions_read(&p->sessions, request, &id))
 		return;
 	switch (p->role) {
 	case PAXOS_FOLLOWER: /* it has just started, and a ballot is never used twice */
@@ -175,7 +175,7 @@ paxos_take_request(struct paxos *p, json_t *request)
 	case PAXOS_LEADER:
 		if (is_proposed(p, id))
 			break;
-		if (lanes_done(&p->lanes, id) || !paxos_is_open(p, p->proposed + 1))
+		if (sessions_done(&p->sessions, id) || !paxos_is_open(p, p->proposed + 1))
 			tell_owner(p, id);
 		else
 			propose(p, request);
@@ -331,7 +331,7 @@ paxos_resign(struct paxos *p)
 void
 paxos_leader_tick(struct paxos *p)
 {
-	int64_t old_ms = node_now_ms(p->node) - p->patience_ms / 4;
+	int64_t old_ms = node_now_ms(p->node) - p->timeout_ms / 4;
 
 	if (p->role == PAXOS_SCOUT && p->scout.sent_ms <= old_ms)
 		send_prepares(p);

@@ -60,7 +60,7 @@ paxos_send(struct paxos *p, int peer, enum paxos_type type, const struct paxos_m
 
 	assert(peer != node_index(p->node));
 	wire_add(p->node, body, types[type].wire.members, message);
-	incarnations_stamp(&p->incarnations, body);
+	incarnations_add(&p->incarnations, body);
 	paxos_add_quorums(p, body);
 	node_send(p->node, node_peer(p->node, peer), body);
 }

@@ -51,7 +51,7 @@ draw_incarnation(struct node *n)
 
 /* A peer has met an earlier process of this node, whose promises this one does not know. */
 static void
-retire(void *arg)
+fence(void *arg)
 {
 	struct paxos *p = arg;
 
@@ -79,11 +79,11 @@ paxos_new_flexible(
 	p->slots = memory_zero((size_t)(p->keep + p->window) * sizeof(*p->slots));
 	p->queue = json_array();
 	p->applied_at = memory_zero((size_t)node_count(n) * sizeof(*p->applied_at));
-	p->patience_ms = PATIENCE_FIRST_MS;
-	p->timer = node_every(n, PATIENCE_TICK_MS, tick, p, NULL);
+	p->timeout_ms = LEADER_TIMEOUT_FIRST_MS;
+	p->timer = node_every(n, LEADER_TIMEOUT_TICK_MS, tick, p, NULL);
 	paxos_quorums_init(p, quorums);
-	lanes_init(&p->lanes, n, machine);
-	incarnations_init(&p->incarnations, n, "paxos_life", draw_incarnation(n), retire, p);
+	sessions_init(&p->sessions, n, machine);
+	incarnations_init(&p->incarnations, n, "paxos_life", draw_incarnation(n), fence, p);
 	paxos_load(p);
 	return p;
 }
@@ -102,7 +102,7 @@ paxos_free(struct paxos *p)
 	free(p->applied_at);
 	json_decref(p->queue);
 	incarnations_free(&p->incarnations);
-	lanes_free(&p->lanes);
+	sessions_free(&p->sessions);
 	free(p);
 }
 
@@ -147,5 +147,5 @@ paxos_describe(const struct paxos *p)
 	json_object_set_new(description, "log", describe_log(p));
 	if (p->role == PAXOS_SCOUT)
 		json_object_set_new(description, "promises", shape_nodes(p->node, p->scout.promised));
-	return lanes_add_state(&p->lanes, description);
+	return sessions_add_state(&p->sessions, description);
 }

@@ -8,7 +8,7 @@
  * Flexible Paxos: paxos_new_flexible() takes other sizes of quorums than majorities, one for each phase.
  *
  * With --data-dir a node may be killed and started again, and the program has nothing to store itself. Without it, a
- * node that is started again takes no part (common/replication/incarnation.h).
+ * node that is started again takes no part (common/incarnation.h).
  *
  * Sources: Lamport, Paxos Made Simple, 2001, whose sections comments name as (Paxos §2.2); van Renesse and Altinbuken,
  * Paxos Made Moderately Complex, 2015, for the roles; Howard, Malkhi and Spiegelman, Flexible Paxos: Quorum

@@ -1,6 +1,6 @@
 /*
  * The state of Multi-Paxos, its messages, and what its files call of each other. Every node is an acceptor and a
- * replica, and at times the leader. Ballot b belongs to node b mod n. A value is a request (lanes.h), or null, which
+ * replica, and at times the leader. Ballot b belongs to node b mod n. A value is a request (sessions.h), or null, which
  * does nothing.
  *
  * Why it works. A value is chosen for a slot once a quorum of phase 2 has accepted it in one ballot. Before a leader
@@ -27,11 +27,11 @@
 
 #include <assert.h>
 
-#include "common/replication/incarnation.h"
-#include "common/replication/lanes.h"
-#include "common/replication/patience.h"
-#include "common/replication/record_log.h"
+#include "incarnation.h"
+#include "leader_timeout.h"
 #include "paxos.h"
+#include "record_log.h"
+#include "sessions.h"
 #include "wire.h"
 
 /* ---- messages ------------------------------------------------------------ */
@@ -99,7 +99,7 @@ struct paxos_scout {
 /* What a leader proposes for a slot: the state of phase 2, or of a commander. */
 struct paxos_proposal {
 	json_t *value;
-	struct request_id id; /* stamp 0: the value is no request */
+	struct request_id id; /* sequence number 0: the value is no request */
 	bool *accepted;       /* by node */
 	int64_t sent_ms;
 };
@@ -120,12 +120,12 @@ struct paxos {
 	int64_t window;           /* PAXOS_WINDOW, or less: see node_limit() */
 
 	/* The replica. */
-	struct lanes lanes;
+	struct sessions sessions;
 	int64_t applied;
 	int64_t chosen;     /* the leader of `ballot` has applied so many slots */
 	int64_t fetch_ms;   /* when to ask for those that have not come */
 	int64_t waiting_ms; /* since when its clients have waited in vain */
-	int64_t patience_ms;
+	int64_t timeout_ms;
 
 	/* The leader of `ballot`. */
 	enum paxos_role role;

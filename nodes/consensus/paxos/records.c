@@ -35,7 +35,7 @@ promise_record(const struct paxos *p)
 static json_t *
 snapshot_record(const struct paxos *p)
 {
-	json_auto_t *state = lanes_snapshot(&p->lanes);
+	json_auto_t *state = sessions_snapshot(&p->sessions);
 
 	return wire_encode(p->node, snapshot, &(struct record){.applied = p->applied, .state = state});
 }
@@ -130,5 +130,5 @@ paxos_load(struct paxos *p)
 {
 	int64_t earlier_starts = record_log_start(&p->records, p->node, "paxos", load, all_records, p);
 
-	lanes_start(&p->lanes, earlier_starts);
+	sessions_start(&p->sessions, earlier_starts);
 }

@@ -12,15 +12,15 @@
 static void
 answer(struct paxos *p, struct request_id id)
 {
-	struct lane *lane = lanes_find(&p->lanes, id);
-	json_t *result = lanes_result(&p->lanes, id);
+	struct session *session = sessions_find(&p->sessions, id);
+	json_t *result = sessions_result(&p->sessions, id);
 	int64_t now = node_now_ms(p->node);
 
-	if (lane == NULL || result == NULL)
+	if (session == NULL || result == NULL)
 		return;
 	p->waiting_ms = now;
-	p->patience_ms = patience_learn(p->patience_ms, now - lane->opened_ms);
-	lanes_answer(&p->lanes, lane, result);
+	p->timeout_ms = leader_timeout_learn(p->timeout_ms, now - session->opened_ms);
+	sessions_answer(&p->sessions, session, result);
 }
 
 /* Frees the place of the oldest slot in the ring. */
@@ -43,8 +43,8 @@ paxos_apply(struct paxos *p, json_t *value)
 	p->applied++;
 	paxos_put(p, p->applied, 0, value);
 	if (paxos_quorums_meet(p)) /* otherwise there is no invariant, and clients shall see what follows */
-		lanes_claim(&p->lanes, p->applied, value);
-	if (lanes_perform(&p->lanes, value, &id))
+		sessions_claim(&p->sessions, p->applied, value);
+	if (sessions_perform(&p->sessions, value, &id))
 		answer(p, id);
 	if (p->applied - p->base > p->keep)
 		forget_oldest_slot(p);
@@ -66,7 +66,7 @@ paxos_on_chosen(struct paxos *p, const struct paxos_message *leader)
 {
 	assert(leader->ballot == p->ballot && p->role == PAXOS_FOLLOWER);
 	if (p->applied >= p->chosen)
-		p->fetch_ms = node_now_ms(p->node) + p->patience_ms / 8; /* accepts may still be on their way */
+		p->fetch_ms = node_now_ms(p->node) + p->timeout_ms / 8; /* accepts may still be on their way */
 	p->chosen = MAX(p->chosen, leader->applied);
 	while (p->applied < p->chosen) {
 		const struct paxos_slot *next = paxos_slot(p, p->applied + 1);
@@ -83,14 +83,14 @@ paxos_on_chosen(struct paxos *p, const struct paxos_message *leader)
 bool
 paxos_restore(struct paxos *p, int64_t applied, json_t *state)
 {
-	if (applied <= p->applied || !lanes_restore(&p->lanes, state))
+	if (applied <= p->applied || !sessions_restore(&p->sessions, state))
 		return false;
 	while (p->base < MIN(applied, p->applied + p->window))
 		forget_oldest_slot(p);
 	p->base = applied;
 	p->applied = applied;
 	for (int i = 0; i < MACHINE_REQUESTS_MAX; i++)
-		answer(p, p->lanes.own[i].id);
+		answer(p, p->sessions.own[i].id);
 	return true;
 }
 
@@ -120,7 +120,7 @@ paxos_catch_up(struct paxos *p, const struct paxos_message *sender)
 void
 paxos_send_chosen(struct paxos *p, int peer, int64_t applied, json_t *accepted)
 {
-	json_auto_t *state = applied < p->base ? lanes_snapshot(&p->lanes) : NULL;
+	json_auto_t *state = applied < p->base ? sessions_snapshot(&p->sessions) : NULL;
 	json_auto_t *values = state == NULL ? json_array() : NULL;
 
 	for (int64_t slot = applied + 1; values != NULL && slot <= p->applied; slot++)
@@ -160,40 +160,40 @@ send_request(void *arg, json_t *request)
 void
 paxos_resend_requests(struct paxos *p)
 {
-	lanes_resend(&p->lanes, 0, send_request, p);
+	sessions_resend(&p->sessions, 0, send_request, p);
 }
 
 void
 paxos_submit(struct paxos *p, struct request *client, json_t *command)
 {
-	struct lane *lane;
+	struct session *session;
 
-	if (p->incarnations.over) {
+	if (p->incarnations.is_fenced) {
 		request_error(client, ERROR_TEMPORARILY_UNAVAILABLE, "restarted without --data-dir: ask another node");
 		json_decref(command);
 		return;
 	}
-	incarnations_revive(&p->incarnations);
-	if (p->lanes.busy == 0)
+	incarnations_announce(&p->incarnations);
+	if (p->sessions.busy == 0)
 		p->waiting_ms = node_now_ms(p->node);
-	lane = lanes_open(&p->lanes, client, command);
-	if (lane != NULL)
-		send_request(p, lane->request);
+	session = sessions_open(&p->sessions, client, command);
+	if (session != NULL)
+		send_request(p, session->request);
 }
 
 void
 paxos_replica_tick(struct paxos *p)
 {
 	int64_t now = node_now_ms(p->node);
-	bool waits_in_vain = p->lanes.busy > 0 && now - p->waiting_ms >= p->patience_ms;
+	bool waits_in_vain = p->sessions.busy > 0 && now - p->waiting_ms >= p->timeout_ms;
 
 	if (p->applied < p->chosen && now >= p->fetch_ms) {
-		p->fetch_ms = now + p->patience_ms / 2;
+		p->fetch_ms = now + p->timeout_ms / 2;
 		paxos_send(p, paxos_leader(p), PAXOS_FETCH, NULL);
 	}
 	if (p->role == PAXOS_FOLLOWER && waits_in_vain) {
-		p->patience_ms = patience_limit(2 * p->patience_ms);
+		p->timeout_ms = leader_timeout_limit(2 * p->timeout_ms);
 		paxos_campaign(p);
 	}
-	lanes_resend(&p->lanes, p->patience_ms / 3, send_request, p);
+	sessions_resend(&p->sessions, p->timeout_ms / 3, send_request, p);
 }

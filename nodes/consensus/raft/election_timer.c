@@ -68,7 +68,7 @@ election_timer_wake(struct raft *r, bool by_client)
 {
 	struct raft *other;
 
-	incarnations_revive(&r->groups->incarnations);
+	incarnations_announce(&r->groups->incarnations);
 	if (r->election.awake)
 		return;
 	wake(r, by_client);
@@ -144,7 +144,7 @@ election_timer_next(const struct raft *r)
 {
 	int64_t next = r->election.prevote_due;
 
-	if (r->groups->incarnations.over)
+	if (r->groups->incarnations.is_fenced)
 		return INT64_MAX;
 	if (r->role == ROLE_LEADER)
 		return quorum_end(r);
@@ -168,7 +168,7 @@ election_timer_tick(struct raft *r)
 		leader_tick(r);
 		return;
 	}
-	if (r->groups->incarnations.over)
+	if (r->groups->incarnations.is_fenced)
 		return;
 	if (raft_now(r) >= r->election.promise_until)
 		prevote_answer_late(r);

@@ -42,7 +42,7 @@ raft_groups_find(const struct raft_groups *groups, const char *name)
  * others may count on it. So this node takes no part from now on.
  */
 static void
-retire(void *arg)
+fence(void *arg)
 {
 	struct raft_groups *groups = arg;
 	struct raft *r;
@@ -51,7 +51,7 @@ retire(void *arg)
 	    "raft: this node was started again without what it had promised, and takes no part any more");
 	RB_FOREACH (r, raft_tree, &groups->tree) {
 		raft_follow(r, r->term, -1);
-		raft_requests_retire(r);
+		raft_requests_fence(r);
 	}
 }
 
@@ -71,8 +71,8 @@ static void
 load(struct raft_groups *groups)
 {
 	storage_open(groups);
-	incarnations_init(&groups->incarnations, groups->node, "raft_life", groups->durable ? 0 : groups->incarnation,
-	    retire, groups);
+	incarnations_init(
+	    &groups->incarnations, groups->node, "raft_life", groups->durable ? 0 : groups->incarnation, fence, groups);
 }
 
 static struct raft *

@@ -16,7 +16,7 @@
  *
  * Without --data-dir everything is in memory, and a node that was killed is lost for good. If it is started again all
  * the same, peers that had met it before ignore it and tell it so. From then on it takes no part, and its clients get
- * error 11 (common/replication/incarnation.h). So such a cluster works as long as a majority of the voters was never
+ * error 11 (common/incarnation.h). So such a cluster works as long as a majority of the voters was never
  * killed. It is safe if every node that counts a restarted node's messages had met that node before. Nodes look for
  * each other when they start, and do not stop until they have met.
  *

@@ -393,7 +393,7 @@ void raft_requests_applied(struct raft *, int64_t index, const struct raft_entry
 /* A snapshot covers entries up to `index`: nobody can tell what became of the commands proposed there. */
 void raft_requests_covered(struct raft *, int64_t index);
 /* This node takes no part any more: answers everybody with an error. */
-void raft_requests_retire(struct raft *);
+void raft_requests_fence(struct raft *);
 /* Answers requests that have waited too long. */
 void raft_requests_tick(struct raft *);
 int64_t raft_requests_next(const struct raft *);

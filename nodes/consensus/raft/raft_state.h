@@ -17,11 +17,11 @@
 #include <sys/queue.h>
 #include <sys/tree.h>
 
-#include "common/replication/incarnation.h"
-#include "common/runtime/buffer.h"
-#include "common/toolkit/dedup.h"
-#include "common/toolkit/reorder.h"
+#include "buffer.h"
+#include "dedup.h"
+#include "incarnation.h"
 #include "raft.h"
+#include "reorder.h"
 #include "rtt.h"
 
 /* ---- the log (log.c) ----------------------------------------------------- */

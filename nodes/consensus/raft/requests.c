@@ -19,7 +19,7 @@
 
 #define TICK_MS 50 /* how often the age of requests is looked at */
 
-#define RETIRED "this node was started again without its memory"
+#define FENCED "this node was started again without its memory"
 
 /* ---- answers ------------------------------------------------------------- */
 
@@ -157,9 +157,9 @@ raft_request_submit(struct raft *r, bool is_query, struct raft_client client, js
 	struct raft_request *request;
 
 	assert((client.request != NULL || client.call != NULL) && command != NULL);
-	if (r->groups->incarnations.over) {
+	if (r->groups->incarnations.is_fenced) {
 		json_decref(command);
-		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RETIRED));
+		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, FENCED));
 		return;
 	}
 	if (r->clients.count >= r->limits.requests) {
@@ -277,13 +277,13 @@ is_undone(const struct raft_request *request)
 }
 
 void
-raft_requests_retire(struct raft *r)
+raft_requests_fence(struct raft *r)
 {
 	for (int stage = 0; stage < REQUEST_STAGES; stage++) {
 		struct raft_request *request, *next;
 
 		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
-			fail(r, request, is_undone(request) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_TIMEOUT, RETIRED);
+			fail(r, request, is_undone(request) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_TIMEOUT, FENCED);
 	}
 }
 

@@ -13,7 +13,7 @@
  */
 #include <inttypes.h>
 
-#include "common/json/fingerprint.h"
+#include "fingerprint.h"
 #include "raft_internal.h"
 
 /* Facts of different groups have different names: the group's hash is part of the first number. */

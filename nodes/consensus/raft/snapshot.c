@@ -10,11 +10,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/json/decode.h"
-#include "common/json/utf8.h"
+#include "decode.h"
 #include "encode.h"
 #include "memory.h"
 #include "raft_internal.h"
+#include "utf8.h"
 
 /* ---- compaction ---------------------------------------------------------- */
 

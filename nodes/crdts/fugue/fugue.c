@@ -15,11 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
+#include "buffer.h"
 #include "clocks.h"
-#include "common/json/utf8.h"
-#include "common/runtime/buffer.h"
-#include "common/toolkit/array.h"
 #include "shapes.h"
+#include "utf8.h"
 #include "wire.h"
 
 #define CHARACTER_BYTES 4

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "canonical.h"
-#include "common/toolkit/array.h"
 #include "fnv.h"
 #include "plumtree_internal.h"
 

@@ -25,7 +25,7 @@
 #include <sys/queue.h>
 
 #include "chain.h"
-#include "common/toolkit/dedup.h"
+#include "dedup.h"
 #include "kv_cell.h"
 #include "kv_map.h"
 #include "rtt.h"

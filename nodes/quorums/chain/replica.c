@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "array.h"
 #include "canonical.h"
 #include "chain_internal.h"
-#include "common/toolkit/array.h"
 #include "memory.h"
 #include "ordinal.h"
 

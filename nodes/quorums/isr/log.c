@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "encode.h"
 #include "fnv.h"
 #include "isr_internal.h"

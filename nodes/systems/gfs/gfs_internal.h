@@ -32,8 +32,8 @@
 
 #include <assert.h>
 
-#include "common/replication/record_log.h"
 #include "gfs.h"
+#include "record_log.h"
 #include "wire.h"
 
 #define GFS_MASTER       0 /* its index */

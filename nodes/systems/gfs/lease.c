@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "array.h"
 #include "clocks.h"
-#include "common/toolkit/array.h"
 #include "gfs_internal.h"
 
 struct gfs_grant {

@@ -2,9 +2,9 @@
  */
 #include <sys/param.h>
 
+#include "array.h"
 #include "capacity.h"
 #include "clocks.h"
-#include "common/toolkit/array.h"
 #include "gfs_internal.h"
 
 #define CLONES_MAX 16 /* no chunk is re-replicated while so many leases are being made (4.3) */

@@ -31,8 +31,8 @@
 
 #include <assert.h>
 
-#include "common/replication/record_log.h"
-#include "common/toolkit/reorder.h"
+#include "record_log.h"
+#include "reorder.h"
 #include "wire.h"
 #include "zab.h"
 

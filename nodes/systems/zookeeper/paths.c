@@ -4,7 +4,7 @@
  */
 #include <string.h>
 
-#include "common/json/utf8.h"
+#include "utf8.h"
 #include "zookeeper_internal.h"
 
 #define SEQUENCE_DIGITS 10

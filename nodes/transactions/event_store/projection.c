@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#include "common/json/fingerprint.h"
 #include "event_store_internal.h"
+#include "fingerprint.h"
 #include "memory.h"
 
 static void read_window(struct event_store *, int size);

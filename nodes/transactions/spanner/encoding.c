@@ -2,8 +2,8 @@
 #include <limits.h>
 #include <string.h>
 
+#include "array.h"
 #include "capacity.h"
-#include "common/toolkit/array.h"
 #include "ordinal.h"
 #include "spanner_internal.h"
 

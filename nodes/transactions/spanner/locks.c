@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 #include "encode.h"
 #include "spanner_internal.h"
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "array.h"
 #include "capacity.h"
-#include "common/toolkit/array.h"
 #include "spanner_internal.h"
 
 void

@@ -98,7 +98,7 @@ three_phase_send(struct three_phase *site, int node, enum three_phase_type type,
 	json_t *body = wire_message(site->node, &(struct wire_type){types[type].wire.name, three_phase_id_members}, m);
 
 	assert(node != node_index(site->node));
-	incarnations_stamp(&site->incarnations, body);
+	incarnations_add(&site->incarnations, body);
 	node_send(site->node, node_peer(site->node, node), wire_add(site->node, body, types[type].wire.members, m));
 }
 

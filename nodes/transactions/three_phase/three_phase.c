@@ -7,7 +7,7 @@
 #include "three_phase_internal.h"
 
 static void
-retire(void *arg)
+fence(void *arg)
 {
 	struct three_phase *site = arg;
 
@@ -31,8 +31,8 @@ three_phase_start(struct node *n, const struct three_phase_options *options)
 	TAILQ_INIT(&site->transactions);
 	three_phase_load(site);
 	incarnations_init(
-	    &site->incarnations, n, "incarnation", node_is_durable(n) ? 0 : site->durable.incarnation, retire, site);
-	incarnations_revive(&site->incarnations);
+	    &site->incarnations, n, "incarnation", node_is_durable(n) ? 0 : site->durable.incarnation, fence, site);
+	incarnations_announce(&site->incarnations);
 	three_phase_recover(site);
 }
 
@@ -63,7 +63,7 @@ submit(struct node *n, const struct message *m, const struct work *work, three_p
 {
 	struct three_phase *site = three_phase_of(n);
 
-	if (site->incarnations.over)
+	if (site->incarnations.is_fenced)
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "restarted without --data-dir: ask another node");
 	else if (!three_phase_has_room(site))
 		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "too many transactions are open");

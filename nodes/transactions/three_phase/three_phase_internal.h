@@ -37,7 +37,7 @@
 #define THREE_PHASE_INTERNAL_H
 
 #include "account_locks.h"
-#include "common/replication/incarnation.h"
+#include "incarnation.h"
 #include "three_phase.h"
 #include "wire.h"
 

@@ -116,7 +116,7 @@ compiled_for() {
 algorithms_for() { compiled_for "new/bin/$1" | grep '^nodes/.*/' | xargs; }
 
 six_are_those_of_readme() {
-	printf '%s\n' common/json common/runtime >wanted
+	printf '%s\n' common/base common/json common/runtime >wanted
 	sed -n 's,^| .*maelstrom test .* --bin build/bin/\([^ ]*\) .*,nodes/\1.c,p' "$tree/README.md" | LC_ALL=C sort >>wanted
 	compiled_for six | diff wanted -
 }
@@ -128,7 +128,7 @@ unknown_include_gets_all() {
 }
 
 check 'a plain node compiles only the runtime' \
-	test "$(compiled_for new/bin/kafka-plain | xargs)" = 'common/json common/runtime nodes/kafka-plain.c'
+	test "$(compiled_for new/bin/kafka-plain | xargs)" = 'common/base common/json common/runtime nodes/kafka-plain.c'
 check 'another one compiles its algorithm, and what that uses' \
 	test "$(algorithms_for zookeeper)" = 'nodes/systems/zab nodes/systems/zookeeper'
 check 'a node with a header of its own may use any algorithm' unknown_include_gets_all

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/json/decode.h"
+#include "decode.h"
 
 /* Ends the fuzzer's run, in any build. */
 #define check(truth) ((truth) ? (void)0 : abort())

@@ -114,6 +114,8 @@ layer_rules() {
 		folder = $1; sub("/[^/]*$", "", folder)
 		if ($1 ~ "^nodes/([^/]*/)?[^/]*$" && ($4 ~ "/" || $4 !~ /\.h$/))
 			complain("a program includes only public headers, by their bare names")
+		else if ($1 ~ "^nodes/" && $4 ~ "^common/")
+			complain("an algorithm includes only the public headers of common/, by their bare names")
 		else if ($4 ~ "^nodes/" || (index(algorithms, " " $4 " ") && $1 !~ "^nodes/"))
 			complain("only nodes include the header of an algorithm, and by its bare name")
 		else if ($4 ~ /^([a-z_]*_internal|raft_state)\.h$/ && !exists(folder "/" $4))
@@ -163,6 +165,31 @@ layer_symbol_rules() {
 		line=$(where "$source" "$name")
 		echo "$source:${line:-1}: $name belongs to a higher layer ($definer)"
 	done
+}
+
+# The folders of common/, the lowest first, as its README lists them. Each may use only the folders before it, by a
+# header or by a symbol. A public header belongs to the folder of its C file. The files with a main() are above all.
+common_layer_rules() {
+	order=$(sed -n '/^## The layers$/,/^#/s,^| \[\([a-z]*\)/\].*,common/\1,p' common/README.md | xargs)
+	files=$(printf '%s\n' common/*/*.[ch] | grep -v -e 'main\.c$' -e '^common/glibc/' -e '^common/portable/')
+	{
+		printf '%s\n' $files | sed 's/^/file /'
+		grep -n '^#include "' $files | awk -F '[:"]' '{ print "include", $1, $2, $4 }'
+		(cd "$build/obj" && nm -A -P -g $(printf '%s\n' $files | sed -n 's/\.c$/.o/p')) | sed 's/^/symbol /; s/\.o: /.c /'
+	} | awk -v layers="$order" "$layer_of"'
+	function stem(path) { sub(".*/", "", path); sub("[.][ch]$", "", path); return path }
+	$1 == "file" && layer_of($2) == 0 { print $2 ":1: its folder has no row in common/README.md" }
+	$1 == "file" && $2 ~ /\.c$/ && (!(stem($2) in home) || layer_of($2) < home[stem($2)]) { home[stem($2)] = layer_of($2) }
+	$1 == "include" && ($4 ~ "/.*/" ? layer_of($4) : home[stem($4)]) > layer_of($2) {
+		print $2 ":" $3 ": " $4 " belongs to a higher layer (see common/README.md)"
+	}
+	$1 == "symbol" && $4 ~ /^[Uvw]$/ { users[++uses] = $2; symbols[uses] = $3 }
+	$1 == "symbol" && $4 !~ /^[Uvw]$/ { definers[$3] = $2 }
+	END {
+		for (i = 1; i <= uses; i++)
+			if (symbols[i] in definers && layer_of(definers[symbols[i]]) > layer_of(users[i]))
+				print users[i] ":1: " symbols[i] " belongs to a higher layer (" definers[symbols[i]] ")"
+	}'
 }
 
 # Each of these files is compiled again when node.h changes. Only those that host a node or read its struct program may.
@@ -257,6 +284,7 @@ part_rules() {
 	check 'layers of symbols' silent layer_symbol_rules "$layers"
 	check 'lower layers' silent layer_rules "$lower_layers"
 	check 'lower layers of symbols' silent layer_symbol_rules "$lower_layers"
+	check 'layers of common/' silent common_layer_rules
 	check 'only hosts of nodes include node.h' silent node_h_rule
 	check 'the list of old files' silent old_files_rule
 	check 'only judging.h acts on --strict' silent strict_rule

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 #define FILE_SECTOR 512            /* a disk writes so many bytes at once */
 #define FILE_PAGE   ((size_t)4096) /* and a kernel so many */

@@ -7,7 +7,7 @@
 
 #include <sys/stat.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 #include "harness/value/number_map.h"
 
 /* Set the first two members, which are borrowed, and zero the others. */

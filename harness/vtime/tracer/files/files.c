@@ -3,9 +3,9 @@
 #include "files_internal.h"
 #include "harness/vtime/tracer/processes/processes.h"
 
-#include "common/json/utf8.h"
 #include "harness/os/file_read.h"
 #include "leaks.h"
+#include "utf8.h"
 
 #if TRACER
 #define LOSSES_TOLD 6 /* the transcript names so many losses of a power failure, and the node's log all */

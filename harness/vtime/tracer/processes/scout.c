@@ -24,7 +24,7 @@
 #include <sys/random.h>
 #include <time.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define ERROR_TEXT          "Unknown error " CPU_TEXT(SCOUT_ERROR)
 #define MALLOC_SEED_BYTES   8

@@ -10,7 +10,7 @@
 #include <sys/shm.h>
 #include <time.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 /* The program knows it by its index, plus 1. */
 struct shared_segment {

@@ -6,7 +6,7 @@
 #include <elf.h>
 #include <sys/prctl.h>
 
-#include "common/toolkit/array.h"
+#include "array.h"
 
 #define RANDOM_BYTES 16 /* at AT_RANDOM */
 

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/runtime/buffer.h"
+#include "buffer.h"
 
 /*
  * Reads a value of any type, and returns it (a new reference). Returns NULL if

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "unicode.h"
+#include "common/json/unicode.h"
 
 #define UTF8_REPLACEMENT 0xfffd
 

@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
-#include "common/replication/record_log.h"
 #include "harness/run/workload/registry.h"
+#include "record_log.h"
 #include "state_machine.h"
 #include "world.h"
 

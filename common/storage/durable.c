@@ -1,10 +1,10 @@
-/* A log of changes whose first record is {"life": number}. */
+/* A log of changes whose first record is {"life": incarnation}. */
 #include "durable.h"
 
 #include "memory.h"
 
 static json_t *
-life_record(const struct durable *d)
+incarnation_record(const struct durable *d)
 {
 	return json_pack("{s:I}", "life", (json_int_t)d->incarnation);
 }
@@ -12,20 +12,20 @@ life_record(const struct durable *d)
 /* ---- beginning -------------------------------------------------------------- */
 
 static void
-draw_life(struct durable *d, struct node *n)
+draw_incarnation(struct durable *d, struct node *n)
 {
-	d->life = (int64_t)node_random(n, DURABLE_LIFE_MAX) + 1;
+	d->incarnation = (int64_t)node_random(n, DURABLE_INCARNATION_MAX) + 1;
 }
 
-/* False: this is none. */
+/* Returns false if the record names no incarnation. */
 static bool
-take_life(struct durable *d, json_t *record)
+take_incarnation(struct durable *d, json_t *record)
 {
-	json_int_t life;
+	json_int_t incarnation;
 
-	if (json_unpack(record, "{s:I!}", "life", &life) == -1 || life <= 0)
+	if (json_unpack(record, "{s:I!}", "life", &incarnation) == -1 || incarnation <= 0)
 		return false;
-	d->life = life;
+	d->incarnation = incarnation;
 	d->remembers = true;
 	return true;
 }
@@ -38,11 +38,11 @@ begin(struct durable *d, struct node *n, json_t *(*records)(struct node *))
 
 	*d = (struct durable){.records = records};
 	if (first == NULL) {
-		draw_life(d, n);
-		node_append(n, life_record(d));
+		draw_incarnation(d, n);
+		node_append(n, incarnation_record(d));
 		node_sync(n);
-	} else if (!take_life(d, first)) {
-		node_fail(n, "the first stored record is not that of a life");
+	} else if (!take_incarnation(d, first)) {
+		node_fail(n, "the first stored record names no incarnation");
 	}
 	return d->remembers;
 }
@@ -80,8 +80,8 @@ durable_recover(
 	if (node_file_end(n) == NODE_FILE_WHOLE) {
 		durable_start(d, n, record, records);
 	} else if (begin(d, n, records)) {
-		draw_life(d, n);
-		kept = json_pack("[o]", life_record(d));
+		draw_incarnation(d, n);
+		kept = json_pack("[o]", incarnation_record(d));
 		load(n, record, kept);
 		node_rewrite(n, kept);
 	}
@@ -109,7 +109,7 @@ rewrite(struct durable *d, struct node *n)
 {
 	json_t *records = d->records(n);
 
-	json_array_insert_new(records, 0, life_record(d));
+	json_array_insert_new(records, 0, incarnation_record(d));
 	node_rewrite(n, records);
 }
 

@@ -2,9 +2,9 @@
 #ifndef SIGNED_H
 #define SIGNED_H
 
-#include "lanes.h"
 #include "node.h"
 #include "record_log.h"
+#include "sessions.h"
 
 #define SIGNED_MEMBERS 3    /* that every message has: "type", "signer" and "signature" */
 #define SIGNED_TO_ALL  (-2) /* in place of a node's index */
@@ -18,8 +18,8 @@ void signed_send(const struct record_log *, int to, json_t *message);
 /* Returns whether a message has exactly this type. */
 bool signed_has_type(const json_t *message, const char *type);
 
-/* Reads the id of a request. Returns false unless it is a message of that type, signed by the owner of its lane. */
-bool signed_read_request(const struct lanes *, json_t *message, const char *type, struct request_id *);
+/* Reads the id of a request. Returns false unless it is a message of that type, signed by the owner of its session. */
+bool signed_read_request(const struct sessions *, json_t *message, const char *type, struct request_id *);
 
 /*
  * Returns whether all nodes in `signatures`, an object {node: signature}, have signed this vote. Puts each voter's

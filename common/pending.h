@@ -1,13 +1,13 @@
 /*
  * Client requests where nodes may lie, from their signing to their execution. A client's node signs a request of
- * lanes.h and sends it to all. Every replica keeps it until it is executed: the replica watches that the leader gets
+ * sessions.h and sends it to all. Every replica keeps it until it is executed: the replica watches that the leader gets
  * that done, and may be the next leader. Arguments are borrowed unless it says otherwise.
  */
 #ifndef PENDING_H
 #define PENDING_H
 
-#include "lanes.h"
 #include "record_log.h"
+#include "sessions.h"
 
 struct pending_request {
 	struct request_id id;
@@ -19,7 +19,7 @@ struct pending_request {
 
 struct pending {
 	/* The algorithm sets these. */
-	struct lanes *lanes;
+	struct sessions *sessions;
 	const struct record_log *records; /* for signed_send() */
 	const char *type;                 /* of the message that carries a request */
 	size_t share;                     /* so many requests of one node are kept: a liar cannot crowd out others */
@@ -43,7 +43,7 @@ void pending_resend(struct pending *, int64_t ms);
 
 /* ---- as a replica -------------------------------------------------------- */
 
-/* Keeps a request, if the owner of its lane has signed it and it is new. */
+/* Keeps a request, if the owner of its session has signed it and it is new. */
 void pending_on_request(struct pending *, json_t *message);
 /* Passes the oldest request on to all, since its sender may have died, or may lie. There must be one. */
 void pending_relay_oldest(const struct pending *);
