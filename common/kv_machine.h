@@ -19,4 +19,12 @@ json_t *kv_machine_command(struct node *, const struct message *);
 /* Performs such a command on a struct kv_map. Returns the body of the reply (a new reference). */
 json_t *kv_machine_apply(void *map, json_t *command);
 
+/* Performs a command (borrowed) on the register with this text as its key. Returns a new reply, or NULL. */
+typedef json_t *kv_machine_submit_fn(struct node *, const char *key, json_t *command);
+/*
+ * For a store that is partitioned by the texts of its keys. Finds the text under which the command's key is stored,
+ * and returns what submit() returns for that text. For a floating-point key it may first submit a read.
+ */
+json_t *kv_machine_route(struct node *, json_t *command, kv_machine_submit_fn *submit);
+
 #endif

@@ -81,6 +81,12 @@ bool sessions_perform(struct sessions *, json_t *request, struct request_id *);
 /* As in struct state_machine, for the machine together with the last results. */
 json_t *sessions_snapshot(const struct sessions *);
 bool sessions_restore(struct sessions *, json_t *snapshot);
+/*
+ * Returns a snapshot (borrowed) in the form that has this fingerprint, or else as it is, as a new reference. A stored
+ * certificate of an earlier release may cover another spelling of the machine's keys (canonical.h), and a node that
+ * lags takes only the form that was signed.
+ */
+json_t *sessions_snapshot_as_signed(json_t *snapshot, int64_t digest);
 
 /* In a simulation: ends the run if another node has performed something else in this slot. */
 void sessions_claim(const struct sessions *, int64_t slot, json_t *value);

@@ -36,9 +36,6 @@
  * Sources: Bailis et al., Highly Available Transactions: Virtues and
  * Limitations (VLDB 2013); Kulkarni et al., Logical Physical Clocks (OPODIS 2014).
  */
-#include <stdlib.h>
-
-#include "canonical.h"
 #include "clocks.h"
 #include "replication.h"
 #include "shapes.h"
@@ -152,32 +149,8 @@ handle_txn(struct node *n, const struct message *m)
 
 /* ---- the program -------------------------------------------------------------------- */
 
-/* A record is an array of versions. An older store may spell their keys otherwise. */
-static json_t *
-load(struct node *n, json_t *record)
-{
-	json_t *entry;
-	size_t i;
-
-	(void)n;
-	json_array_foreach (record, i, entry) {
-		struct version version;
-		char *respelled;
-
-		if (!version_unpack(entry, &version))
-			continue;
-		respelled = canonical_respell(version.key);
-		if (respelled == NULL)
-			continue;
-		version.key = respelled;
-		json_array_set_new(record, i, version_pack(&version));
-		free(respelled);
-	}
-	return json_incref(record);
-}
-
 /* An entry replaces older ones with the same first element, the key. */
-static const struct replication_program replicated = {.apply = apply, .load = load, .key = 1};
+static const struct replication_program replicated = {.apply = apply, .key = 1};
 
 static void
 start(struct node *n)

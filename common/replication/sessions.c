@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "canonical.h"
 #include "encode.h"
 #include "fingerprint.h"
 #include "memory.h"
@@ -198,6 +199,15 @@ sessions_restore(struct sessions *l, json_t *snapshot)
 	free_results(l, l->last);
 	l->last = last;
 	return true;
+}
+
+json_t *
+sessions_snapshot_as_signed(json_t *snapshot, int64_t digest)
+{
+	json_auto_t *other = json_copy(snapshot);
+
+	json_object_set_new(other, "machine", canonical_other_keys(json_object_get(snapshot, "machine")));
+	return json_incref(fingerprint(other) == digest ? other : snapshot);
 }
 
 void

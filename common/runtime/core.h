@@ -158,6 +158,8 @@ struct storage {
 	struct buffer loaded;   /* the records that were found; freed after start() */
 	size_t at;              /* where in `loaded` the next record begins */
 	struct decoded record;  /* the last record that start() has asked for */
+	json_t *added;          /* the records that migrations have added, or NULL */
+	size_t added_at;        /* the first of them that start() has not had */
 	struct storing storing; /* what the host must store at the end of this turn */
 	size_t stored;          /* bytes of all records, those of this turn included */
 	size_t rewritten;       /* the same just after the last node_rewrite(); 0 before */
@@ -377,6 +379,11 @@ bool storage_load(struct node *);
 /* Called after start(): frees what was loaded. */
 void storage_loaded(struct node *);
 void storage_free(struct node *);
+
+/* ---- records of earlier releases (migration.c) ------------------------------- */
+
+/* Brings a program's record up to date in place. Returns a new record that must follow it, or NULL. */
+json_t *migration_apply(const struct program *, json_t *record);
 
 /* ---- whose store it is (identity.c) ------------------------------------------ */
 

@@ -147,9 +147,21 @@ wire_direct_next_record(struct node *node)
 json_t *
 node_next_record(struct node *node)
 {
-	struct decoded *record = wire_direct_next_record(node);
+	struct storage *storage = &node->storage;
+	struct decoded *decoded;
+	json_t *record, *added;
 
-	return record != NULL ? decoded_body(record) : NULL;
+	if (storage->added_at < json_array_size(storage->added))
+		return json_array_get(storage->added, storage->added_at++);
+	if ((decoded = wire_direct_next_record(node)) == NULL)
+		return NULL;
+	record = decoded_body(decoded);
+	if ((added = migration_apply(node->program, record)) != NULL) {
+		if (storage->added == NULL)
+			storage->added = json_array();
+		json_array_append_new(storage->added, added);
+	}
+	return record;
 }
 
 /* A program that has not read the records of an earlier format has no claim to them, so their file stays unnamed. */
@@ -162,6 +174,8 @@ storage_loaded(struct node *node)
 		json_decref(storage->storing.identity);
 		storage->storing.identity = NULL;
 	}
+	json_decref(storage->added);
+	storage->added = NULL;
 	decoded_free(&storage->record);
 	buffer_free(&storage->loaded);
 }

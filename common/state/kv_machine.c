@@ -2,6 +2,7 @@
 #include "kv_machine.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "canonical.h"
 #include "kv_register.h"
@@ -50,6 +51,42 @@ struct state_machine
 kv_machine_bounded(struct kv_map *map)
 {
 	return (struct state_machine){map, kv_machine_apply, snapshot, restore};
+}
+
+/* ---- in a partitioned store ------------------------------------------------- */
+
+/*
+ * An older store may have a key under another text (canonical.h), and so in another partition. It stays there. No key
+ * is ever removed or made under that text, so one read tells for good which text counts.
+ */
+static json_t *
+submit_under_either(
+    struct node *n, const char *key, const char *older_key, json_t *command, kv_machine_submit_fn *submit)
+{
+	json_auto_t *read = json_object();
+	json_auto_t *found = submit(n, older_key, read);
+
+	if (json_integer_value(json_object_get(found, "code")) == ERROR_KEY_DOES_NOT_EXIST)
+		return submit(n, key, command);
+	if (json_object_get(found, "value") != NULL)
+		return submit(n, older_key, command);
+	return json_incref(found);
+}
+
+json_t *
+kv_machine_route(struct node *n, json_t *command, kv_machine_submit_fn *submit)
+{
+	char *key = canonical_text(json_object_get(command, "key"));
+	char *older_key = canonical_other_text(json_object_get(command, "key"));
+	json_t *reply;
+
+	if (strcmp(key, older_key) == 0)
+		reply = submit(n, key, command);
+	else
+		reply = submit_under_either(n, key, older_key, command, submit);
+	free(key);
+	free(older_key);
+	return reply;
 }
 
 /* ---- without a limit: the size is forgotten after each command ------------- */

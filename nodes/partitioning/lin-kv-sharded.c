@@ -23,7 +23,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "canonical.h"
 #include "kv_machine.h"
 #include "kv_register.h"
 #include "ordinal.h"
@@ -504,38 +503,11 @@ submit(struct node *n, const char *key, json_t *command)
 	}
 }
 
-/*
- * An older store may have a key under another text, and so in another shard (canonical.h). It stays there. No key is
- * ever removed or made under that text, so one read tells for good which text counts.
- */
-static json_t *
-submit_under_either(struct node *n, const char *key, const char *older_key, json_t *command)
-{
-	json_auto_t *read = json_object();
-	json_auto_t *found = submit(n, older_key, read);
-
-	if (is_error(found, ERROR_KEY_DOES_NOT_EXIST))
-		return submit(n, key, command);
-	if (json_object_get(found, "value") != NULL)
-		return submit(n, older_key, command);
-	return json_incref(found);
-}
-
 /* Returns the reply to a client's command. Runs in a task. */
 static json_t *
 serve(struct node *n, json_t *command)
 {
-	char *key = canonical_text(json_object_get(command, "key"));
-	char *older_key = canonical_other_text(json_object_get(command, "key"));
-	json_t *reply;
-
-	if (strcmp(key, older_key) == 0)
-		reply = submit(n, key, command);
-	else
-		reply = submit_under_either(n, key, older_key, command);
-	free(key);
-	free(older_key);
-	return reply;
+	return kv_machine_route(n, command, submit);
 }
 
 static void

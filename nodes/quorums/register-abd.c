@@ -293,13 +293,6 @@ read_updated(struct node *n, struct request *request, json_t *update, json_t *an
 
 /* ---- the program -------------------------------------------------------------------- */
 
-static void
-start(struct node *n)
-{
-	tables_start(n);
-	tables_respell(n, "versions", keep_if_newer);
-}
-
 static json_t *
 describe_version(void *n, const char *key, json_t *json)
 {
@@ -331,7 +324,7 @@ const struct program register_abd_program = {
     .name = "register-abd",
     .summary = "linearizable registers by majorities, without consensus",
     .state_size = sizeof(struct tables),
-    .start = start,
+    .start = tables_start,
     .stop = tables_stop,
     .routes = routes,
     .describe = describe,

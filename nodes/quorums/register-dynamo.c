@@ -508,11 +508,10 @@ handle_write(struct node *n, const struct message *m)
 
 /* The disk does not say which homes have acknowledged a hint, so all of them get the versions again. */
 static void
-load_hint(struct node *n, const char *key, json_t *hint)
+load_hint(struct node *n, const char *key)
 {
 	json_auto_t *no_news = json_array();
 
-	(void)hint;
 	keep_with_hint(n, key, no_news);
 }
 
@@ -534,7 +533,7 @@ load_table(struct node *n, const char *table, json_t *values)
 
 	json_object_foreach_safe (values, next, key, value) {
 		if (strcmp(table, "hints") == 0)
-			load_hint(n, key, value);
+			load_hint(n, key);
 		else if (strcmp(table, "versions") == 0)
 			clock_advance(n, siblings_time(value)); /* an older store has no clock */
 		else if (strcmp(table, "clock") != 0)
@@ -546,14 +545,10 @@ static void
 load_tables(struct node *n)
 {
 	struct dynamo *d = node_state(n);
-	json_auto_t *tables = NULL;
+	json_auto_t *tables = json_copy(d->tables.all); /* loading may add tables */
 	const char *table;
 	json_t *values;
 
-	/* A key that is now spelled otherwise has other homes, so its versions need a hint. */
-	tables_respell(n, "versions", keep_with_hint);
-	tables_respell(n, "hints", load_hint);
-	tables = json_copy(d->tables.all); /* loading may add tables */
 	json_object_foreach (tables, table, values)
 		load_table(n, table, values);
 }

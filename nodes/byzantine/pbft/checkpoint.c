@@ -3,7 +3,6 @@
  * is stable: all before it is forgotten, and the window moves on. A node that lags may take the state from anybody,
  * since the certificate says whether it is the right one.
  */
-#include "canonical.h"
 #include "pbft_internal.h"
 
 /* ---- the stable checkpoint ----------------------------------------------- */
@@ -28,22 +27,16 @@ move_window(struct pbft *p, const struct pbft_certificate *checkpoint, json_t *s
 	p->stable = checkpoint->slot;
 }
 
-/*
- * Returns this node's state at a checkpoint as the certificate covers it (a new reference). A certificate from an older
- * store may cover another spelling of the machine's keys, and a node that lags takes no other.
- */
+/* Returns this node's state at a checkpoint as the certificate covers it (a new reference). */
 static json_t *
 own_state(struct pbft *p, const struct pbft_certificate *checkpoint)
 {
 	json_t *state = pbft_slot(p, checkpoint->slot)->state;
-	json_auto_t *respelled = NULL;
 
 	assert(state != NULL);
 	if (pbft_own_vote(p, VOTE_CHECKPOINT, checkpoint->slot)->digest == checkpoint->digest)
 		return json_incref(state);
-	respelled = json_copy(state);
-	json_object_set_new(respelled, "machine", canonical_other_keys(json_object_get(state, "machine")));
-	return json_incref(fingerprint(respelled) == checkpoint->digest ? respelled : state);
+	return sessions_snapshot_as_signed(state, checkpoint->digest);
 }
 
 void

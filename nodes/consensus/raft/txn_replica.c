@@ -1,8 +1,8 @@
 /* A transaction is a command of Raft's log, or a query if it only reads. */
 #include "txn_replica.h"
 
-#include "canonical.h"
 #include "capacity.h"
+#include "kv_map.h"
 #include "raft.h"
 #include "shapes.h"
 
@@ -58,17 +58,16 @@ static bool
 restore(struct node *n, json_t *snapshot)
 {
 	struct txn_replica *replica = node_state(n);
+	struct kv_map map = {.values = replica->values};
 	const char *key;
 	json_t *value;
 
 	json_object_foreach (snapshot, key, value)
 		if (replica->writes == TXN_APPEND && !json_is_array(value))
 			return false;
-	if (!json_is_object(snapshot))
+	if (!kv_map_restore(&map, snapshot))
 		return false;
-	json_decref(replica->values);
-	replica->values = canonical_respell_keys(snapshot);
-	replica->bytes = capacity_used(replica->values);
+	replica->bytes = map.bytes;
 	return true;
 }
 

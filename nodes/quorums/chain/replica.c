@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "array.h"
-#include "canonical.h"
 #include "chain_internal.h"
 #include "memory.h"
 #include "ordinal.h"
@@ -126,8 +125,8 @@ take_copy(struct chain *c, json_t *copy)
 	assert(!chain_has_copy(c));
 	if (!json_is_object(values) || !json_is_array(pending) || committed == -1)
 		return false;
-	c->registers.values = canonical_respell_keys(values);
-	c->registers.bytes = capacity_used(c->registers.values);
+	c->registers.values = json_object();
+	kv_map_restore(&c->registers, values);
 	c->committed = committed;
 	for (size_t i = 0; i < json_array_size(pending); i++) {
 		if (!take_update(c, json_array_get(pending, i))) {
@@ -189,21 +188,6 @@ chain_replica_drop(struct chain *c)
 
 /* ---- loading ------------------------------------------------------------- */
 
-/* Gives a stored update the key that it would have today (canonical.h). */
-static void
-respell(struct chain_update *update)
-{
-	char *text = canonical_respell(update->key);
-	json_t *key;
-
-	if (text == NULL)
-		return;
-	key = memory_made(json_string(text));
-	json_object_set_new(update->json, "key", key);
-	update->key = json_string_value(key);
-	free(text);
-}
-
 static bool
 load_first_record(struct chain *c, json_t *record)
 {
@@ -217,8 +201,6 @@ load_first_record(struct chain *c, json_t *record)
 	if (!json_is_null(copy) && !take_copy(c, copy))
 		return false;
 	c->is_new = false;
-	for (size_t i = 0; i < c->pending_count; i++)
-		respell(&c->pending[i]);
 	return true;
 }
 
@@ -229,7 +211,6 @@ load_update(struct chain *c, json_t *record)
 
 	if (!take_update(c, json_object_get(record, "update")) || committed >= chain_replica_last(c))
 		return false;
-	respell(&c->pending[c->pending_count - 1]);
 	chain_commit(c, committed);
 	return true;
 }
