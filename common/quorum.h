@@ -37,6 +37,12 @@ void quorum_ask(struct node *, const struct quorum *, struct request *, json_t *
 /* The same, but after a success it waits for the other nodes that it has asked, and calls late() for each answer. */
 void quorum_ask_and_linger(
     struct node *, const struct quorum *, struct request *, json_t *question, quorum_late_fn *late);
+/*
+ * Only inside a task (task.h): asks all nodes, and waits for a majority. Steals the question. Returns {node id: its
+ * answer, ...} as a new reference, or NULL after QUORUM_GIVE_UP_MS or if the node is ending. This node gives its own
+ * answer before the task waits. task_limit() does not shorten the wait.
+ */
+json_t *task_majority(struct node *, quorum_answer_fn *, json_t *question);
 /* For the handler of a question: replies with the answer, or with error 12 if it is malformed or not from a node. */
 void quorum_serve(struct node *, const struct message *, quorum_answer_fn *);
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "memory.h"
+#include "task.h"
 
 #define TICK_MS 500
 
@@ -16,10 +17,18 @@ struct candidate {
 	uint64_t rpc; /* 0: it was not asked, or it is this node */
 };
 
+/* A task in task_majority(). It lies on that task's stack. */
+struct waiter {
+	struct task *task;
+	json_t *answers; /* a new reference, or NULL if too few came */
+	bool is_over;
+};
+
 /* One question, from quorum_ask() until no more answers are awaited. */
 struct round {
-	struct quorum quorum; /* with `count` and `needed` filled in */
-	quorum_late_fn *late; /* NULL: the round ends with done() */
+	struct quorum quorum;  /* with `count` and `needed` filled in */
+	quorum_late_fn *late;  /* NULL: the round ends with done() */
+	struct waiter *waiter; /* it gets the answers in place of done(); may be NULL */
 	struct request *request;
 	json_t *question;
 	json_t *answers; /* by the ids of their nodes */
@@ -72,7 +81,13 @@ static void
 finish(struct node *n, struct round *r, json_t *answers)
 {
 	r->linger_until_ms = node_now_ms(n) + QUORUM_LINGER_MS;
-	r->quorum.done(n, r->request, r->question, answers);
+	if (r->waiter != NULL) {
+		r->waiter->answers = json_incref(answers);
+		r->waiter->is_over = true;
+		task_wake(r->waiter->task);
+	} else {
+		r->quorum.done(n, r->request, r->question, answers);
+	}
 	if (answers == NULL || r->late == NULL || all_have_answered(r))
 		end_round(n, r);
 }
@@ -156,6 +171,20 @@ with_defaults(const struct node *n, const struct quorum *given)
 	return q;
 }
 
+/* Returns a round that has asked nobody yet. Steals the question. */
+static struct round *
+new_round(struct node *n, const struct quorum *given, json_t *question)
+{
+	struct quorum q = with_defaults(n, given);
+	struct round *r = memory_alloc(sizeof(*r) + (size_t)candidate_count(&q) * sizeof(struct candidate));
+
+	*r = (struct round){.quorum = q, .question = question, .answers = json_object(), .began_ms = node_now_ms(n)};
+	for (int i = 0; i < candidate_count(&q); i++)
+		r->candidates[i] = (struct candidate){.node = q.nodes != NULL ? q.nodes[i] : i};
+	r->timer = node_every(n, TICK_MS, tick, r, drop_round);
+	return r;
+}
+
 void
 quorum_ask(struct node *n, const struct quorum *given, struct request *request, json_t *question)
 {
@@ -166,21 +195,26 @@ void
 quorum_ask_and_linger(
     struct node *n, const struct quorum *given, struct request *request, json_t *question, quorum_late_fn *late)
 {
-	struct quorum q = with_defaults(n, given);
-	struct round *r = memory_alloc(sizeof(*r) + (size_t)candidate_count(&q) * sizeof(struct candidate));
+	struct round *r = new_round(n, given, question);
 
-	*r = (struct round){
-	    .quorum = q,
-	    .late = late,
-	    .request = request,
-	    .question = question,
-	    .answers = json_object(),
-	    .began_ms = node_now_ms(n),
-	};
-	for (int i = 0; i < candidate_count(&q); i++)
-		r->candidates[i] = (struct candidate){.node = q.nodes != NULL ? q.nodes[i] : i};
-	r->timer = node_every(n, TICK_MS, tick, r, drop_round);
-	ask_more(n, r, q.count);
+	r->late = late;
+	r->request = request;
+	ask_more(n, r, r->quorum.count);
+}
+
+/* A task is cancelled only when its node ends. The runtime then drops the round without calling back. */
+json_t *
+task_majority(struct node *n, quorum_answer_fn *answer, json_t *question)
+{
+	const struct quorum majority = {.answer = answer};
+	struct round *r = new_round(n, &majority, question);
+	struct waiter waiter = {.task = NULL};
+
+	r->waiter = &waiter;
+	ask_more(n, r, r->quorum.count);
+	if (!waiter.is_over)
+		task_wait(n, &waiter.task);
+	return waiter.answers;
 }
 
 void

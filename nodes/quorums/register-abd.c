@@ -35,6 +35,7 @@
 #include "quorum.h"
 #include "shapes.h"
 #include "tables.h"
+#include "task.h"
 
 /* ---- versions ----------------------------------------------------------------------- */
 
@@ -67,7 +68,7 @@ version_pack(struct version version)
 	return json_pack("[I, i, O]", (json_int_t)version.stamp.time, version.stamp.node, version.value);
 }
 
-/* Returns the version in an update, or in the answer to a query. */
+/* Returns the version in the answer to a query. */
 static struct version
 version_in(json_t *body)
 {
@@ -132,28 +133,21 @@ handle_update(struct node *n, const struct message *m)
 
 /* ---- the two rounds ----------------------------------------------------------------- */
 
-/* Steals the query. `done` gets it back, with the answers of a majority or with NULL. */
-static void
-query_majority(struct node *n, struct request *request, json_t *query, quorum_done_fn *done)
+/* The first round. Returns the answers of a majority by node (a new reference), or NULL if too few came in time. */
+static json_t *
+query_majority(struct node *n, const char *key)
 {
-	const struct quorum majority = {.answer = answer_query, .done = done};
-
-	quorum_ask(n, &majority, request, query);
+	return task_majority(n, answer_query, json_pack("{s:s, s:s}", "type", "query", "key", key));
 }
 
-static void
-update_majority(struct node *n, struct request *request, const char *key, struct version version, quorum_done_fn *done)
+/* The second round. Returns whether a majority has this version, or a newer one. */
+static bool
+update_majority(struct node *n, const char *key, struct version version)
 {
-	const struct quorum majority = {.answer = answer_update, .done = done};
 	json_t *update = json_pack("{s:s, s:s, s:o}", "type", "update", "key", key, "version", version_pack(version));
+	json_auto_t *answers = task_majority(n, answer_update, update);
 
-	quorum_ask(n, &majority, request, update);
-}
-
-static const char *
-key_of(json_t *query)
-{
-	return json_string_value(json_object_get(query, "key"));
+	return answers != NULL;
 }
 
 /*
@@ -188,107 +182,68 @@ all_have(json_t *answers, struct version version)
 	return true;
 }
 
-/* ---- writes ------------------------------------------------------------------------- */
+/* ---- writes and reads: each runs in a task, which waits during a round -------------- */
 
-static quorum_done_fn write_queried, write_updated;
-
-/* The query carries the value, so that write_queried() finds it there. Replicas ignore it. */
-static void
-handle_write(struct node *n, const struct message *m)
+static json_t *
+write_register(struct node *n, json_t *operation)
 {
-	json_t *name, *value, *query;
+	const char *key = json_string_value(json_object_get(operation, "key"));
+	json_auto_t *answers = query_majority(n, key);
+	struct version next = {.stamp.node = node_index(n), .value = json_object_get(operation, "value")};
+
+	if (answers == NULL) /* no node has stored the value, so the error is definite */
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
+	next.stamp.time = newest_version(n, key, answers).stamp.time + 1;
+	if (!update_majority(n, key, next))
+		return node_error_body(ERROR_TIMEOUT, "no majority answers, but some nodes have the value");
+	return json_pack("{s:s}", "type", "write_ok");
+}
+
+/* If the majority that answered has the newest version already, the second round would change nothing. */
+static json_t *
+read_register(struct node *n, json_t *operation)
+{
+	const char *key = json_string_value(json_object_get(operation, "key"));
+	json_auto_t *answers = query_majority(n, key);
+	struct version newest = newest_version(n, key, answers);
+	json_auto_t *value = json_incref(newest.value); /* a write may replace it during the second round */
+
+	if (answers == NULL)
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
+	if (!all_have(answers, newest) && !update_majority(n, key, newest))
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
+	return json_pack("{s:s, s:O?}", "type", "read_ok", "value", value);
+}
+
+/* Starts the task of an operation, which gets the key as text. `value` is NULL for a read. */
+static void
+begin(struct node *n, const struct message *m, task_answer_fn *operation, json_t *name, json_t *value)
+{
 	char *key;
 
-	if (!node_unpack(n, m, "{s:o, s:o}", "key", &name, "value", &value))
-		return;
 	if (!capacity_admits(n, m, CAPACITY_REQUEST_BYTES))
 		return;
 	key = canonical_text(name);
-	query = json_pack("{s:s, s:s, s:O}", "type", "query", "key", key, "value", value);
+	node_answer_by_task(n, m, operation, json_pack("{s:s, s:O*}", "key", key, "value", value));
 	free(key);
-	query_majority(n, node_defer(n, m), query, write_queried);
 }
 
 static void
-write_queried(struct node *n, struct request *request, json_t *query, json_t *answers)
+handle_write(struct node *n, const struct message *m)
 {
-	const char *key = key_of(query);
-	struct version newest, next;
+	json_t *key, *value;
 
-	if (answers == NULL) { /* no node has stored the value, so the error is definite */
-		request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
-		return;
-	}
-	newest = newest_version(n, key, answers);
-	next = (struct version){
-	    .stamp = {.time = newest.stamp.time + 1, .node = node_index(n)},
-	    .value = json_object_get(query, "value"),
-	};
-	update_majority(n, request, key, next, write_updated);
+	if (node_unpack(n, m, "{s:o, s:o}", "key", &key, "value", &value))
+		begin(n, m, write_register, key, value);
 }
-
-static void
-write_updated(struct node *n, struct request *request, json_t *update, json_t *answers)
-{
-	(void)n;
-	(void)update;
-	if (answers != NULL)
-		request_reply_type(request, "write_ok");
-	else
-		request_error(request, ERROR_TIMEOUT, "no majority answers, but some nodes have the value");
-}
-
-/* ---- reads -------------------------------------------------------------------------- */
-
-static quorum_done_fn read_queried, read_updated;
 
 static void
 handle_read(struct node *n, const struct message *m)
 {
-	json_t *name, *query;
-	char *key;
+	json_t *key;
 
-	if (!node_unpack(n, m, "{s:o}", "key", &name))
-		return;
-	if (!capacity_admits(n, m, CAPACITY_REQUEST_BYTES))
-		return;
-	key = canonical_text(name);
-	query = json_pack("{s:s, s:s}", "type", "query", "key", key);
-	free(key);
-	query_majority(n, node_defer(n, m), query, read_queried);
-}
-
-static void
-return_value(struct request *request, struct version version)
-{
-	request_reply(request, json_pack("{s:s, s:O?}", "type", "read_ok", "value", version.value));
-}
-
-static void
-read_queried(struct node *n, struct request *request, json_t *query, json_t *answers)
-{
-	const char *key = key_of(query);
-	struct version newest;
-
-	if (answers == NULL) {
-		request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
-		return;
-	}
-	newest = newest_version(n, key, answers);
-	if (all_have(answers, newest)) /* a majority has it, so the second round would change nothing */
-		return_value(request, newest);
-	else
-		update_majority(n, request, key, newest, read_updated);
-}
-
-static void
-read_updated(struct node *n, struct request *request, json_t *update, json_t *answers)
-{
-	(void)n;
-	if (answers != NULL)
-		return_value(request, version_in(update));
-	else
-		request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
+	if (node_unpack(n, m, "{s:o}", "key", &key))
+		begin(n, m, read_register, key, NULL);
 }
 
 /* ---- the program -------------------------------------------------------------------- */
