@@ -45,12 +45,11 @@
  * Source: Ben-Or, Another Advantage of Free Choice (PODC 1983). The names of the steps are from Aguilera
  * and Toueg, The Correctness Proof of Ben-Or's Randomized Consensus Algorithm (2012).
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "decisions.h"
-#include "lru.h"
+#include "map.h"
 #include "memory.h"
 #include "node.h"
 #include "shapes.h"
@@ -82,11 +81,14 @@ struct instance {
 	bool is_asking;       /* the timer for ask_to_repeat() is set */
 
 	struct decision decision;
+	MAP_LINK(instance);
 };
+
+MAP_BY_NUMBER(instances, instance, number);
 
 struct ben_or {
 	bool no_coin;
-	struct lru *instances;
+	struct instances instances;
 };
 
 /* ---- messages --------------------------------------------------------------- */
@@ -173,13 +175,11 @@ static struct instance *
 find_instance(struct node *n, int number)
 {
 	struct ben_or *ben_or = node_state(n);
-	struct instance *in;
-	char key[16];
+	struct instance *in = instances_get(&ben_or->instances, number);
 
-	snprintf(key, sizeof(key), "%d", number);
-	if ((in = lru_get(ben_or->instances, key)) == NULL) {
-		in = lru_put(ben_or->instances, key, sizeof(*in));
-		*in = (struct instance){.number = number, .proposal = NONE};
+	if (in == NULL) {
+		in = instances_add(&ben_or->instances, number);
+		in->proposal = NONE;
 		in->reports.heard = memory_zero((size_t)node_count(n) * sizeof(bool));
 		in->proposals.heard = memory_zero((size_t)node_count(n) * sizeof(bool));
 	}
@@ -187,11 +187,8 @@ find_instance(struct node *n, int number)
 }
 
 static void
-free_instance(void *value, void *unused)
+free_instance(struct instance *in)
 {
-	struct instance *in = value;
-
-	(void)unused;
 	free(in->reports.heard);
 	free(in->proposals.heard);
 }
@@ -355,35 +352,23 @@ handle_peer(struct node *n, const struct message *m)
 		announce(n, in);
 }
 
-/* Adds a row to the table of describe(). */
-static void
-describe_instance(const char *key, const void *value, void *rows)
+/* Returns a row for the table of describe(). */
+static json_t *
+describe_instance(const struct instance *in)
 {
-	const struct instance *in = value;
 	json_t *x = in->round > 0 ? json_sprintf("%d%s", in->x, in->tossed ? " (coin)" : "") : json_null();
 
-	json_array_append_new(rows,
-	    json_pack("{s:s, s:I, s:o, s:s?, s:o}", "instance", key, "round", (json_int_t)in->round, "x", x, "proposal",
-		in->proposal != NONE ? value_names[in->proposal] : NULL, "decision", decision_describe(&in->decision)));
+	return json_pack("{s:i, s:I, s:o, s:s?, s:o}", "instance", in->number, "round", (json_int_t)in->round, "x", x,
+	    "proposal", in->proposal != NONE ? value_names[in->proposal] : NULL, "decision",
+	    decision_describe(&in->decision));
 }
 
-/* Shows the instances that were used last. */
 static json_t *
 describe(struct node *n)
 {
-	const struct ben_or *ben_or = node_state(n);
-	json_t *rows = json_array();
-	size_t total = lru_visit(ben_or->instances, SHAPE_ROWS, describe_instance, rows);
-
-	return shape_add_some(json_object(), "instances", rows, total);
-}
-
-static void
-start(struct node *n)
-{
 	struct ben_or *ben_or = node_state(n);
 
-	ben_or->instances = lru_new(SIZE_MAX, free_instance, NULL); /* it never evicts */
+	return instances_describe(&ben_or->instances, describe_instance);
 }
 
 static void
@@ -391,7 +376,7 @@ stop(struct node *n)
 {
 	struct ben_or *ben_or = node_state(n);
 
-	lru_free(ben_or->instances);
+	instances_clear(&ben_or->instances, free_instance);
 }
 
 static const struct route routes[] = {
@@ -413,7 +398,6 @@ const struct program consensus_ben_or_program = {
     .name = "consensus-ben-or",
     .summary = "binary consensus by Ben-Or's algorithm: coins break the ties",
     .state_size = sizeof(struct ben_or),
-    .start = start,
     .stop = stop,
     .routes = routes,
     .options = options,

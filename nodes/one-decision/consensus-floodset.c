@@ -39,10 +39,8 @@
  *
  * Source: Lynch, Distributed Algorithms (1996), section 6.2; section 6.7 has the lower bound.
  */
-#include <stdio.h>
-
 #include "decisions.h"
-#include "lru.h"
+#include "map.h"
 #include "node.h"
 #include "shapes.h"
 #include "wire.h"
@@ -60,11 +58,14 @@ struct instance {
 	int64_t began; /* the first round, as clock_round() counts them */
 	int64_t round; /* the last one in which this node has sent W, counted from 1 */
 	struct decision decision;
+	MAP_LINK(instance);
 };
+
+MAP_BY_NUMBER(instances, instance, number);
 
 struct floodset {
 	int64_t f, rounds, round_ms; /* the options */
-	struct lru *instances;
+	struct instances instances;
 };
 
 /* The members of both messages. */
@@ -95,15 +96,9 @@ static struct instance *
 find_instance(struct node *n, int number)
 {
 	struct floodset *floodset = node_state(n);
-	struct instance *in;
-	char key[16];
+	struct instance *in = instances_get(&floodset->instances, number);
 
-	snprintf(key, sizeof(key), "%d", number);
-	if ((in = lru_get(floodset->instances, key)) == NULL) {
-		in = lru_put(floodset->instances, key, sizeof(*in));
-		*in = (struct instance){.number = number};
-	}
-	return in;
+	return in != NULL ? in : instances_add(&floodset->instances, number);
 }
 
 /* ---- rounds ----------------------------------------------------------------- */
@@ -209,26 +204,22 @@ handle_flood(struct node *n, const struct message *m)
 
 /* ---- the program ------------------------------------------------------------ */
 
-/* Adds a row to the table of describe(). */
-static void
-describe_instance(const char *key, const void *value, void *rows)
+/* Returns a row for the table of describe(). */
+static json_t *
+describe_instance(const struct instance *in)
 {
 	static const char *const sets[] = {"{}", "{0}", "{1}", "{0, 1}"};
-	const struct instance *in = value;
 
-	json_array_append_new(rows, json_pack("{s:s, s:I, s:s, s:o}", "instance", key, "round", (json_int_t)in->round,
-					"W", sets[in->w], "decision", decision_describe(&in->decision)));
+	return json_pack("{s:i, s:I, s:s, s:o}", "instance", in->number, "round", (json_int_t)in->round, "W",
+	    sets[in->w], "decision", decision_describe(&in->decision));
 }
 
-/* Shows the instances that were used last. */
 static json_t *
 describe(struct node *n)
 {
-	const struct floodset *floodset = node_state(n);
-	json_t *rows = json_array();
-	size_t total = lru_visit(floodset->instances, SHAPE_ROWS, describe_instance, rows);
+	struct floodset *floodset = node_state(n);
 
-	return shape_add_some(json_object(), "instances", rows, total);
+	return instances_describe(&floodset->instances, describe_instance);
 }
 
 static void
@@ -236,7 +227,6 @@ start(struct node *n)
 {
 	struct floodset *floodset = node_state(n);
 
-	floodset->instances = lru_new(SIZE_MAX, NULL, NULL); /* it never evicts */
 	if (floodset->rounds == 0)
 		floodset->rounds = floodset->f + 1;
 }
@@ -246,7 +236,7 @@ stop(struct node *n)
 {
 	struct floodset *floodset = node_state(n);
 
-	lru_free(floodset->instances);
+	instances_clear(&floodset->instances, NULL);
 }
 
 static const struct route routes[] = {

@@ -59,7 +59,7 @@
 #include <string.h>
 
 #include "decisions.h"
-#include "lru.h"
+#include "map.h"
 #include "memory.h"
 #include "node.h"
 #include "shapes.h"
@@ -96,12 +96,15 @@ struct instance {
 	uint64_t timer;
 
 	struct decision decision;
+	MAP_LINK(instance);
 };
+
+MAP_BY_NUMBER(instances, instance, number);
 
 struct paxos {
 	struct tables tables; /* the struct stable of each instance */
 	int64_t fixed_retry_ms;
-	struct lru *instances;
+	struct instances instances;
 };
 
 /* ---- messages and records --------------------------------------------------- */
@@ -195,10 +198,13 @@ store(struct node *n, const struct instance *in)
 
 /* Reads what an earlier incarnation has stored, if anything. */
 static void
-load(struct node *n, struct instance *in, const char *key)
+load(struct node *n, struct instance *in)
 {
-	json_t *stored = tables_get(n, "stable", key);
+	char key[16];
+	json_t *stored;
 
+	snprintf(key, sizeof(key), "%d", in->number);
+	stored = tables_get(n, "stable", key);
 	if (stored != NULL && !wire_decode(n, stable_members, stored, &in->stable))
 		node_fail(n, "the record of instance %s is malformed", key);
 }
@@ -210,26 +216,21 @@ static struct instance *
 find_instance(struct node *n, int number)
 {
 	struct paxos *paxos = node_state(n);
-	struct instance *in;
-	char key[16];
+	struct instance *in = instances_get(&paxos->instances, number);
 
-	snprintf(key, sizeof(key), "%d", number);
-	if ((in = lru_get(paxos->instances, key)) == NULL) {
-		in = lru_put(paxos->instances, key, sizeof(*in));
-		*in = (struct instance){.number = number, .input = NONE};
+	if (in == NULL) {
+		in = instances_add(&paxos->instances, number);
+		in->input = NONE;
 		in->promised_by = memory_zero((size_t)node_count(n) * sizeof(bool));
 		in->accepted_by = memory_zero((size_t)node_count(n) * sizeof(bool));
-		load(n, in, key);
+		load(n, in);
 	}
 	return in;
 }
 
 static void
-free_instance(void *value, void *unused)
+free_instance(struct instance *in)
 {
-	struct instance *in = value;
-
-	(void)unused;
 	free(in->promised_by);
 	free(in->accepted_by);
 }
@@ -432,39 +433,25 @@ handle_peer(struct node *n, const struct message *m)
 		type->step(n, find_instance(n, fields.instance), from, &fields);
 }
 
-/* Adds a row to the table of describe(). */
-static void
-describe_instance(const char *key, const void *value, void *rows)
+/* Returns a row for the table of describe(). */
+static json_t *
+describe_instance(const struct instance *in)
 {
-	const struct instance *in = value;
 	const struct stable *stable = &in->stable;
 	json_t *accepted = json_null();
 
 	if (stable->accepted.ballot > 0)
 		accepted = json_sprintf("%d in %lld", stable->accepted.value, (long long)stable->accepted.ballot);
-	json_array_append_new(rows,
-	    json_pack("{s:s, s:I, s:I, s:o, s:o}", "instance", key, "tried", (json_int_t)stable->tried, "promised",
-		(json_int_t)stable->promised, "accepted", accepted, "chosen", decision_describe(&in->decision)));
+	return json_pack("{s:i, s:I, s:I, s:o, s:o}", "instance", in->number, "tried", (json_int_t)stable->tried,
+	    "promised", (json_int_t)stable->promised, "accepted", accepted, "chosen", decision_describe(&in->decision));
 }
 
-/* Shows the instances that were used last. */
 static json_t *
 describe(struct node *n)
 {
-	const struct paxos *paxos = node_state(n);
-	json_t *rows = json_array();
-	size_t total = lru_visit(paxos->instances, SHAPE_ROWS, describe_instance, rows);
-
-	return shape_add_some(json_object(), "instances", rows, total);
-}
-
-static void
-start(struct node *n)
-{
 	struct paxos *paxos = node_state(n);
 
-	paxos->instances = lru_new(SIZE_MAX, free_instance, NULL); /* it never evicts */
-	tables_start(n);
+	return instances_describe(&paxos->instances, describe_instance);
 }
 
 static void
@@ -472,7 +459,7 @@ stop(struct node *n)
 {
 	struct paxos *paxos = node_state(n);
 
-	lru_free(paxos->instances);
+	instances_clear(&paxos->instances, free_instance);
 	tables_stop(n);
 }
 
@@ -497,7 +484,7 @@ const struct program consensus_paxos_program = {
     .name = "consensus-paxos",
     .summary = "consensus by single-decree Paxos, without a leader",
     .state_size = sizeof(struct paxos),
-    .start = start,
+    .start = tables_start,
     .stop = stop,
     .routes = routes,
     .options = options,
