@@ -22,8 +22,7 @@
  * 2019.
  */
 #include "hotstuff.h"
-#include "kv_machine.h"
-#include "node.h"
+#include "kv_shell.h"
 
 struct store {
 	struct hotstuff *hotstuff;
@@ -31,58 +30,18 @@ struct store {
 	struct state_machine machine; /* over the map */
 };
 
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *command = kv_machine_command(n, m);
-
-	if (command != NULL)
-		hotstuff_submit(store->hotstuff, node_defer(n, m), command);
-}
-
-static void
-handle_peer(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	hotstuff_receive(store->hotstuff, m);
-}
+KV_SHELL_FOR_MACHINE(hotstuff);
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->map.values = json_object();
-	store->machine = kv_machine_bounded(&store->map);
+	store->machine = kv_shell_machine(n, &store->map);
 	store->hotstuff = hotstuff_new(n, &store->machine);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	hotstuff_free(store->hotstuff);
-	json_decref(store->map.values);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return hotstuff_describe(store->hotstuff);
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    HOTSTUFF_ROUTES(handle_peer),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, HOTSTUFF_ROUTES(handle_peer), {NULL, NULL}};
 
 const struct program lin_kv_hotstuff_program = {
     .name = "lin-kv-hotstuff",

@@ -11,8 +11,7 @@
  * Assumes: that no node has another's key, and with --data-dir that disks keep what they have synced. A node that is
  * started again without one counts as a liar.
  */
-#include "kv_machine.h"
-#include "node.h"
+#include "kv_shell.h"
 #include "pbft.h"
 
 struct store {
@@ -21,58 +20,18 @@ struct store {
 	struct state_machine machine; /* over the map */
 };
 
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *command = kv_machine_command(n, m);
-
-	if (command != NULL)
-		pbft_submit(store->pbft, node_defer(n, m), command);
-}
-
-static void
-handle_peer(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	pbft_receive(store->pbft, m);
-}
+KV_SHELL_FOR_MACHINE(pbft);
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->map.values = json_object();
-	store->machine = kv_machine_bounded(&store->map);
+	store->machine = kv_shell_machine(n, &store->map);
 	store->pbft = pbft_new(n, &store->machine);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	pbft_free(store->pbft);
-	json_decref(store->map.values);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return pbft_describe(store->pbft);
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    PBFT_ROUTES(handle_peer),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, PBFT_ROUTES(handle_peer), {NULL, NULL}};
 
 const struct program lin_kv_pbft_program = {
     .name = "lin-kv-pbft",

@@ -17,83 +17,41 @@
  *
  * Source: Buchman, Kwon and Milosevic, The latest gossip on BFT consensus (arXiv:1807.04938).
  */
-#include "kv_machine.h"
+#include "kv_shell.h"
 #include "tendermint.h"
 
-struct replica {
-	struct tendermint *engine;
+struct store {
+	struct tendermint *tendermint;
 	struct kv_map map;
-	bool no_locks; /* option */
+	struct state_machine machine; /* over the map */
+	bool no_locks;                /* option */
 };
 
-static struct tendermint *
-engine_of(struct node *n)
-{
-	const struct replica *replica = node_state(n);
-
-	return replica->engine;
-}
-
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	json_t *command = kv_machine_command(n, m);
-
-	if (command != NULL)
-		tendermint_submit(engine_of(n), node_defer(n, m), command);
-}
-
-static void
-handle_peer(struct node *n, const struct message *m)
-{
-	tendermint_receive(engine_of(n), m);
-}
+KV_SHELL_FOR_MACHINE(tendermint);
 
 static void
 start(struct node *n)
 {
-	struct replica *replica = node_state(n);
-	const struct state_machine machine = kv_machine_bounded(&replica->map);
+	struct store *store = node_state(n);
 
-	replica->map.values = json_object();
-	replica->engine = tendermint_new(n, &machine, replica->no_locks);
+	store->machine = kv_shell_machine(n, &store->map);
+	store->tendermint = tendermint_new(n, &store->machine, store->no_locks);
 }
 
-static void
-stop(struct node *n)
-{
-	const struct replica *replica = node_state(n);
-
-	tendermint_free(replica->engine);
-	json_decref(replica->map.values);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	return tendermint_describe(engine_of(n));
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    TENDERMINT_ROUTES(handle_peer),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, TENDERMINT_ROUTES(handle_peer), {NULL, NULL}};
 
 static const struct option_spec options[] = {
     {.name = "no-locks",
 	.help = "unsafe: forget the locked and the valid block at each new round",
 	.type = OPTION_FLAG,
-	.offset = offsetof(struct replica, no_locks)},
+	.offset = offsetof(struct store, no_locks)},
     {0},
 };
 
 const struct program lin_kv_tendermint_program = {
     .name = "lin-kv-tendermint",
     .summary = "linearizable key-value store on Tendermint: less than a third of the nodes may lie",
-    .state_size = sizeof(struct replica),
+    .state_size = sizeof(struct store),
     .start = start,
     .stop = stop,
     .routes = routes,

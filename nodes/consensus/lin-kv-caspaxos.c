@@ -17,63 +17,23 @@
  * 11 once a node that it had met before has told it so (caspaxos.h has the details).
  */
 #include "caspaxos.h"
-#include "kv_register.h"
-#include "node.h"
+#include "kv_shell.h"
 
 struct store {
-	struct caspaxos *paxos;
+	struct caspaxos *caspaxos;
 };
 
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *key;
-	json_t *command = register_command(n, m, &key);
-
-	if (command != NULL)
-		caspaxos_submit(store->paxos, node_defer(n, m), key, command, register_reads(command));
-}
-
-static void
-handle_paxos(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	caspaxos_receive(store->paxos, m);
-}
+KV_SHELL_FOR_REGISTERS(caspaxos);
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->paxos = caspaxos_new(n, register_apply);
+	store->caspaxos = caspaxos_new(n, register_apply);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	caspaxos_free(store->paxos);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return caspaxos_describe(store->paxos);
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    CASPAXOS_ROUTES(handle_paxos),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, CASPAXOS_ROUTES(handle_peer), {NULL, NULL}};
 
 const struct program lin_kv_caspaxos_program = {
     .name = "lin-kv-caspaxos",

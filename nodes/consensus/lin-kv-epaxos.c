@@ -28,31 +28,14 @@
  * Ryabinin, Gotsman and Sutra, Making Democracy Work: Fixing and Simplifying Egalitarian Paxos, OPODIS 2025.
  */
 #include "epaxos.h"
-#include "kv_register.h"
-#include "node.h"
+#include "kv_shell.h"
 
 struct store {
 	struct epaxos *epaxos;
 	int64_t keep; /* option */
 };
 
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *key, *operation = register_command(n, m, &key);
-
-	if (operation != NULL)
-		epaxos_submit(store->epaxos, node_defer(n, m), key, operation, register_reads(operation));
-}
-
-static void
-handle_peer(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	epaxos_receive(store->epaxos, m);
-}
+KV_SHELL_FOR_REGISTERS(epaxos);
 
 static void
 start(struct node *n)
@@ -62,29 +45,7 @@ start(struct node *n)
 	store->epaxos = epaxos_new(n, register_apply, store->keep);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	epaxos_free(store->epaxos);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return epaxos_describe(store->epaxos);
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    EPAXOS_ROUTES(handle_peer),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, EPAXOS_ROUTES(handle_peer), {NULL, NULL}};
 
 static const struct option_spec options[] = {
     {.name = "keep",

@@ -17,8 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "kv_machine.h"
-#include "node.h"
+#include "kv_shell.h"
 #include "paxos.h"
 
 struct store {
@@ -29,23 +28,7 @@ struct store {
 	const char *quorums;          /* option; NULL: majorities */
 };
 
-static void
-handle_client(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *command = kv_machine_command(n, m);
-
-	if (command != NULL)
-		paxos_submit(store->paxos, node_defer(n, m), command);
-}
-
-static void
-handle_peer(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	paxos_receive(store->paxos, m);
-}
+KV_SHELL_FOR_MACHINE(paxos);
 
 /* Returns the size of a quorum, from a number or "n" for all nodes. Returns 0 if the cluster has no such quorum. */
 static int
@@ -81,35 +64,11 @@ start(struct node *n)
 		    store->quorums, node_count(n));
 		return;
 	}
-	store->map.values = json_object();
-	store->machine = kv_machine_bounded(&store->map);
+	store->machine = kv_shell_machine(n, &store->map);
 	store->paxos = paxos_new_flexible(n, &store->machine, store->keep, store->quorums != NULL ? &quorums : NULL);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	paxos_free(store->paxos);
-	json_decref(store->map.values);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return paxos_describe(store->paxos);
-}
-
-static const struct route routes[] = {
-    {"read", handle_client},
-    {"write", handle_client},
-    {"cas", handle_client},
-    PAXOS_ROUTES(handle_peer),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, PAXOS_ROUTES(handle_peer), {NULL, NULL}};
 
 static const struct option_spec options[] = {
     {.name = "keep",

@@ -15,44 +15,26 @@
  */
 #include "capacity.h"
 #include "chain.h"
-#include "kv_register.h"
+#include "kv_shell.h"
 
 struct store {
 	int64_t lease_ms; /* option */
 	struct chain *chain;
 };
 
-static void
-handle_read(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-	json_t *key;
-	json_t *command = register_command(n, m, &key);
+KV_SHELL(chain);
 
-	if (command != NULL)
-		chain_submit(store->chain, node_defer(n, m), key, command, register_reads(command));
-}
-
-/* A write or a cas. */
+/* A new member gets all registers in one message, so their size has a limit. */
 static void
-handle_update(struct node *n, const struct message *m)
+handle_client(struct node *n, const struct message *m)
 {
-	struct store *store = node_state(n);
-	json_t *key;
-	json_t *command = register_command(n, m, &key);
+	json_t *key, *command = register_command(n, m, &key);
 
 	if (command == NULL)
 		return;
-	capacity_bound(n, command, CAPACITY_MESSAGE_BYTES);
-	chain_submit(store->chain, node_defer(n, m), key, command, register_reads(command));
-}
-
-static void
-handle_chain(struct node *n, const struct message *m)
-{
-	struct store *store = node_state(n);
-
-	chain_receive(store->chain, m);
+	if (!register_reads(command))
+		capacity_bound(n, command, CAPACITY_MESSAGE_BYTES);
+	chain_submit(engine_of(n), node_defer(n, m), key, command, register_reads(command));
 }
 
 static void
@@ -63,29 +45,7 @@ start(struct node *n)
 	store->chain = chain_new(n, register_apply, store->lease_ms);
 }
 
-static void
-stop(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	chain_free(store->chain);
-}
-
-static json_t *
-describe(struct node *n)
-{
-	struct store *store = node_state(n);
-
-	return chain_describe(store->chain);
-}
-
-static const struct route routes[] = {
-    {"read", handle_read},
-    {"write", handle_update},
-    {"cas", handle_update},
-    CHAIN_ROUTES(handle_chain),
-    {NULL, NULL},
-};
+static const struct route routes[] = {KV_SHELL_ROUTES, CHAIN_ROUTES(handle_peer), {NULL, NULL}};
 
 static const struct option_spec options[] = {
     {.name = "lease-ms",
