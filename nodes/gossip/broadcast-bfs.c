@@ -14,7 +14,7 @@
  *	search {depth}  from a node of this depth to all neighbours but its parent: be my child
  *	ack {found}     the answer: whether the search has found a child
  *	report {found}  the answer to newphase: whether any search below has found one
- *	{value}         a client's value
+ *	{value}         a client's value, which tree_broadcast.h passes on
  *
  * Promises: each node gets the depth that a sequential breadth-first search gives it. Among several
  * possible parents, the fastest wins. With N nodes, E edges and a tree of depth D, that takes at most
@@ -57,11 +57,8 @@
 #include <string.h>
 
 #include "assertions.h"
-#include "capacity.h"
-#include "channel.h"
-#include "encode.h"
-#include "json_set.h"
 #include "shapes.h"
+#include "tree_broadcast.h"
 
 #define ROOT 0
 #define NIL  (-1)
@@ -75,23 +72,18 @@ enum edge_state {
 };
 
 struct bfs {
-	struct channels channels; /* first */
-	bool no_layers;           /* option */
-	json_t *topology;         /* NULL until it has come */
-	enum edge_state *edges;   /* by the node at the other end */
-	int parent, depth;        /* NIL outside the tree; the root has no parent */
+	struct tree_broadcast broadcast; /* first */
+	bool no_layers;                  /* option */
+	enum edge_state *edges;          /* by the node at the other end */
+	int parent, depth;               /* NIL outside the tree; the root has no parent */
 	bool has_searched;
 
 	/* In the current phase: */
 	bool *awaited; /* by node: it owes an ack or a report */
 	bool found;    /* the tree has grown below this node */
-
-	struct json_set values;
-	size_t own_bytes; /* of the values from this node's clients */
 };
 
 static void begin_phase(struct node *);
-static void spread(struct node *, int from, json_t *value);
 
 /* ---- LayeredBFS ------------------------------------------------------------- */
 
@@ -189,13 +181,10 @@ deliver(struct node *n, int from, json_t *message)
 	const struct bfs *b = node_state(n);
 	const char *type = "";
 	int depth = NIL, found = false;
-	json_t *value = json_object_get(message, "value");
 
 	if (json_unpack(message, "{s?s, s?i, s?b}", "type", &type, "depth", &depth, "found", &found) == -1)
 		return;
-	if (value != NULL)
-		spread(n, from, value);
-	else if (strcmp(type, "newphase") == 0 && from == b->parent)
+	if (strcmp(type, "newphase") == 0 && from == b->parent)
 		begin_phase(n);
 	else if (strcmp(type, "search") == 0 && depth >= 0 && depth < node_count(n))
 		receive_search(n, from, depth);
@@ -210,97 +199,31 @@ static void
 wakeup(struct node *n)
 {
 	struct bfs *b = node_state(n);
-	json_t *ids = json_object_get(b->topology, node_id(n)), *id;
-	size_t i;
 
-	json_array_foreach (ids, i, id) {
-		int neighbour = json_is_string(id) ? node_find(n, json_string_value(id)) : NIL;
-
-		if (neighbour != NIL && neighbour != node_index(n))
-			b->edges[neighbour] = EDGE_UNDECIDED;
-	}
+	for (int i = 0; i < node_count(n); i++)
+		if (tree_broadcast_has_edge(n, node_index(n), i))
+			b->edges[i] = EDGE_UNDECIDED;
 	if (node_index(n) == ROOT) {
 		b->depth = 0;
 		begin_phase(n);
 	}
 }
 
-/* ---- values ----------------------------------------------------------------- */
-
-/* Passes a new value (borrowed) on over every edge that is in the tree or may yet be, but not back. */
-static void
-spread(struct node *n, int from, json_t *value)
-{
-	struct bfs *b = node_state(n);
-
-	if (!json_set_add(&b->values, value))
-		return;
-	for (int i = 0; i < node_count(n); i++)
-		if (i != from && b->edges[i] != EDGE_ABSENT && b->edges[i] != EDGE_REJECTED)
-			channel_send(n, i, json_pack("{s:O}", "value", value));
-}
-
-/* A value enters a channel at most once, so the limit on the values is also that of the channels. */
-static void
-handle_broadcast(struct node *n, const struct message *m)
-{
-	struct bfs *b = node_state(n);
-	size_t share = node_state_limit(n, CAPACITY_MESSAGE_BYTES) / (size_t)node_count(n);
-	json_t *value;
-
-	if (!node_unpack(n, m, "{s:o}", "message", &value))
-		return;
-	if (b->topology == NULL) {
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "this node has no topology yet");
-	} else if (b->own_bytes + encode_length(value) > share) {
-		node_reply(n, m, capacity_refusal(share));
-	} else {
-		b->own_bytes += encode_length(value);
-		spread(n, NIL, value);
-		channel_step(n);
-		node_reply_type(n, m, "broadcast_ok");
-	}
-}
-
-static void
-handle_read(struct node *n, const struct message *m)
-{
-	const struct bfs *b = node_state(n);
-
-	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "messages", b->values.items));
-}
-
 /* ---- the program ------------------------------------------------------------ */
 
-/* The first topology starts the algorithm. The graph cannot change afterwards. */
-static void
-handle_topology(struct node *n, const struct message *m)
-{
-	struct bfs *b = node_state(n);
-	json_t *topology;
-
-	if (!node_unpack(n, m, "{s:o}", "topology", &topology))
-		return;
-	if (b->topology == NULL && json_is_object(topology)) {
-		b->topology = node_keep(n, json_incref(topology));
-		wakeup(n);
-		channel_step(n);
-	}
-	if (json_equal(topology, b->topology))
-		node_reply_type(n, m, "topology_ok");
-	else
-		node_error(n, m, ERROR_MALFORMED_REQUEST, "the topology must be a map, and cannot change");
-}
-
-/* A node takes no message before it knows its edges. The sender's channel will repeat it. */
-static void
-handle_channel(struct node *n, const struct message *m)
+static bool
+may_be_in_tree(struct node *n, int edge)
 {
 	const struct bfs *b = node_state(n);
 
-	if (b->topology != NULL)
-		channel_handle(n, m);
+	return b->edges[edge] != EDGE_ABSENT && b->edges[edge] != EDGE_REJECTED;
 }
+
+static const struct tree_broadcast_builder builder = {
+    .wakeup = wakeup,
+    .deliver = deliver,
+    .may_be_in_tree = may_be_in_tree,
+};
 
 static void
 start(struct node *n)
@@ -310,17 +233,7 @@ start(struct node *n)
 	b->parent = b->depth = NIL;
 	b->edges = node_array(n, sizeof(*b->edges));
 	b->awaited = node_array(n, sizeof(*b->awaited));
-	json_set_init(&b->values);
-	channel_start(n, json_object(), deliver);
-}
-
-static void
-stop(struct node *n)
-{
-	struct bfs *b = node_state(n);
-
-	channel_stop(n);
-	json_set_free(&b->values);
+	tree_broadcast_start(n, &builder);
 }
 
 static bool
@@ -345,16 +258,8 @@ describe(struct node *n)
 	    children, "waits_for", shape_nodes(n, b->awaited));
 	shape_add_neighbours(description, n, is_neighbour);
 	shape_add_link(description, n, b->parent);
-	return shape_add_set(description, "values", b->values.items);
+	return shape_add_set(description, "values", b->broadcast.values.items);
 }
-
-static const struct route routes[] = {
-    {"broadcast", handle_broadcast},
-    {"read", handle_read},
-    {"topology", handle_topology},
-    {"channel", handle_channel},
-    {NULL, NULL},
-};
 
 static const struct option_spec options[] = {
     {.name = "no-layers",
@@ -369,8 +274,8 @@ const struct program broadcast_bfs_program = {
     .summary = "broadcast over a breadth-first tree of the topology, which is built layer by layer",
     .state_size = sizeof(struct bfs),
     .start = start,
-    .stop = stop,
-    .routes = routes,
+    .stop = tree_broadcast_stop,
+    .routes = tree_broadcast_routes,
     .options = options,
     .describe = describe,
     .about = NODE_CATALOGUE("broadcast-bfs", .durable_sibling = "broadcast"),

@@ -28,7 +28,7 @@
  *	accept, reject                    it does, or it does not
  *	report {weight}                   towards the core: the lightest outgoing edge behind me, if any
  *	change_root                       from the core to the node that has the lightest of all
- *	{value}                           a client's value
+ *	{value}                           a client's value, which tree_broadcast.h passes on
  *
  * Promises: the tree is the one that Kruskal's algorithm finds. With N nodes and E edges it takes at most
  * 2E + 5N log2 N messages: two reject an edge, a node accounts for five in each level, and a fragment of
@@ -69,12 +69,9 @@
 #include <sys/param.h>
 
 #include "assertions.h"
-#include "capacity.h"
-#include "channel.h"
-#include "encode.h"
-#include "json_set.h"
 #include "memory.h"
 #include "shapes.h"
+#include "tree_broadcast.h"
 
 #define NIL             (-1)
 #define INFINITE        INT64_MAX
@@ -104,25 +101,19 @@ struct ghs_message {
 
 /* An edge is named by the index of the node at its other end. */
 struct ghs {
-	struct channels channels;  /* first */
-	json_t *topology;          /* NULL until it has come */
-	enum edge_state *edges;    /* SE */
-	int level;                 /* LN */
-	json_int_t fragment;       /* FN */
-	bool find;                 /* SN: Find while this node searches, or else Found */
-	int in_branch;             /* the edge towards the core */
-	int test_edge;             /* the edge whose test is not answered yet */
-	int best_edge;             /* the edge towards the lightest outgoing one so far */
-	json_int_t best_wt;        /* the weight of that outgoing edge */
-	int64_t find_count;        /* how many reports are missing */
-	struct ghs_message *queue; /* the messages that have to wait, the oldest first */
+	struct tree_broadcast broadcast; /* first */
+	enum edge_state *edges;          /* SE */
+	int level;                       /* LN */
+	json_int_t fragment;             /* FN */
+	bool find;                       /* SN: Find while this node searches, or else Found */
+	int in_branch;                   /* the edge towards the core */
+	int test_edge;                   /* the edge whose test is not answered yet */
+	int best_edge;                   /* the edge towards the lightest outgoing one so far */
+	json_int_t best_wt;              /* the weight of that outgoing edge */
+	int64_t find_count;              /* how many reports are missing */
+	struct ghs_message *queue;       /* the messages that have to wait, the oldest first */
 	int queued;
-
-	struct json_set values;
-	size_t own_bytes; /* of the values from this node's clients */
 };
-
-static void spread(struct node *, int from, json_t *value);
 
 /* ---- the graph -------------------------------------------------------------- */
 
@@ -141,20 +132,6 @@ static json_int_t
 weight(const struct node *n, int edge)
 {
 	return weight_between(n, node_index(n), edge);
-}
-
-/* Returns whether the topology lists node j as a neighbour of node i. */
-static bool
-has_edge(struct node *n, int i, int j)
-{
-	const struct ghs *g = node_state(n);
-	json_t *ids = json_object_get(g->topology, node_peer(n, i)), *id;
-	size_t place;
-
-	json_array_foreach (ids, place, id)
-		if (json_is_string(id) && strcmp(json_string_value(id), node_peer(n, j)) == 0)
-			return i != j;
-	return false;
 }
 
 /* Returns the lightest edge in the state Basic, or NIL. */
@@ -176,7 +153,7 @@ reach_below(struct node *n, int i, json_int_t limit, bool *reached)
 {
 	reached[i] = true;
 	for (int j = 0; j < node_count(n); j++)
-		if (!reached[j] && weight_between(n, i, j) < limit && has_edge(n, i, j))
+		if (!reached[j] && weight_between(n, i, j) < limit && tree_broadcast_has_edge(n, i, j))
 			reach_below(n, j, limit, reached);
 }
 
@@ -368,7 +345,7 @@ wakeup(struct node *n)
 	struct ghs *g = node_state(n);
 
 	for (int i = 0; i < node_count(n); i++)
-		if (has_edge(n, node_index(n), i))
+		if (tree_broadcast_has_edge(n, node_index(n), i))
 			g->edges[i] = EDGE_BASIC;
 	g->best_edge = lightest_basic_edge(n);
 	change_root(n);
@@ -476,94 +453,30 @@ static void
 deliver(struct node *n, int from, json_t *message)
 {
 	struct ghs *g = node_state(n);
-	json_t *value = json_object_get(message, "value");
 	struct ghs_message m;
 
-	if (value != NULL) {
-		spread(n, from, value);
-	} else if (decode(message, from, &m) && g->queued < QUEUED_PER_EDGE * node_count(n)) {
+	if (decode(message, from, &m) && g->queued < QUEUED_PER_EDGE * node_count(n)) {
 		g->queue[g->queued++] = m;
 		while (dequeue(g, &m))
 			respond(n, &m);
 	}
 }
 
-/* ---- values ----------------------------------------------------------------- */
-
-/* Passes a new value (borrowed) on over every edge that is in the tree or may yet be, but not back. */
-static void
-spread(struct node *n, int from, json_t *value)
-{
-	struct ghs *g = node_state(n);
-
-	if (!json_set_add(&g->values, value))
-		return;
-	for (int i = 0; i < node_count(n); i++)
-		if (i != from && g->edges[i] != EDGE_ABSENT && g->edges[i] != EDGE_REJECTED)
-			channel_send(n, i, json_pack("{s:O}", "value", value));
-}
-
-/* A value enters a channel at most once, so the limit on the values is also that of the channels. */
-static void
-handle_broadcast(struct node *n, const struct message *m)
-{
-	struct ghs *g = node_state(n);
-	size_t share = node_state_limit(n, CAPACITY_MESSAGE_BYTES) / (size_t)node_count(n);
-	json_t *value;
-
-	if (!node_unpack(n, m, "{s:o}", "message", &value))
-		return;
-	if (g->topology == NULL) {
-		node_error(n, m, ERROR_TEMPORARILY_UNAVAILABLE, "this node has no topology yet");
-	} else if (g->own_bytes + encode_length(value) > share) {
-		node_reply(n, m, capacity_refusal(share));
-	} else {
-		g->own_bytes += encode_length(value);
-		spread(n, NIL, value);
-		channel_step(n);
-		node_reply_type(n, m, "broadcast_ok");
-	}
-}
-
-static void
-handle_read(struct node *n, const struct message *m)
-{
-	const struct ghs *g = node_state(n);
-
-	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "messages", g->values.items));
-}
-
 /* ---- the program ------------------------------------------------------------ */
 
-/* The first topology starts the algorithm. The graph cannot change afterwards. */
-static void
-handle_topology(struct node *n, const struct message *m)
-{
-	struct ghs *g = node_state(n);
-	json_t *topology;
-
-	if (!node_unpack(n, m, "{s:o}", "topology", &topology))
-		return;
-	if (g->topology == NULL && json_is_object(topology)) {
-		g->topology = node_keep(n, json_incref(topology));
-		wakeup(n);
-		channel_step(n);
-	}
-	if (json_equal(topology, g->topology))
-		node_reply_type(n, m, "topology_ok");
-	else
-		node_error(n, m, ERROR_MALFORMED_REQUEST, "the topology must be a map, and cannot change");
-}
-
-/* A node takes no message before it knows its edges. The sender's channel will repeat it. */
-static void
-handle_channel(struct node *n, const struct message *m)
+static bool
+may_be_in_tree(struct node *n, int edge)
 {
 	const struct ghs *g = node_state(n);
 
-	if (g->topology != NULL)
-		channel_handle(n, m);
+	return g->edges[edge] != EDGE_ABSENT && g->edges[edge] != EDGE_REJECTED;
 }
+
+static const struct tree_broadcast_builder builder = {
+    .wakeup = wakeup,
+    .deliver = deliver,
+    .may_be_in_tree = may_be_in_tree,
+};
 
 static void
 start(struct node *n)
@@ -574,17 +487,7 @@ start(struct node *n)
 	g->best_wt = INFINITE;
 	g->edges = node_array(n, sizeof(*g->edges));
 	g->queue = node_array(n, QUEUED_PER_EDGE * sizeof(*g->queue));
-	json_set_init(&g->values);
-	channel_start(n, json_object(), deliver);
-}
-
-static void
-stop(struct node *n)
-{
-	struct ghs *g = node_state(n);
-
-	channel_stop(n);
-	json_set_free(&g->values);
+	tree_broadcast_start(n, &builder);
 }
 
 /* Returns the edges in one state, as {neighbour: weight, ...}. */
@@ -614,24 +517,16 @@ describe(struct node *n)
 	json_object_set_new(description, "links", describe_edges(n, EDGE_BRANCH));
 	json_object_set_new(description, "branches", describe_edges(n, EDGE_BRANCH));
 	json_object_set_new(description, "basic", describe_edges(n, EDGE_BASIC));
-	return shape_add_set(description, "values", g->values.items);
+	return shape_add_set(description, "values", g->broadcast.values.items);
 }
-
-static const struct route routes[] = {
-    {"broadcast", handle_broadcast},
-    {"read", handle_read},
-    {"topology", handle_topology},
-    {"channel", handle_channel},
-    {NULL, NULL},
-};
 
 const struct program broadcast_mst_program = {
     .name = "broadcast-mst",
     .summary = "broadcast over the topology's minimum spanning tree, by Gallager, Humblet and Spira",
     .state_size = sizeof(struct ghs),
     .start = start,
-    .stop = stop,
-    .routes = routes,
+    .stop = tree_broadcast_stop,
+    .routes = tree_broadcast_routes,
     .describe = describe,
     .about = NODE_CATALOGUE("broadcast-mst", .durable_sibling = "broadcast"),
 };
