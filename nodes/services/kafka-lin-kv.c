@@ -61,11 +61,40 @@ struct kafka {
 	struct work_queue commits; /* and questions about them */
 };
 
-static json_int_t
-chunk_size(const struct node *n)
+static bool any_has_type(const struct batch *, const char *type);
+static json_t *next_root(struct node *, const struct topic *, struct batch *);
+static int catch_up(struct node *, struct topic *);
+static void finish_requests(struct node *, struct batch *, bool has_swapped);
+
+/* ---- the loop: append to the root, and compare-and-set ----------------------------- */
+
+/*
+ * One turn of the loop, for all sends and polls that wait for a log. A send whose compare-and-set has lost stays in the
+ * queue, which calls this function again. Polls need only a root from after they were asked, and even a lost
+ * compare-and-set brings one.
+ */
+static int
+perform_sends_and_polls(struct node *n, void *arg, struct batch *batch)
 {
-	return (json_int_t)node_limit(n, "chunk", CHUNK, 4);
+	struct topic *t = arg;
+	json_t *root;
+	int outcome;
+
+	if (any_has_type(batch, "send")) {
+		batch_try(batch);
+		if ((root = next_root(n, t, batch)) == NULL)
+			return TASK_CANCELLED;
+		outcome = kv_cell_change(n, &t->root, root); /* compare-and-set; if it loses, read the winner's root */
+	} else {
+		outcome = kv_cell_read(n, &t->root);
+	}
+	if (outcome == TASK_CANCELLED || catch_up(n, t) == TASK_CANCELLED)
+		return TASK_CANCELLED;
+	finish_requests(n, batch, outcome == TASK_OK);
+	return outcome;
 }
+
+/* ---- batches ----------------------------------------------------------------------- */
 
 static bool
 has_type(const struct work *work, const char *type)
@@ -83,6 +112,12 @@ any_has_type(const struct batch *batch, const char *type)
 }
 
 /* ---- roots and chunks --------------------------------------------------------------- */
+
+static json_int_t
+chunk_size(const struct node *n)
+{
+	return (json_int_t)node_limit(n, "chunk", CHUNK, 4);
+}
 
 /* Returns the root as this node has last seen it. That of a log which does not exist yet is empty. */
 static struct root
@@ -156,20 +191,19 @@ is_full(const struct node *n, json_t *messages)
 }
 
 /*
- * Tries once to append the messages of as many sends as the root has room for. The result of these sends is their
- * offset; it counts only if this returns TASK_OK, as kv_cell_change() does when no other node was faster.
+ * Returns a new root with the messages of as many sends as it has room for, or NULL if the task is cancelled. A full
+ * root is first written as a chunk. Each of these sends gets its offset as its result.
  */
-static int
-try_append(struct node *n, struct topic *t, struct batch *batch)
+static json_t *
+next_root(struct node *n, const struct topic *t, struct batch *batch)
 {
 	struct root root = known_root(t);
 	json_auto_t *messages = json_array();
 	json_int_t start = root.start;
 
-	batch_try(batch);
 	if (is_full(n, root.messages)) {
 		if (write_chunk(n, t, root.start, root.messages) == TASK_CANCELLED)
-			return TASK_CANCELLED;
+			return NULL;
 		start += chunk_size(n);
 	} else {
 		json_array_extend(messages, root.messages);
@@ -184,35 +218,20 @@ try_append(struct node *n, struct topic *t, struct batch *batch)
 			json_array_append(messages, json_object_get(work->body, "msg"));
 		}
 	}
-	return kv_cell_change(n, &t->root, json_pack("[I, O]", start, messages));
+	return json_pack("[I, O]", start, messages);
 }
 
-/*
- * Appends, or reads the root if there are only polls. Either way this node then knows a root from after the polls were
- * asked, even if it has lost the race. Sends that are not done stay in the queue for the next attempt.
- */
-static int
-perform_sends_and_polls(struct node *n, void *arg, struct batch *batch)
+/* Answers the polls, and the sends that have an offset if their root is now the service's. */
+static void
+finish_requests(struct node *n, struct batch *batch, bool has_swapped)
 {
-	struct topic *t = arg;
-	int outcome;
-
-	if (any_has_type(batch, "send"))
-		outcome = try_append(n, t, batch);
-	else
-		outcome = kv_cell_read(n, &t->root);
-	if (outcome == TASK_CANCELLED)
-		return TASK_CANCELLED;
-	if (catch_up(n, t) == TASK_CANCELLED)
-		return TASK_CANCELLED;
 	for (size_t i = 0; i < batch->count; i++) {
 		const struct work *work = batch->works[i];
-		bool appended = outcome == TASK_OK && work->result != NULL;
+		bool appended = has_swapped && work->result != NULL;
 
 		if (appended || has_type(work, "poll"))
 			batch_done_one(n, batch, i);
 	}
-	return outcome;
 }
 
 /* Returns the topic of a key, and makes it if it is the first request for that key. */

@@ -72,7 +72,116 @@ struct bank {
 	struct transactions undecided; /* as a coordinator */
 };
 
-/* ---- the participant: votes and decisions ------------------------------------------------------ */
+static struct transaction *find_transaction(struct bank *, const char *id);
+static void remove_transaction(struct bank *, struct transaction *);
+static bool awaits_vote(struct transaction *, int node);
+
+/* ---- the coordinator: collect the votes, decide, tell the participants ------------- */
+
+/* Phase 1: asks each participant to prepare. Gray calls this message REQUEST_COMMIT, and a yes AGREE. */
+static void
+request_votes(struct node *n, const struct transaction *txn)
+{
+	for (int i = 0; i < txn->participant_count; i++) {
+		const struct participant *participant = &txn->participants[i];
+
+		channel_send(n, participant->node,
+		    json_pack("{s:s, s:s, s:I, s:O}", "type", "prepare", "id", txn->id, "began",
+			(json_int_t)node_wall_ms(n), "change", participant->change));
+	}
+	channel_step(n);
+}
+
+/*
+ * Phase 2, if all have voted yes. Gray's coordinator forces the decision to its log, and repeats it until each
+ * participant has acknowledged it. The channels do both: they store a message before they send it, and repeat it.
+ */
+static void
+commit(struct node *n, struct transaction *txn)
+{
+	assert(txn->yes_count == txn->participant_count);
+	for (int i = 0; i < txn->participant_count; i++) {
+		const struct participant *participant = &txn->participants[i];
+		json_t *message = json_pack("{s:s, s:s}", "type", "commit", "id", txn->id);
+
+		if (txn->kind == TRANSFER)
+			json_object_set(message, "money", participant->change);
+		channel_send(n, participant->node, message);
+	}
+	if (txn->kind == TRANSFER)
+		branch_reply(n, txn->id, json_pack("{s:s}", "type", "transfer_ok"));
+	else
+		branch_reply(n, txn->id, json_pack("{s:s, s:O}", "type", "read_ok", "value", txn->balances));
+	remove_transaction(node_state(n), txn);
+}
+
+static void
+send_abort(struct node *n, int participant, const char *id)
+{
+	channel_send(n, participant, json_pack("{s:s, s:s}", "type", "abort", "id", id));
+}
+
+/* Phase 2 in every other case. */
+static void
+abort_transaction(struct node *n, struct transaction *txn, enum error code, const char *why)
+{
+	for (int i = 0; i < txn->participant_count; i++)
+		send_abort(n, txn->participants[i].node, txn->id);
+	branch_error(n, txn->id, code, why);
+	remove_transaction(node_state(n), txn);
+}
+
+static void
+count_yes(struct node *n, struct transaction *txn, int voter, json_t *balances)
+{
+	assert(txn->yes_count < txn->participant_count);
+	txn->yes_voters[txn->yes_count] = voter;
+	txn->yes_count++;
+	if (txn->kind == READ)
+		branch_add(txn->balances, balances);
+	if (txn->yes_count == txn->participant_count)
+		commit(n, txn);
+}
+
+/* The decision: the last yes commits, and the first no aborts. */
+static void
+handle_vote(struct node *n, int from, const char *id, json_t *message)
+{
+	struct transaction *txn = find_transaction(node_state(n), id);
+	json_t *balances = NULL;
+	int vote;
+
+	if (txn == NULL) /* aborted already */
+		return;
+	if (!awaits_vote(txn, from) || json_unpack(message, "{s:i, s?o}", "no", &vote, "balances", &balances) == -1)
+		return;
+	if (vote == VOTE_YES)
+		count_yes(n, txn, from, balances);
+	else if (vote == VOTE_LOCKED)
+		abort_transaction(n, txn, ERROR_TXN_CONFLICT, "another transaction has a lock");
+	else
+		abort_transaction(n, txn, ERROR_PRECONDITION_FAILED, "too little money");
+}
+
+/* Until it has decided, the coordinator may always abort. */
+static void
+abort_overdue(struct node *n, void *unused)
+{
+	struct bank *bank = node_state(n);
+	struct transaction *txn, *next;
+	bool has_aborted = false;
+
+	(void)unused;
+	TAILQ_FOREACH_SAFE (txn, &bank->undecided, entry, next)
+		if (txn->deadline_ms <= node_now_ms(n)) {
+			abort_transaction(n, txn, ERROR_TEMPORARILY_UNAVAILABLE, "a participant did not vote in time");
+			has_aborted = true;
+		}
+	if (has_aborted)
+		channel_step(n);
+}
+
+/* ---- the participant: lock, vote, obey --------------------------------------------- */
 
 static void
 send_vote(struct node *n, struct account_lock *lock, enum vote vote)
@@ -128,7 +237,7 @@ handle_prepare(struct node *n, int from, const char *id, json_t *message)
 	cast_votes(n);
 }
 
-/* The commit repeats the change as "money", so that snapshots see it under way. */
+/* The commit repeats the change as "money", so that snapshots see it in flight. */
 static void
 handle_commit(struct node *n, int from, const char *id, json_t *message)
 {
@@ -156,7 +265,7 @@ handle_abort(struct node *n, int from, const char *id, json_t *message)
 	cast_votes(n);
 }
 
-/* ---- the coordinator: its transactions --------------------------------------------------------- */
+/* ---- the coordinator's list of transactions ---------------------------------------- */
 
 /* Returns a transaction without an id and without participants, at the end of the undecided ones. */
 static struct transaction *
@@ -219,42 +328,6 @@ add_account(struct node *n, struct transaction *txn, int account, int amount)
 	participant->change = change;
 }
 
-/* ---- the coordinator: phase 2 ------------------------------------------------------------------ */
-
-static void
-commit(struct node *n, struct transaction *txn)
-{
-	assert(txn->yes_count == txn->participant_count);
-	for (int i = 0; i < txn->participant_count; i++) {
-		const struct participant *participant = &txn->participants[i];
-		json_t *message = json_pack("{s:s, s:s}", "type", "commit", "id", txn->id);
-
-		if (txn->kind == TRANSFER)
-			json_object_set(message, "money", participant->change);
-		channel_send(n, participant->node, message);
-	}
-	if (txn->kind == TRANSFER)
-		branch_reply(n, txn->id, json_pack("{s:s}", "type", "transfer_ok"));
-	else
-		branch_reply(n, txn->id, json_pack("{s:s, s:O}", "type", "read_ok", "value", txn->balances));
-	remove_transaction(node_state(n), txn);
-}
-
-static void
-send_abort(struct node *n, int participant, const char *id)
-{
-	channel_send(n, participant, json_pack("{s:s, s:s}", "type", "abort", "id", id));
-}
-
-static void
-abort_transaction(struct node *n, struct transaction *txn, enum error code, const char *why)
-{
-	for (int i = 0; i < txn->participant_count; i++)
-		send_abort(n, txn->participants[i].node, txn->id);
-	branch_error(n, txn->id, code, why);
-	remove_transaction(node_state(n), txn);
-}
-
 static bool
 awaits_vote(struct transaction *txn, int node)
 {
@@ -264,56 +337,7 @@ awaits_vote(struct transaction *txn, int node)
 	return find_participant(txn, node) != NULL;
 }
 
-static void
-count_yes(struct node *n, struct transaction *txn, int voter, json_t *balances)
-{
-	assert(txn->yes_count < txn->participant_count);
-	txn->yes_voters[txn->yes_count] = voter;
-	txn->yes_count++;
-	if (txn->kind == READ)
-		branch_add(txn->balances, balances);
-	if (txn->yes_count == txn->participant_count)
-		commit(n, txn);
-}
-
-static void
-handle_vote(struct node *n, int from, const char *id, json_t *message)
-{
-	struct transaction *txn = find_transaction(node_state(n), id);
-	json_t *balances = NULL;
-	int vote;
-
-	if (txn == NULL) /* aborted already */
-		return;
-	if (!awaits_vote(txn, from) || json_unpack(message, "{s:i, s?o}", "no", &vote, "balances", &balances) == -1)
-		return;
-	if (vote == VOTE_YES)
-		count_yes(n, txn, from, balances);
-	else if (vote == VOTE_LOCKED)
-		abort_transaction(n, txn, ERROR_TXN_CONFLICT, "another transaction has a lock");
-	else
-		abort_transaction(n, txn, ERROR_PRECONDITION_FAILED, "too little money");
-}
-
-/* Until it has decided, the coordinator may always abort. */
-static void
-abort_overdue(struct node *n, void *unused)
-{
-	struct bank *bank = node_state(n);
-	struct transaction *txn, *next;
-	bool has_aborted = false;
-
-	(void)unused;
-	TAILQ_FOREACH_SAFE (txn, &bank->undecided, entry, next)
-		if (txn->deadline_ms <= node_now_ms(n)) {
-			abort_transaction(n, txn, ERROR_TEMPORARILY_UNAVAILABLE, "a participant did not vote in time");
-			has_aborted = true;
-		}
-	if (has_aborted)
-		channel_step(n);
-}
-
-/* ---- the coordinator: phase 1 ------------------------------------------------------------------ */
+/* ---- the coordinator: clients ------------------------------------------------------ */
 
 /* Returns the first participant whose channel is too full for more work, or -1. */
 static int
@@ -344,14 +368,7 @@ begin(struct node *n, const struct message *m, struct transaction *txn)
 	branch_defer(n, m, id);
 	txn->id = memory_copy(json_string_value(id), json_string_length(id));
 	txn->deadline_ms = node_now_ms(n) + VOTES_MS;
-	for (int i = 0; i < txn->participant_count; i++) {
-		const struct participant *participant = &txn->participants[i];
-
-		channel_send(n, participant->node,
-		    json_pack("{s:s, s:O, s:I, s:O}", "type", "prepare", "id", id, "began", (json_int_t)node_wall_ms(n),
-			"change", participant->change));
-	}
-	channel_step(n);
+	request_votes(n, txn);
 }
 
 static void
@@ -383,7 +400,7 @@ handle_read(struct node *n, const struct message *m)
 	begin(n, m, txn);
 }
 
-/* ---- the stored state -------------------------------------------------------------------------- */
+/* ---- the stored state, and recovery ------------------------------------------------ */
 
 /*
  * Every step stores two parts beside the balances:
@@ -489,7 +506,7 @@ recover(struct node *n)
 		channel_step(n);
 }
 
-/* ---- the program ------------------------------------------------------------------------------- */
+/* ---- the program ------------------------------------------------------------------- */
 
 static const struct branch_route steps[] = {
     {"prepare", handle_prepare},

@@ -70,6 +70,50 @@ struct datomic {
 	struct work_queue queue;
 };
 
+static json_t *copy_recent(const struct datomic *);
+static bool run_batch(struct node *, struct batch *, json_t *recent);
+static json_t *save_database(struct node *, const struct batch *, json_t *recent);
+
+/* ---- the loop: run the transactions, save the database, compare-and-set the root --- */
+
+/*
+ * One turn of the loop, for all transactions that wait. They take effect when the root is replaced. If another node was
+ * faster, kv_cell_change() reads that node's root. The transactions then stay in the queue, which tries them again.
+ */
+static int
+transact(struct node *n, struct batch *batch)
+{
+	struct datomic *d = node_state(n);
+	json_auto_t *recent = copy_recent(d);
+	json_t *root;
+	int outcome;
+
+	batch_try(batch);
+	if (!run_batch(n, batch, recent))
+		return TASK_CANCELLED;
+	if ((root = save_database(n, batch, recent)) == NULL)
+		return TASK_CANCELLED;
+	outcome = kv_cell_change(n, &d->root, root);
+	return outcome == TASK_OK ? batch_done(n, batch) : outcome;
+}
+
+/* Transactions that only read need no loop. They take effect when the service answers the read of the root. */
+static int
+query(struct node *n, struct batch *batch)
+{
+	struct datomic *d = node_state(n);
+	json_auto_t *recent = NULL;
+
+	if (kv_cell_read(n, &d->root) == TASK_CANCELLED)
+		return TASK_CANCELLED;
+	recent = copy_recent(d);
+	if (!run_batch(n, batch, recent))
+		return TASK_CANCELLED;
+	return batch_done(n, batch);
+}
+
+/* ---- the root and the buckets ------------------------------------------------------ */
+
 /* Returns the root as this node has last seen it. */
 static struct root
 known_root(const struct datomic *d)
@@ -201,7 +245,7 @@ write_next_segment(struct node *n, json_t *name, json_t *appends)
 	return write_segment(n, name, (struct segment){.directory = directory, .buckets = buckets});
 }
 
-/* ---- transactions ------------------------------------------------------------------- */
+/* ---- batches ------------------------------------------------------------------------ */
 
 static json_t *
 txn_of(const struct work *work)
@@ -258,52 +302,22 @@ add_appends(json_t *recent, json_t *txn)
 			json_array_append(recent, json_array_get(txn, i));
 }
 
-/* Replaces the root by one with these appends since its segment. Returns what kv_cell_change() does. */
-static int
-replace_root(struct node *n, json_t *recent)
+/*
+ * Returns the root of the database after a batch, as a new reference, or NULL if the task is cancelled. Adds the
+ * batch's appends to `recent`. If these are too many for the root, it first writes them as a new segment.
+ */
+static json_t *
+save_database(struct node *n, const struct batch *batch, json_t *recent)
 {
-	struct datomic *d = node_state(n);
+	const struct datomic *d = node_state(n);
 	json_auto_t *name = NULL;
 
-	if (json_array_size(recent) <= (size_t)d->recent_max)
-		return kv_cell_change(n, &d->root, json_pack("[O?, O]", known_root(d).segment, recent));
-	name = json_sprintf("%016" PRIx64, node_random(n, 0));
-	if (!write_next_segment(n, name, recent))
-		return TASK_CANCELLED;
-	return kv_cell_change(n, &d->root, json_pack("[O, []]", name));
-}
-
-/* The transactions take effect when the service answers the read of the root. */
-static int
-perform_reads(struct node *n, struct batch *batch)
-{
-	struct datomic *d = node_state(n);
-	json_auto_t *recent = NULL;
-
-	if (kv_cell_read(n, &d->root) == TASK_CANCELLED)
-		return TASK_CANCELLED;
-	recent = copy_recent(d);
-	if (!run_batch(n, batch, recent))
-		return TASK_CANCELLED;
-	return batch_done(n, batch);
-}
-
-/* The transactions take effect when the root is replaced. If another node was faster, they stay in the queue. */
-static int
-perform_writes(struct node *n, struct batch *batch)
-{
-	json_auto_t *recent = copy_recent(node_state(n));
-	int outcome;
-
-	batch_try(batch);
-	if (!run_batch(n, batch, recent))
-		return TASK_CANCELLED;
 	for (size_t i = 0; i < batch->count; i++)
 		add_appends(recent, txn_of(batch->works[i]));
-	outcome = replace_root(n, recent);
-	if (outcome != TASK_OK)
-		return outcome;
-	return batch_done(n, batch);
+	if (json_array_size(recent) <= (size_t)d->recent_max)
+		return json_pack("[O?, O]", known_root(d).segment, recent);
+	name = json_sprintf("%016" PRIx64, node_random(n, 0));
+	return write_next_segment(n, name, recent) ? json_pack("[O, []]", name) : NULL;
 }
 
 static int64_t
@@ -326,7 +340,7 @@ perform(struct node *n, void *arg, struct batch *batch)
 	if (json_object_size(d->segments) > node_limit(n, "segments", SEGMENTS_MAX, 4))
 		json_object_clear(d->segments);
 	task_limit(n, last_deadline(batch));
-	outcome = only_reads(batch) ? perform_reads(n, batch) : perform_writes(n, batch);
+	outcome = only_reads(batch) ? query(n, batch) : transact(n, batch);
 	if (outcome == TASK_CANCELLED && request_closed(batch->works[0]->request))
 		return ERROR_TIMEOUT; /* the queue goes on with later clients */
 	return outcome;
