@@ -17,8 +17,9 @@
  *	log		between nodes: new values, acknowledgements and heartbeats
  *	push		between nodes, with --direct: see broadcast-direct.c
  *
- * The handlers are in nodes/gossip/broadcast_star/broadcast_star.c, which broadcast-direct.c
- * uses, too. Read broadcast-plain.c first: it has the star and nothing else.
+ * Read broadcast-plain.c first: it has the star and nothing else. Here replication.h
+ * keeps the logs, and sends them at the times that this file sets. The state, the
+ * options and the pushes are shared with broadcast-direct.c, in broadcast_star.h.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
  * that any living node has reaches every node, within about four seconds once
@@ -28,12 +29,12 @@
  * Without faults a value is everywhere after two hops, --collect-ms, --batch-ms
  * and at most 50 ms. Values are any JSON, and equal values are one.
  *
- * Costs: a value travels with its place in a log, so it takes about twice the bytes
+ * Costs: a value travels with its index in a log, so it takes about twice the bytes
  * of broadcast-plain.c. That lets one number acknowledge many batches. While the hub
  * is gone, the other nodes keep asking each other, and every value still reaches all
  * of them. That takes several times the work of plain nodes, which wait for the hub.
  *
- * Kills: with --data-dir no acknowledged value is lost, though all nodes be
+ * Kills: with --data-dir no acknowledged value is lost, even if all nodes are
  * killed. Without, a killed node forgets, and gets back within seconds of its
  * return what others have. An acknowledged value is lost if its node is killed
  * before it has told another one, or if all nodes that have it are killed.
@@ -44,15 +45,115 @@
  * Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance
  * (PODC 1987), for asking in turn. replication.h has the logs and acknowledgements.
  */
+#include <sys/param.h>
+
 #include "broadcast_star.h"
+
+#define SPACING_MS 50   /* the least time between two messages with values from a spoke to the hub */
+#define ACK_MS     1600 /* an acknowledgement waits at least so long for values to travel with */
+
+/* ---- what a node passes on --------------------------------------------------------- */
+
+/*
+ * A value comes from a client, from a linked node or from the disk. A new one goes into this node's log, and from
+ * there to all linked nodes but the one that it came from. A known one goes no further.
+ */
+static enum replication_outcome
+learn(struct node *n, const struct replication_entry *entry)
+{
+	struct broadcast_star *b = node_state(n);
+
+	return json_set_add(&b->values, entry->json) ? REPLICATION_NEW : REPLICATION_KNOWN;
+}
+
+/* replication_admit() hands the value to learn(). The client waits for no other node. */
+static void
+handle_broadcast(struct node *n, const struct message *m)
+{
+	const struct broadcast_star *b = node_state(n);
+	json_t *value;
+
+	if (b->direct)
+		broadcast_star_broadcast(n, m);
+	else if (node_unpack(n, m, "{s:o}", "message", &value) && replication_admit(n, m, json_pack("[O]", value)))
+		node_reply_type(n, m, "broadcast_ok");
+}
+
+/* ---- to whom, and when ------------------------------------------------------------- */
+
+/* A spoke sends its clients' values to the hub, after --collect-ms. Values that come close together share a message. */
+static void
+be_spoke(struct broadcast_star *b)
+{
+	b->replication.wait_ms = b->collect_ms;
+	b->replication.pause_ms = SPACING_MS;
+}
+
+/*
+ * The hub sends each spoke the values that it lacks, at most once in --batch-ms. All spokes get theirs at the same
+ * beat, because a value is everywhere only when the last spoke has it.
+ */
+static void
+be_hub(struct broadcast_star *b)
+{
+	b->replication.pause_ms = b->batch_ms;
+	b->replication.in_step = true;
+}
+
+/*
+ * Links each spoke with the hub, and with no other node. Over each link:
+ *
+ * - An acknowledgement travels with the next values, or alone after ack_ms.
+ * - A link that has been idle for REPLICATION_HEARTBEAT_MS gets a heartbeat.
+ * - If an acknowledgement or a heartbeat is overdue, the node asks its peer, and repeats what is not acknowledged.
+ *   While that peer is the hub, the spoke also asks the other spokes in turn, and the two exchange what they lack.
+ */
+static void
+form_star(struct node *n)
+{
+	static const struct replication_program replicated = {.apply = learn};
+	struct broadcast_star *b = node_state(n);
+
+	json_set_init(&b->values);
+	b->replication.ack_ms = MAX(b->batch_ms, ACK_MS);
+	replication_start(n, &replicated);
+	b->hub = replication_star(n);
+	if (b->hub == node_index(n))
+		be_hub(b);
+	else
+		be_spoke(b);
+}
+
+/* ---- the program ------------------------------------------------------------------- */
+
+/* With --direct, this program is broadcast-direct. */
+static void
+start(struct node *n)
+{
+	const struct broadcast_star *b = node_state(n);
+
+	if (b->direct)
+		broadcast_star_start(n);
+	else
+		form_star(n);
+}
+
+static const struct route routes[] = {
+    {"broadcast", handle_broadcast},
+    {"read", broadcast_star_read},
+    {"topology", broadcast_star_topology},
+    {"push", broadcast_star_push},
+    REPLICATION_ROUTE,
+    {NULL, NULL},
+};
 
 const struct program broadcast_program = {
     .name = "broadcast",
     .summary = "broadcast with few messages: a star with batches, others are asked while the hub is silent",
     .state_size = sizeof(struct broadcast_star),
-    .start = broadcast_star_start,
+    .start = start,
     .stop = broadcast_star_stop,
-    .routes = broadcast_star_routes,
+    .routes = routes,
     .options = broadcast_star_options,
     .describe = broadcast_star_describe,
     .about = NODE_CATALOGUE("broadcast"),

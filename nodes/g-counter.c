@@ -1,55 +1,215 @@
 /*
- * A grow-only counter as a state-based CRDT. Every node keeps the sum of its own
- * adds, nodes tell each other all the sums that they know, and the value is their
- * total. A sum has one writer and only grows, so to merge is to take the maximum.
+ * A grow-only counter as a state-based CRDT. Every node keeps a count of its own
+ * adds, nodes tell each other all the counts that they know, and the value is their
+ * sum. Read g-counter-plain.c first: it has this algorithm and nothing else. This node
+ * sends only the counts that have changed, or a rare heartbeat, and survives kills.
  *
- * Read g-counter-plain.c first: it has this algorithm and nothing else. This node
- * sends only the sums that have changed, or a rare heartbeat, and survives
- * kills. It is the counter of pn-counter.c with all decrements at zero, and has the
- * same messages, promises and assumptions. A negative delta gets error 12.
+ * Why it works: a count has one writer and only grows, so to merge is to take the
+ * maximum. That is the same in whatever order and however often the counts arrive.
  *
- * An add takes about twice the plain node's processor time, because it goes through
- * the replicated log. That log buys the disk, and the messages with changes only.
+ *	add	from a client: raises this node's count. A negative delta gets error 12
+ *	read	from a client: the sum of the counts that this node knows
+ *	log	between nodes: the counts that have changed, and acknowledgements
  *
- * The plain node gives each node a share of the 64 bits. Here any node may use all
- * of them, so concurrent adds can exceed them together. Reads then return the sum
- * with all its digits, and further adds are refused.
+ * Promises: total availability. Every node reads the exact sum of the acknowledged
+ * adds within a few seconds once the network lets them through. The plain node gives
+ * each node a share of the 64 bits. Here any node may use all of them, so concurrent
+ * adds can exceed them together. Reads then return the sum with all its digits, and
+ * further adds get error 22.
+ *
+ * Kills: with --data-dir the promises hold through kills of any nodes. Without, a
+ * killed node forgets. If it counted on from zero, its new adds would be hidden under
+ * the count that the others remember. So each incarnation has a count of its own, and
+ * gets the earlier ones back from the others. An add is lost if no other node had it.
+ *
+ * Costs: an add takes about twice the plain node's processor time, because it goes
+ * through the replicated log. That log buys the disk, and the messages with changes only.
+ *
+ * Assumes: all nodes have been told of the same nodes.
  *
  * Source: Shapiro, Preguica, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),
- * specification 6.
+ * specification 6. pn-counter.c adds a second count for decrements.
  */
-#include "pn_counter.h"
+#include <stdlib.h>
 
+#include "encode.h"
+#include "memory.h"
+#include "replication.h"
+
+#define ACK_MS   1000 /* an acknowledgement waits so long for counts to travel with */
+#define PROBE_MS 2000 /* how often a silent peer is tried */
+
+struct g_counter {
+	struct replication replication; /* first; its log has the newest count of every incarnation */
+	int64_t gossip_ms;              /* option */
+	int64_t own;                    /* this incarnation's count */
+	__int128 value;                 /* the sum of all counts */
+};
+
+/* One element of the paper's vector P: what one incarnation of a node has added. */
+struct count {
+	const char *node;
+	json_int_t incarnation;
+	int64_t added;
+};
+
+static json_t *count_pack(const struct count *);
+static bool count_unpack(struct node *, json_t *, struct count *);
+
+/* ---- the counts and their merge ---------------------------------------------------- */
+
+/* The paper's merge, for one count: the greater version wins. It comes from a peer, from the disk or from an add. */
+static enum replication_outcome
+merge(struct node *n, const struct replication_entry *entry)
+{
+	struct g_counter *g = node_state(n);
+	struct count count, known;
+
+	if (!count_unpack(n, entry->json, &count))
+		return REPLICATION_INVALID;
+	if (!count_unpack(n, replication_newest(n, entry->json), &known))
+		known.added = 0;
+	if (count.added <= known.added)
+		return REPLICATION_KNOWN;
+	g->value += count.added - known.added;
+	if (count.incarnation == replication_incarnation(n) && node_find(n, count.node) == node_index(n))
+		g->own = count.added;
+	return REPLICATION_NEW; /* it replaces the known one in our log, and the peers get it */
+}
+
+/* The paper's increment. The new count takes the same way as a peer's: replication_append() hands it to merge(). */
 static void
 handle_add(struct node *n, const struct message *m)
 {
+	const struct g_counter *g = node_state(n);
+	struct count count = {.node = node_id(n), .incarnation = replication_incarnation(n)};
 	json_int_t delta;
 
 	if (!node_unpack(n, m, "{s:I}", "delta", &delta))
 		return;
-	if (delta < 0)
+	if (delta < 0) {
 		node_error(n, m, ERROR_MALFORMED_REQUEST, "this counter only grows: delta is negative");
-	else
-		pn_counter_add(n, m, delta);
+	} else if (delta > 0 && g->value + delta > INT64_MAX) {
+		node_error(n, m, ERROR_PRECONDITION_FAILED, "the counter would overflow");
+	} else {
+		count.added = g->own + delta;
+		replication_append(n, json_pack("[o]", count_pack(&count)));
+		node_reply_type(n, m, "add_ok");
+	}
 }
 
-static const struct route routes[] = {
-    {"add", handle_add},
-    {"read", pn_counter_read},
-    REPLICATION_ROUTE,
-    {NULL, NULL},
+static void
+handle_read(struct node *n, const struct message *m)
+{
+	const struct g_counter *g = node_state(n);
+
+	node_reply(n, m, json_pack("{s:s, s:o}", "type", "read_ok", "value", encode_wide_integer(g->value)));
+}
+
+/* ---- counts in messages and records ------------------------------------------------ */
+
+/* A count has the form of pn-counter's entries: [node, incarnation, its top bit, its low bits, 0, 0]. */
+#define LOW_BITS 62
+#define LOW_MAX  (((json_int_t)1 << LOW_BITS) - 1)
+
+static json_t *
+count_pack(const struct count *count)
+{
+	json_int_t top = count->added >> LOW_BITS, low = count->added & LOW_MAX;
+
+	return json_pack("[s, I, I, I, i, i]", count->node, count->incarnation, top, low, 0, 0);
+}
+
+/* Returns false if `json` is NULL, or no count of a node of this cluster. */
+static bool
+count_unpack(struct node *n, json_t *json, struct count *count)
+{
+	json_int_t top, low, zeros[2];
+
+	if (json_unpack(
+		json, "[s, I, I, I, I, I!]", &count->node, &count->incarnation, &top, &low, &zeros[0], &zeros[1]) == -1)
+		return false;
+	if (top < 0 || top > 1 || low < 0 || low > LOW_MAX || zeros[0] != 0 || zeros[1] != 0)
+		return false;
+	count->added = top << LOW_BITS | low;
+	return node_find(n, count->node) != -1 && count->incarnation > 0;
+}
+
+/* In an older store a record is one count, not an array of them. */
+static json_t *
+load_old_record(struct node *n, json_t *record)
+{
+	(void)n;
+	return json_is_string(json_array_get(record, 0)) ? json_pack("[O]", record) : NULL;
+}
+
+/* ---- the program ------------------------------------------------------------------- */
+
+/* A count replaces older ones with the same first two elements, the node and its incarnation. */
+static const struct replication_program replicated = {.apply = merge, .load = load_old_record, .key = 2};
+
+/* The nodes form a star, as in broadcast.c: each sends new counts to the hub, which passes them on. */
+static void
+start(struct node *n)
+{
+	struct g_counter *g = node_state(n);
+
+	g->replication.pause_ms = g->gossip_ms;
+	g->replication.ack_ms = ACK_MS;
+	g->replication.probe_ms = PROBE_MS;
+	replication_start(n, &replicated);
+	replication_star(n);
+}
+
+/* A number beyond 64 bits is rounded. */
+static json_t *
+describe_sum(__int128 sum)
+{
+	return sum <= INT64_MAX ? json_integer((json_int_t)sum) : json_real((double)sum);
+}
+
+/* Shows the value, and for each node the sum of its incarnations' counts. */
+static json_t *
+describe(struct node *n)
+{
+	const struct g_counter *g = node_state(n);
+	json_auto_t *entries = replication_entries(n);
+	__int128 *sums = memory_zero((size_t)node_count(n) * sizeof(*sums));
+	json_t *by_node = json_object();
+	struct count count;
+
+	for (size_t i = 0; i < json_array_size(entries); i++)
+		if (count_unpack(n, json_array_get(entries, i), &count))
+			sums[node_find(n, count.node)] += count.added;
+	for (int i = 0; i < node_count(n); i++)
+		json_object_set_new(by_node, node_peer(n, i), describe_sum(sums[i]));
+	free(sums);
+	return replication_describe(n, json_pack("{s:o, s:o}", "value", describe_sum(g->value), "increments", by_node));
+}
+
+static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}, REPLICATION_ROUTE, {NULL, NULL}};
+
+static const struct option_spec options[] = {
+    {.name = "gossip-ms",
+	.help = "least time between two messages with news to the same node: the longer, the fewer messages",
+	.type = OPTION_INT,
+	.offset = offsetof(struct g_counter, gossip_ms),
+	.initial = 350,
+	.min = 1,
+	.max = 2000},
+    {.name = NULL},
 };
 
 const struct program g_counter_program = {
     .name = "g-counter",
     .summary = "grow-only counter, a state-based CRDT",
-    .state_size = sizeof(struct pn_counter),
-    .start = pn_counter_start,
+    .state_size = sizeof(struct g_counter),
+    .start = start,
     .stop = replication_stop,
     .routes = routes,
-    .options = pn_counter_options,
-    .describe = pn_counter_describe,
+    .options = options,
+    .describe = describe,
     .about = NODE_CATALOGUE("g-counter"),
     .repairs_short_file = durable_has_peers,
 };

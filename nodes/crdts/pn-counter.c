@@ -12,8 +12,8 @@
  *	read	from a client: the value, as far as this node knows
  *	log	between nodes: the sums that have changed, and acknowledgements
  *
- * The sums and their merge are in nodes/crdts/pn_counter/pn_counter.c, which g-counter.c
- * uses, too. Read g-counter-plain.c first: it has the idea in one short file.
+ * The sums and their merge are in nodes/crdts/pn_counter/pn_counter.c. Read
+ * g-counter-plain.c first: it has the idea in one short file.
  *
  * Promises: total availability; strong eventual consistency: messages lost,
  * repeated or reordered change nothing, and every node reads the exact sum of

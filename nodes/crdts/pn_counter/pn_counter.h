@@ -1,7 +1,6 @@
 /*
  * A replicated counter, as a state-based CRDT on replication.h. nodes/crdts/pn-counter.c
- * says why it works and what it promises. nodes/g-counter.c is the same counter for
- * clients that only add.
+ * says why it works and what it promises.
  *
  * A program takes its state, start(), read handler and options from here. Its stop()
  * is replication_stop(), and its routes include REPLICATION_ROUTE.

@@ -69,8 +69,8 @@ drop_value(void *value)
 	json_decref(value);
 }
 
-static void
-handle_push(struct node *n, const struct message *m)
+void
+broadcast_star_push(struct node *n, const struct message *m)
 {
 	struct broadcast_star *b = node_state(n);
 	json_t *value;
@@ -85,8 +85,8 @@ handle_push(struct node *n, const struct message *m)
 
 /* ---- clients ------------------------------------------------------------------------ */
 
-static void
-handle_broadcast(struct node *n, const struct message *m)
+void
+broadcast_star_broadcast(struct node *n, const struct message *m)
 {
 	struct broadcast_star *b = node_state(n);
 	json_t *value;
@@ -111,8 +111,8 @@ answer_read(struct node *n, void *request)
 }
 
 /* Pushes often arrive together with a read. A timer of 0 ms lets the node take them first. */
-static void
-handle_read(struct node *n, const struct message *m)
+void
+broadcast_star_read(struct node *n, const struct message *m)
 {
 	const struct broadcast_star *b = node_state(n);
 	struct request *request = node_defer(n, m);
@@ -124,8 +124,8 @@ handle_read(struct node *n, const struct message *m)
 }
 
 /* The star takes the place of the topology that the client proposes. */
-static void
-handle_topology(struct node *n, const struct message *m)
+void
+broadcast_star_topology(struct node *n, const struct message *m)
 {
 	node_reply_type(n, m, "topology_ok");
 }
@@ -175,10 +175,10 @@ broadcast_star_describe(struct node *n)
 }
 
 const struct route broadcast_star_routes[] = {
-    {"broadcast", handle_broadcast},
-    {"read", handle_read},
-    {"topology", handle_topology},
-    {"push", handle_push},
+    {"broadcast", broadcast_star_broadcast},
+    {"read", broadcast_star_read},
+    {"topology", broadcast_star_topology},
+    {"push", broadcast_star_push},
     REPLICATION_ROUTE,
     {NULL, NULL},
 };

@@ -12,7 +12,7 @@
 
 /*
  * The state of the program: its state_size is sizeof(struct broadcast_star). You may change the options before
- * broadcast_star_start(); the other members are private.
+ * broadcast_star_start(). A program with its own start(), such as nodes/broadcast.c, also sets `hub` and `values`.
  */
 struct broadcast_star {
 	struct replication replication; /* first */
@@ -27,6 +27,12 @@ struct broadcast_star {
 /* The program's start() and stop(). */
 void broadcast_star_start(struct node *);
 void broadcast_star_stop(struct node *);
+
+/* The handlers of the messages with these names, for a program with its own table of routes. */
+handler_fn broadcast_star_broadcast; /* logs a client's value, and with `direct` pushes it to all nodes */
+handler_fn broadcast_star_read;      /* answers with all values */
+handler_fn broadcast_star_topology;  /* acknowledges the topology, and ignores it */
+handler_fn broadcast_star_push;      /* takes a pushed value, and logs it later if the star has not brought it */
 
 /* The program's routes and options. */
 extern const struct route broadcast_star_routes[];

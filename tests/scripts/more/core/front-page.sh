@@ -15,8 +15,10 @@ picture=docs/failed-run.svg
 cut_out c README.md echo_program >"$scratch/echo.c"
 check 'it has all of echo.c' cmp "$scratch/echo.c" nodes/echo.c
 
-# A file that includes the header of another folder's algorithm only hands its work over.
+# A file that includes the header of another folder's algorithm only hands its work over, unless it applies the
+# replicated entries itself.
 has_its_algorithm() {
+	grep -q 'struct replication_program .*\.apply = ' "$1" && return
 	for header in nodes/*/*/*.h; do
 		[ "${header%/*}" = "${1%/*}" ] || lacks "^#include \"${header##*/}\"" "$1" || return
 	done
