@@ -72,14 +72,15 @@ struct send {
 	json_int_t number; /* see struct origin */
 	int owner;
 	bool appended;  /* this node has applied the owner's append, and knows the next two */
-	int64_t place;  /* of the append in the owner's replicated log */
+	int64_t place;  /* the append's index in the owner's replicated log */
 	int64_t offset; /* of the message in its partition log */
 };
 
+TAILQ_HEAD(sends, send);
+
 /* The sends for one owner, the oldest first. The owner appends them in this order. */
 struct waiting {
-	TAILQ_HEAD(sends, send)
-	sends;
+	struct sends sends;
 	size_t count;
 };
 

@@ -14,9 +14,9 @@
  *	txn	from a client
  *	log	between nodes: new versions, and acknowledgements (replication.h)
  *
- * Promises: total availability; nothing is aborted. Reads are atomic (who sees
- * one write of a transaction sees all, or later ones) and causal (who sees it
- * sees all that it had seen), and nodes converge. --consistency-models
+ * Promises: total availability; nothing is aborted, and nodes converge. A reader
+ * that sees one write of a transaction sees all its writes or later ones (read
+ * atomic), and all that this transaction had seen (causal). --consistency-models
  * causal-cerone and strong-session-read-committed hold, not cursor-stability,
  * update-atomic or repeatable-read: two transactions may replace the same
  * version (lost update) or read what the other writes (write skew).

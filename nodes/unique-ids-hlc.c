@@ -1,7 +1,7 @@
 /*
  * Unique ids in the order of time: a hybrid logical clock, and 64 random bits
- * drawn once an incarnation. Both have a fixed number of digits, so whoever sorts
- * the ids as text gets them in the order in which they were given out.
+ * drawn once per incarnation. Both have a fixed number of digits, so sorting the
+ * ids as text puts them in the order in which they were given out.
  *
  *	generate	from a client: asks for an id
  *	time		between nodes: the sender's clock, soon after it has given out an id
@@ -9,7 +9,7 @@
  * Promises: total availability, also under partitions, and no id twice. Within an
  * incarnation the clock never shows a time again. Two incarnations may show the
  * same time, for instance if a node is killed and its clock set back; then their
- * random bits differ, but for a chance of 2^-64 each pair.
+ * random bits differ, except with a chance of 2^-64 per pair.
  *
  * Order: an id is greater than another one that was given out earlier, if the wall
  * clocks were right at both times, to the millisecond, and no wrong time that a

@@ -13,6 +13,7 @@
 #include "quorum.h"
 #include "ring.h"
 #include "tables.h"
+#include "task.h"
 #include "world.h"
 
 static char *disk[] = {(char[]){"node"}, (char[]){"--data-dir"}, (char[]){"disk"}, NULL};
@@ -117,6 +118,123 @@ quorums_count_each_good_answer_once(void **state)
 	sent = w.server_messages;
 	world_run(&w, 5000);
 	assert_int_equal(w.server_messages, sent); /* n3 is not asked any more */
+}
+
+/* Two rounds in a row. The reply says how many answers each had. */
+static json_t *
+call_twice(struct node *n, json_t *question)
+{
+	json_auto_t *first = task_majority(n, say_here, json_incref(question));
+	json_auto_t *second = first != NULL ? task_majority(n, say_here, json_incref(question)) : NULL;
+
+	return json_pack("{s:o}", "type", json_sprintf("%zu+%zu", json_object_size(first), json_object_size(second)));
+}
+
+static void
+handle_twice(struct node *n, const struct message *m)
+{
+	node_answer_by_task(n, m, call_twice, json_pack("{s:s}", "type", "call"));
+}
+
+static const struct route twice_routes[] = {{"twice", handle_twice}, {"call", handle_roll}, {0}};
+static const struct program twice = {.name = "twice", .routes = twice_routes};
+
+static void
+a_task_waits_for_a_majority(void **state)
+{
+	(void)state;
+	begin(&twice, 5);
+	ask(0, "{'type':'twice'}", 100, "'3+3'");
+	world_partition(&w, 1 << 3 | 1 << 4);
+	ask(0, "{'type':'twice'}", QUORUM_GIVE_UP_MS + 100, "'0+0'");
+	ask(0, "{'type':'twice'}", 100, "nothing");
+	world_kill(&w, 0); /* the task ends in the middle of its round */
+	restart(0);
+	world_partition(&w, 0);
+	world_run(&w, NODE_STARTUP_MS + 10);
+	ask(0, "{'type':'twice'}", 100, "'3+3'");
+}
+
+static void
+a_lone_node_is_its_own_majority(void **state)
+{
+	(void)state;
+	begin(&twice, 1);
+	ask(0, "{'type':'twice'}", 0, "'1+1'");
+}
+
+/* ---- records that spell a key as earlier releases did --------------------------------- */
+
+/* Stores the records of a JSON array, in which ' stands for ". */
+static void
+store_records(struct node *n, void *text)
+{
+	json_auto_t *records = NULL;
+
+	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
+		*at = '"';
+	records = json_loads(text, 0, NULL);
+	assert_non_null(records);
+	for (size_t i = 0; i < json_array_size(records); i++)
+		node_append(n, json_incref(json_array_get(records, i)));
+	node_sync(n);
+}
+
+static void
+restart_with(int i, char *records)
+{
+	world_call(&w, i, store_records, records);
+	world_run(&w, 100);
+	world_kill(&w, i);
+	restart(i);
+	world_run(&w, NODE_STARTUP_MS + 10);
+}
+
+/* One release moved such a value to today's key, and then removed the old one. */
+static void
+a_value_that_was_moved_already_stays(void **state)
+{
+	char records[] = "[['versions','0.1',[1,0,'kept']], ['versions','0.10000000000000001',[1,0,'kept']],"
+			 " ['versions','0.1']]";
+
+	(void)state;
+	begin(registry_find("register-abd"), 1);
+	restart_with(0, records);
+	ask(0, "{'type':'read','key':0.1}", 100, "'value':'kept'");
+	ask(0, "{'type':'write','key':0.1,'value':'new'}", 100, "write_ok");
+	world_kill(&w, 0);
+	restart(0);
+	ask(0, "{'type':'read','key':0.1}", 100, "'value':'new'");
+}
+
+static void
+a_migrated_key_reaches_its_homes_without_a_read(void **state)
+{
+	char records[] = "[['versions','0.1',[[{'n0':1},1,'old']]], ['hints','0.1',true], ['hints','0.1']]";
+
+	(void)state;
+	begin(registry_find("register-dynamo"), 3);
+	restart_with(0, records);
+	world_run(&w, 5000);
+	world_kill(&w, 0);
+	ask(1, "{'type':'read','key':0.1}", 100, "'value':'old'");
+}
+
+static void
+the_keys_of_other_programs_are_left_alone(void **state)
+{
+	static const struct route routes[] = {{0}};
+	static const struct program mine = {.name = "mine",
+	    .state_size = sizeof(struct tables),
+	    .start = tables_start,
+	    .stop = tables_stop,
+	    .routes = routes};
+	char records[] = "[['versions','0.1',7]]";
+
+	(void)state;
+	begin(&mine, 1);
+	restart_with(0, records);
+	assert_int_equal(json_integer_value(tables_get(w.nodes[0].node, "versions", "0.1")), 7);
 }
 
 /* ---- channels: n0 sends 0, 1, 2, ... to n1 -------------------------------------------- */
@@ -482,6 +600,11 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_teardown(quorums_count_each_good_answer_once, end),
+	    cmocka_unit_test_teardown(a_task_waits_for_a_majority, end),
+	    cmocka_unit_test_teardown(a_lone_node_is_its_own_majority, end),
+	    cmocka_unit_test_teardown(a_value_that_was_moved_already_stays, end),
+	    cmocka_unit_test_teardown(a_migrated_key_reaches_its_homes_without_a_read, end),
+	    cmocka_unit_test_teardown(the_keys_of_other_programs_are_left_alone, end),
 	    cmocka_unit_test_teardown(channels_keep_order_through_losses_and_kills, end),
 	    cmocka_unit_test_teardown(a_stand_in_hands_off_for_a_dead_writer, end),
 	    cmocka_unit_test_teardown(a_read_repairs, end),

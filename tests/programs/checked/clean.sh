@@ -33,7 +33,6 @@ for file; do
 		;;
 	docs/*-kv.c) check "$file" is_clean '[01]' "$file" "${base%-kv}" "$file" --node-count 3 --rate 20 --time-limit 10 ;;
 	docs/*) check "$file" is_clean '[01]' "$file" "${base%-plain}" "$file" --node-count 3 --rate 20 --time-limit 10 ;;
-	nodes/echo.c) check "$file" is_clean 0 "$file" echo "$file" --swarm ;;
 	nodes/*) check "$file" is_clean 0 "$file" "$file" --swarm ;;
 	*) # a solution only promises to pass its stages
 		check "$file" is_clean '[012]' "$file" "$(workload_of "$folder")" "$file" --node-count 3 --rate 20 \

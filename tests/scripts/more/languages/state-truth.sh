@@ -71,6 +71,21 @@ END
 check 'storage for any type' says 1 'n0: cache = ' "$eddy" sim echo cached.c --node-count 1 --time-limit 1
 check 'has no members' lacks 'max_align|72340172838076673'
 
+cat >mapped.c <<'END'
+#include "map.h"
+struct account { int number, balance; MAP_LINK(account); };
+MAP_BY_NUMBER(accounts, account, number);
+static void handle(struct node *n, const struct message *m) {
+	static struct accounts bank;
+	if (accounts_get(&bank, 7) == NULL)
+		accounts_add(&bank, 7)->balance = 12;
+	node_reply(n, m, json_pack("{s:s, s:i}", "type", "echo_ok", "echo", 0));
+}
+static const struct route routes[] = {{"echo", handle}, {0}};
+const struct program node_program = {.name = "node", .routes = routes};
+END
+check 'the items of a map' says 1 'n0: bank.*number: 7, balance: 12' "$eddy" sim echo mapped.c --node-count 1 --time-limit 1
+
 # eddy's own image has the structs of all built-in nodes, in many sizes. None of them is the state of this node.
 has_no_foreign_state() {
 	sed "s/state_size = 4/state_size = $1/" untyped.c >sized.c

@@ -50,7 +50,17 @@ mkdir random && sed 's/json_t \*value;/& srand(1);/' parrot.c >random/parrot.c
 check 'also if its nodes need processes' draws_its_faults random/parrot.c "$(seq 8)"
 mkdir typo && sed 's/loss,pause/loss,paws/' parrot.c >typo/parrot.c
 check 'a mistake in it is named' says 254 "there is no fault 'paws'" "$eddy" sim typo/parrot.c
-check 'a C file without a record needs a workload' says 254 'eddy sim WORKLOAD nodes/echo.c' "$eddy" sim nodes/echo.c
+mkdir bare && sed '/NODE_CATALOGUE/d' nodes/echo.c >bare/echo.c
+check 'a C file without a record needs a workload, whatever its name' says 254 'eddy sim WORKLOAD bare/echo.c' \
+	"$eddy" sim bare/echo.c
+
+# drawn_for PROGRAM: prints the flags that its swarm draws for a few seeds.
+drawn_for() { for seed in 1 2 3; do "$eddy" sim "$1" --swarm --seed "$seed"; done | sed -n 's/^drawn: //p'; }
+sed 's/\.name = "[^"]*"/.name = "copy"/' nodes/g-counter-plain.c >copy.c
+drawn_for g-counter-plain >original
+check 'a copy of a built-in node is tested like the original' test "$(drawn_for ./copy.c)" = "$(grep . original || echo none)"
+sed 's/NODE_CATALOGUE("echo")/NODE_CATALOGUE("eco")/' nodes/echo.c >typo/echo.c
+check 'a row that does not exist is named' says 254 "the catalogue has no row 'eco'" "$eddy" sim typo/echo.c
 
 # ---- in the tree ------------------------------------------------------------
 
