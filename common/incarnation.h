@@ -36,8 +36,7 @@ struct incarnations {
 void incarnations_init(
     struct incarnations *, struct node *, const char *type, int64_t own, void (*fence)(void *arg), void *arg);
 void incarnations_free(struct incarnations *);
-/* Starts the announcements, unless they have begun. Call it for a client's request, which shows that all nodes exist.
- */
+/* Starts the announcements, once. Call it for a client's request, which shows that all nodes exist. */
 void incarnations_announce(struct incarnations *);
 /* Adds this node's incarnation to a message, as "life", unless the node has a disk. Returns the same message. */
 json_t *incarnations_add(const struct incarnations *, json_t *message);

@@ -50,8 +50,7 @@ pending_resend(struct pending *p, int64_t ms)
 
 /* ---- as a replica -------------------------------------------------------- */
 
-/* A request is not added if it is there already, or a later one of its session, or if its node has used up its share.
- */
+/* Refuses a request that is there already, or older than one of its session, or beyond its node's share. */
 static bool
 admits(const struct pending *p, struct request_id id)
 {

@@ -63,13 +63,12 @@ struct check_options {
 	bool keeps_result;
 	/* What a right wall clock showed at time 0 of the history, in nanoseconds since 1970; 0: it is not known. */
 	int64_t date_ns;
-	/* Of the run, for checkers that allow nodes some time (calm.h). */
+	/* Of the run, for checkers that allow nodes some time (fault_free.h). */
 	int64_t latency_ms, node_count;
 	double recovery_s;
-	bool is_never_calm;  /* a scheduler has delayed or dropped messages at will, and the history does not show where
-			      */
-	int64_t harmless_ns; /* no fault had an effect before this time, whatever the history lists */
-	const char *const *nodes;    /* the names of the node_count nodes; NULL: only the history is known */
+	bool is_never_fault_free; /* a scheduler has delayed or dropped messages, and the history does not say where */
+	int64_t harmless_ns;      /* no fault had an effect before this time, whatever the history lists */
+	const char *const *nodes; /* the names of the node_count nodes; NULL: only the history is known */
 	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
 	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */
 	const void *context;         /* for a checker that was made at run time: what it belongs to */

@@ -15,7 +15,7 @@
  * other out. Sums are 64-bit integers as in Jepsen, and an overflow makes the verdict unknown. So
  * do acceptable sums that form too many separate ranges to be listed.
  *
- * If all final reads fail, nothing is judged, and to Jepsen that is valid. harness/run/judge/evasion.h
+ * If all final reads fail, nothing is judged, and to Jepsen that is valid. harness/run/judge/refusals.h
  * takes care of that.
  */
 #include <stdlib.h>

@@ -14,15 +14,16 @@ judging_is_strict(const struct check_options *options)
 bool
 judging_choose(struct rank_choice choice, const char *kind, bool usually)
 {
-	if (!ranks_can_choose(kind) || (usually && ranks_gravity(kind) <= GRAVITY_FAILURE))
+	if (!ranks_can_choose(kind) || (usually && ranks_severity(kind) <= SEVERITY_FAILURE))
 		return usually;
 	if (choice.fail_on != NULL)
 		return strcmp(choice.fail_on, kind) == 0;
-	return usually && (choice.graver_than == NULL || ranks_gravity(kind) < ranks_gravity(choice.graver_than));
+	return usually && (choice.graver_than == NULL || ranks_severity(kind) < ranks_severity(choice.graver_than));
 }
 
 bool
 judging_fails(const struct check_options *options, const char *kind)
 {
-	return judging_choose(options->choice, kind, judging_is_strict(options) && ranks_gravity(kind) != GRAVITY_NOTE);
+	return judging_choose(
+	    options->choice, kind, judging_is_strict(options) && ranks_severity(kind) != SEVERITY_NOTE);
 }

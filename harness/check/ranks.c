@@ -11,53 +11,53 @@
  */
 static const struct kind {
 	const char *name;
-	enum gravity gravity;
+	enum severity severity;
 } kinds[] = {
-    {"json", GRAVITY_CUT_OFF},
-    {"stdout", GRAVITY_CUT_OFF},
-    {"src", GRAVITY_CUT_OFF},
-    {"dest", GRAVITY_CUT_OFF},
-    {"late-reply", GRAVITY_CUT_OFF},
-    {"init-twice", GRAVITY_CUT_OFF},
-    {"schema", GRAVITY_FAILURE},
-    {"line-length", GRAVITY_FAILURE},
+    {"json", SEVERITY_CUT_OFF},
+    {"stdout", SEVERITY_CUT_OFF},
+    {"src", SEVERITY_CUT_OFF},
+    {"dest", SEVERITY_CUT_OFF},
+    {"late-reply", SEVERITY_CUT_OFF},
+    {"init-twice", SEVERITY_CUT_OFF},
+    {"schema", SEVERITY_FAILURE},
+    {"line-length", SEVERITY_FAILURE},
 
-    {RANKS_UNANSWERED, GRAVITY_FORGOTTEN},
-    {RANKS_NO_REPLY, GRAVITY_FORGOTTEN},
-    {"forgotten-write", GRAVITY_FORGOTTEN},
-    {"final-anomaly", GRAVITY_MISSING},
-    {"left-behind", GRAVITY_MISSING},
-    {"missing-value", GRAVITY_MISSING},
-    {"missing-message", GRAVITY_MISSING},
-    {"missing-commit", GRAVITY_MISSING},
-    {"unreplicated-write", GRAVITY_MISSING},
-    {"wrong-sum", GRAVITY_MISSING},
-    {"reply", GRAVITY_WRONG},
-    {"wrong-answer", GRAVITY_WRONG},
-    {"impossible-read", GRAVITY_WRONG},
-    {"misplaced-poll", GRAVITY_WRONG},
-    {"misread-own-write", GRAVITY_WRONG},
-    {"wrong-final-value", GRAVITY_WRONG},
-    {"diverged-key", GRAVITY_DIVERGED},
-    {"diverged-reads", GRAVITY_DIVERGED},
-    {"diverged-commits", GRAVITY_DIVERGED},
-    {"G0", GRAVITY_ORDER},
-    {"G1c", GRAVITY_ORDER},
-    {"hidden-own-write", GRAVITY_ORDER},
-    {"nonmonotonic-read", GRAVITY_ORDER},
-    {"nonmonotonic-commit", GRAVITY_ORDER},
-    {RANKS_UNWRITTEN, GRAVITY_SLIGHT},
-    {"repeated-value", GRAVITY_SLIGHT},
-    {"invented-commit", GRAVITY_SLIGHT},
-    {"in-reply-to", GRAVITY_SLIGHT},
-    {RANKS_REFUSED, GRAVITY_SLIGHT},
-    {RANKS_GIVEN_UP, GRAVITY_SLIGHT},
-    {RANKS_UNCHECKED, GRAVITY_SLIGHT},
+    {RANKS_UNANSWERED, SEVERITY_FORGOTTEN},
+    {RANKS_NO_REPLY, SEVERITY_FORGOTTEN},
+    {"forgotten-write", SEVERITY_FORGOTTEN},
+    {"final-anomaly", SEVERITY_MISSING},
+    {"left-behind", SEVERITY_MISSING},
+    {"missing-value", SEVERITY_MISSING},
+    {"missing-message", SEVERITY_MISSING},
+    {"missing-commit", SEVERITY_MISSING},
+    {"unreplicated-write", SEVERITY_MISSING},
+    {"wrong-sum", SEVERITY_MISSING},
+    {"reply", SEVERITY_WRONG},
+    {"wrong-answer", SEVERITY_WRONG},
+    {"impossible-read", SEVERITY_WRONG},
+    {"misplaced-poll", SEVERITY_WRONG},
+    {"misread-own-write", SEVERITY_WRONG},
+    {"wrong-final-value", SEVERITY_WRONG},
+    {"diverged-key", SEVERITY_DIVERGED},
+    {"diverged-reads", SEVERITY_DIVERGED},
+    {"diverged-commits", SEVERITY_DIVERGED},
+    {"G0", SEVERITY_ORDER},
+    {"G1c", SEVERITY_ORDER},
+    {"hidden-own-write", SEVERITY_ORDER},
+    {"nonmonotonic-read", SEVERITY_ORDER},
+    {"nonmonotonic-commit", SEVERITY_ORDER},
+    {RANKS_UNWRITTEN, SEVERITY_SLIGHT},
+    {"repeated-value", SEVERITY_SLIGHT},
+    {"invented-commit", SEVERITY_SLIGHT},
+    {"in-reply-to", SEVERITY_SLIGHT},
+    {RANKS_REFUSED, SEVERITY_SLIGHT},
+    {RANKS_GIVEN_UP, SEVERITY_SLIGHT},
+    {RANKS_UNCHECKED, SEVERITY_SLIGHT},
 
-    {RANKS_LATE, GRAVITY_NOTE},
-    {"error", GRAVITY_NOTE},
-    {"early", GRAVITY_NOTE},
-    {"uncommitted-zero", GRAVITY_NOTE},
+    {RANKS_LATE, SEVERITY_NOTE},
+    {"error", SEVERITY_NOTE},
+    {"early", SEVERITY_NOTE},
+    {"uncommitted-zero", SEVERITY_NOTE},
     {0},
 };
 
@@ -70,12 +70,12 @@ find_kind(const char *name)
 	return NULL;
 }
 
-enum gravity
-ranks_gravity(const char *kind)
+enum severity
+ranks_severity(const char *kind)
 {
 	const struct kind *found = find_kind(kind);
 
-	return found != NULL ? found->gravity : GRAVITY_FAILURE;
+	return found != NULL ? found->severity : SEVERITY_FAILURE;
 }
 
 bool
@@ -206,7 +206,7 @@ ranks_insert(struct ranked_list *list, struct ranked finding)
 			known->is_violation |= finding.is_violation;
 			return;
 		}
-		place += known->gravity <= finding.gravity;
+		place += known->severity <= finding.severity;
 	}
 	if (place == RANKED_MAX)
 		return;
@@ -233,7 +233,7 @@ collect_recorded(struct ranked_list *list, const struct value *result)
 
 		ranks_insert(list, (struct ranked){.kind = text_under(entry, "kind"),
 				       .title = text_under(entry, "title"),
-				       .gravity = ranks_gravity(text_under(entry, "kind")),
+				       .severity = ranks_severity(text_under(entry, "kind")),
 				       .fails = fails != NULL && value_equal(fails, &value_true)});
 	}
 }
@@ -244,7 +244,7 @@ ranks_gravest(const struct value *result)
 	struct ranked_list list = {0};
 
 	collect_recorded(&list, result);
-	return list.count > 0 ? list.items[0] : (struct ranked){.gravity = GRAVITY_NOTE};
+	return list.count > 0 ? list.items[0] : (struct ranked){.severity = SEVERITY_NOTE};
 }
 
 bool
@@ -275,7 +275,7 @@ collect_violations(struct ranked_list *list, struct arena *arena, const struct v
 		ranks_insert(list,
 		    (struct ranked){.kind = kind,
 			.title = arena_printf(arena, "%s %s", text_under(entry, "node"), text_under(entry, "cause")),
-			.gravity = fail || find_kind(kind) != NULL ? ranks_gravity(kind) : GRAVITY_SLIGHT,
+			.severity = fail || find_kind(kind) != NULL ? ranks_severity(kind) : SEVERITY_SLIGHT,
 			.fails = fail,
 			.is_violation = true});
 	}
@@ -291,7 +291,7 @@ collect_warnings(struct ranked_list *list, char *lines, const struct value *thei
 
 		ranks_insert(list, (struct ranked){.kind = name,
 				       .title = strsep(&lines, "\n"),
-				       .gravity = name != NULL ? ranks_gravity(name) : GRAVITY_SLIGHT,
+				       .severity = name != NULL ? ranks_severity(name) : SEVERITY_SLIGHT,
 				       .is_warning = true});
 	}
 }

@@ -1,5 +1,5 @@
 /*
- * A run may have several findings. Each is of a kind, and one table gives each kind its gravity, and so its rank. Only
+ * A run may have several findings. Each is of a kind, and one table gives each kind its severity, and so its rank. Only
  * the gravest finding that fails a run is shrunk and explained.
  */
 #ifndef RANKS_H
@@ -8,21 +8,21 @@
 #include "harness/value/value.h"
 
 /* From the gravest on. */
-enum gravity {
+enum severity {
 	/* The first rank: the test cannot go on as it should, or its checkers fail it. */
-	GRAVITY_CUT_OFF, /* Maelstrom ignores the node from then on, so all else may follow from that */
-	GRAVITY_FAILURE,
+	SEVERITY_CUT_OFF, /* Maelstrom ignores the node from then on, so all else may follow from that */
+	SEVERITY_FAILURE,
 
 	/* The second rank: a promise is broken, but Maelstrom overlooks that. */
-	GRAVITY_FORGOTTEN,
-	GRAVITY_MISSING,
-	GRAVITY_WRONG,
-	GRAVITY_DIVERGED,
-	GRAVITY_ORDER,
-	GRAVITY_SLIGHT, /* the other answers still mean what they say, so all rules apply beside it */
+	SEVERITY_FORGOTTEN,
+	SEVERITY_MISSING,
+	SEVERITY_WRONG,
+	SEVERITY_DIVERGED,
+	SEVERITY_ORDER,
+	SEVERITY_SLIGHT, /* the other answers still mean what they say, so all rules apply beside it */
 
 	/* The third rank: the task allows it. */
-	GRAVITY_NOTE,
+	SEVERITY_NOTE,
 };
 
 #define RANKS_KEY       "eddy/findings"      /* in the result of a workload: [{:kind :title :fails?} ...] */
@@ -44,8 +44,8 @@ struct rank_choice {
 	const char *graver_than; /* only graver ones do */
 };
 
-/* Returns the gravity of a kind. One that the table lacks is a GRAVITY_FAILURE. */
-enum gravity ranks_gravity(const char *kind);
+/* Returns the severity of a kind. One that the table lacks is a SEVERITY_FAILURE. */
+enum severity ranks_severity(const char *kind);
 /* Returns whether a user may name this kind, which may be NULL. */
 bool ranks_can_choose(const char *kind);
 /* Appends all such kinds from the gravest on, with commas between them. */
@@ -56,7 +56,7 @@ void ranks_write_kinds(struct buffer *);
 struct ranked {
 	const char *kind;  /* NULL: it is a warning without a name */
 	const char *title; /* a clause that begins in lower case; NULL: there is no finding */
-	enum gravity gravity;
+	enum severity severity;
 	bool fails;        /* it has made the run invalid */
 	bool is_violation; /* of the protocol */
 	bool is_warning;   /* not even eddy's way fails a run for it */
@@ -83,7 +83,7 @@ const struct value *ranks_name_warning(
 const struct value *ranks_witness(struct arena *, int64_t index, const char *seen);
 /* Returns the first entry of this kind under RANKS_WARNED_KEY, or NULL. The kind may be NULL. */
 const struct value *ranks_warning(const struct value *result, const char *kind);
-/* Returns the gravest finding that a workload's result has recorded. Without one, the gravity is that of a note. */
+/* Returns the gravest finding that a workload's result has recorded. Without one, the severity is that of a note. */
 struct ranked ranks_gravest(const struct value *result);
 /* Returns whether a workload's checker has failed a history by itself, and not for such a finding. */
 bool ranks_checker_fails(const struct value *result);

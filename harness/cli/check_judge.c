@@ -5,8 +5,8 @@
 
 #include "harness/check/audit/audit.h"
 #include "harness/check/independent.h"
-#include "harness/run/judge/evasion.h"
 #include "harness/run/judge/proof.h"
+#include "harness/run/judge/refusals.h"
 #include "harness/run/workload/guess.h"
 #include "harness/run/workload/workload.h"
 
@@ -158,15 +158,15 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 
 /* Adds what a run would find. */
 static const struct value *
-with_evasions(struct arena *arena, const struct value *results, const struct history *history,
+with_refusals(struct arena *arena, const struct value *results, const struct history *history,
     const struct workload *workload, const struct check_options *check)
 {
 	const bool decides = judging_is_strict(check) || (workload != NULL && workload->maelstrom_lacks);
 	const bool is_run = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
 
 	if (is_run)
-		results = evasion_judge_errors(arena, results, history, workload, check, decides);
-	results = evasion_judge_finals(arena, results, history, workload, SIZE_MAX, decides);
+		results = refusals_judge_errors(arena, results, history, workload, check, decides);
+	results = refusals_judge_finals(arena, results, history, workload, SIZE_MAX, decides);
 	return workload != NULL && judging_is_strict(check) ? proof_judge(arena, results, history, workload, check)
 							    : results;
 }
@@ -202,7 +202,7 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 	if (!keyed)
 		results = with_rules(arena, results, plain, subject->workload, check);
 	return (struct judgement){
-	    .results = with_evasions(arena, results, plain, subject->workload, check),
+	    .results = with_refusals(arena, results, plain, subject->workload, check),
 	    .name = subject->name,
 	    .histories = subject->histories,
 	    .is_workload = subject->workload != NULL,
@@ -247,7 +247,7 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 
 	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
 		return (struct judgement){
-		    .results = with_evasions(arena,
+		    .results = with_refusals(arena,
 			check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
 			history, given, check),
 		    .name = given->name,

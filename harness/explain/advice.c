@@ -25,8 +25,7 @@ static const struct advice {
 	"how to print."},
     {FACT, .key = "first-read",
 	"No client had written there before this read. If the node keeps data outside its memory, that may be left "
-	"from "
-	"an earlier test."},
+	"from an earlier test."},
     {FACT, .key = "too-short", "Run it again with a higher --time-limit or --rate."},
     {FACT, .key = "late-service",
 	"This is a race in Maelstrom, so run the test again. A node avoids it if it has no request to a service in "

@@ -123,25 +123,25 @@ has_stalled(const struct evidence *evidence)
 	return evidence_is_invalid(evidence, "availability") || evidence_is_invalid(evidence, "liveness");
 }
 
-static enum gravity
-gravity_of(const struct value *entry)
+static enum severity
+severity_of(const struct value *entry)
 {
-	return ranks_gravity(ranks_kind_of_violation(entry));
+	return ranks_severity(ranks_kind_of_violation(entry));
 }
 
 /*
- * Returns whether the workload has failed for something graver, which does not follow from a violation of this gravity:
- * an error of its rules, or an anomaly of transactions, whose checker passes over values that nobody wrote.
+ * Returns whether the workload has failed for something graver, which does not follow from a violation of this
+ * severity: an error of its rules, or an anomaly of transactions, whose checker passes over values that nobody wrote.
  */
 static bool
-is_outranked(const struct evidence *evidence, enum gravity gravity)
+is_outranked(const struct evidence *evidence, enum severity severity)
 {
 	const struct value *result = value_get(evidence->results, "workload");
 	const struct ranked gravest = ranks_gravest(result);
 
 	if (ranks_checker_fails(result))
-		return gravity == GRAVITY_SLIGHT && value_get(result, "anomaly-types") != NULL;
-	return gravest.fails && gravest.gravity < gravity;
+		return severity == SEVERITY_SLIGHT && value_get(result, "anomaly-types") != NULL;
+	return gravest.fails && gravest.severity < severity;
 }
 
 /*
@@ -149,11 +149,11 @@ is_outranked(const struct evidence *evidence, enum gravity gravity)
  * may still make the workload's checker fail. It never makes a node stall.
  */
 static bool
-may_upset_checker(const struct evidence *evidence, enum gravity gravity)
+may_upset_checker(const struct evidence *evidence, enum severity severity)
 {
 	const struct value *result = value_get(evidence->results, "workload");
 
-	if (result == NULL || verdict_of(result) == VERDICT_VALID || is_outranked(evidence, gravity))
+	if (result == NULL || verdict_of(result) == VERDICT_VALID || is_outranked(evidence, severity))
 		return false;
 	return result_is_failure(result) || !has_stalled(evidence);
 }
@@ -163,7 +163,7 @@ has_consequences(const struct transcript *t, const struct evidence *evidence, co
 {
 	const struct trace_message *request, *reply;
 
-	if (!has_rule(warning, "reply") || !may_upset_checker(evidence, gravity_of(warning)))
+	if (!has_rule(warning, "reply") || !may_upset_checker(evidence, severity_of(warning)))
 		return false;
 	reply = find_reply(t->trace, warning);
 	request = reply != NULL ? transcript_entry(t, reply)->request : NULL;
@@ -187,15 +187,15 @@ leading_entry(const struct transcript *t, const struct evidence *evidence)
 	/* A late reply is the result of a stall, which has an explanation of its own. */
 	for (size_t i = 0; i < errors->count; i++)
 		if (!has_rule(errors->items[i], "late-reply") &&
-		    (gravest == NULL || gravity_of(errors->items[i]) < gravity_of(gravest)))
+		    (gravest == NULL || severity_of(errors->items[i]) < severity_of(gravest)))
 			gravest = errors->items[i];
 	if (evidence->check != NULL && evidence->check->choice.fail_on != NULL &&
 	    (gravest != NULL || is_failed_by_finding(evidence)))
 		return gravest;
-	if (gravest != NULL && !is_outranked(evidence, gravity_of(gravest)))
+	if (gravest != NULL && !is_outranked(evidence, severity_of(gravest)))
 		return gravest;
 	for (size_t i = 0; i < warnings->count; i++)
-		if (gravity_of(warnings->items[i]) == GRAVITY_CUT_OFF)
+		if (severity_of(warnings->items[i]) == SEVERITY_CUT_OFF)
 			return warnings->items[i];
 	for (size_t i = 0; i < warnings->count; i++)
 		if (has_consequences(t, evidence, warnings->items[i]))
@@ -244,9 +244,9 @@ findings_yield_to_stall(const struct value *results)
 		return false;
 	ranks_collect(&all, &arena, results);
 	for (const struct ranked *f = all.items; f < all.items + all.count; f++) {
-		if (f->fails && f->gravity == GRAVITY_SLIGHT && strcmp(f->kind, "in-reply-to") != 0)
+		if (f->fails && f->severity == SEVERITY_SLIGHT && strcmp(f->kind, "in-reply-to") != 0)
 			has_slight = true;
-		else if (f->fails || f->gravity == GRAVITY_CUT_OFF)
+		else if (f->fails || f->severity == SEVERITY_CUT_OFF)
 			has_other = true;
 	}
 	arena_free(&arena);
@@ -263,14 +263,14 @@ findings_beside_failure(struct arena *arena, const struct value *results)
 
 	ranks_collect(&all, arena, results);
 	for (const struct ranked *f = all.items; f < all.items + all.count; f++) {
-		if (f->is_warning || !ranks_can_choose(f->kind) || f->gravity == GRAVITY_NOTE ||
+		if (f->is_warning || !ranks_can_choose(f->kind) || f->severity == SEVERITY_NOTE ||
 		    (checker_fails && !f->is_violation))
 			continue;
-		if (f->gravity <= GRAVITY_FAILURE && f->fails)
+		if (f->severity <= SEVERITY_FAILURE && f->fails)
 			break; /* no flag would get a lesser one explained */
-		if (f->gravity <= GRAVITY_FAILURE ||
+		if (f->severity <= SEVERITY_FAILURE ||
 		    (!is_told &&
-			(f->fails ? !is_outranked(&evidence, f->gravity) : may_upset_checker(&evidence, f->gravity))))
+			(f->fails ? !is_outranked(&evidence, f->severity) : may_upset_checker(&evidence, f->severity))))
 			is_told = true;
 		else
 			others.items[others.count++] = *f;

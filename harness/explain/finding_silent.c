@@ -18,11 +18,11 @@ struct silence {
 static bool
 is_undisturbed(const struct history *h, const struct op *end)
 {
-	struct calm calm = calm_begin(&(struct check_options){0});
+	struct fault_free fault_free = fault_free_begin(&(struct check_options){0});
 
 	for (const struct op *op = h->ops; op < end; op++)
-		calm_note(&calm, op);
-	return calm.lasting == 0 && (!calm.disturbed || calm.changed <= op_partner(h, end)->time);
+		fault_free_note(&fault_free, op);
+	return fault_free.lasting == 0 && (!fault_free.disturbed || fault_free.changed <= op_partner(h, end)->time);
 }
 
 static bool

@@ -101,7 +101,7 @@ note_unexcused(struct tally *tally, const struct op *op)
 static struct tally
 tally_of(const struct history *h, const struct check_options *options)
 {
-	struct calm calm = calm_begin(options);
+	struct fault_free fault_free = fault_free_begin(options);
 	struct tally tally = {0};
 
 	if (!silence_has_timeouts(h))
@@ -112,11 +112,12 @@ tally_of(const struct history *h, const struct check_options *options)
 		struct series *s;
 		bool is_untouched, unexcused;
 
-		calm_note(&calm, op);
+		fault_free_note(&fault_free, op);
 		if (!is_completion(op) || (!op->timed_out && has_reply(op)))
 			continue;
-		is_untouched = calm_is_untouched(&calm, op->time);
-		unexcused = is_untouched || (calm_has_recovered(&calm, op->time) && calm.changed <= invocation->time);
+		is_untouched = fault_free_is_untouched(&fault_free, op->time);
+		unexcused = is_untouched ||
+			    (fault_free_has_recovered(&fault_free, op->time) && fault_free.changed <= invocation->time);
 		tally.timeouts++;
 		tally.is_any_untouched |= is_untouched;
 		if (unexcused)
@@ -153,7 +154,7 @@ silence_wait_ns(const struct history *h, const struct check_options *options)
 
 	for (size_t i = 0; i < h->count; i++)
 		longest = MAX(longest, delay_of(&h->ops[i]));
-	return calm_begin(options).settle_ns + 2 * longest;
+	return fault_free_begin(options).settle_ns + 2 * longest;
 }
 
 /* ---- words ---------------------------------------------------------------------------- */

@@ -22,8 +22,8 @@ int64_t silence_wait_ns(const struct history *, const struct check_options *);
 
 /*
  * Returns a warning in the arena if nodes stopped answering, if many operations got their reply late or never in
- * fault-free periods (calm.h), or if any did before the first fault. It then sets `first` to the first such operation,
- * preferring one without any reply. Otherwise it returns NULL. The operations must name their nodes.
+ * fault-free periods (fault_free.h), or if any did before the first fault. It then sets `first` to the first such
+ * operation, preferring one without any reply. Otherwise it returns NULL. The operations must name their nodes.
  */
 const char *silence_warning(struct arena *, const struct history *, const struct check_options *,
     const char *const *nodes, const struct op **first);

@@ -137,7 +137,7 @@ pick_python(struct picking *p, int last_frame)
 	if (end < p->count) {
 		pick(p, p->lines[end++]);
 		if (strchr(p->result.lines, '\n') != NULL)
-			p->result.gist = strrchr(p->result.lines, '\n') + 1;
+			p->result.headline = strrchr(p->result.lines, '\n') + 1;
 	}
 	return end;
 }
@@ -317,18 +317,18 @@ split(struct picking *p, const char *text)
 
 /* Only Python names the error last. A first line that ends with a colon has its reason in the next one. */
 static struct traceback
-with_gist(struct picking *p)
+with_headline(struct picking *p)
 {
-	char *gist, *end;
+	char *headline, *end;
 
-	if (!p->result.recognised || p->result.gist != NULL || p->result.lines == NULL)
+	if (!p->result.recognised || p->result.headline != NULL || p->result.lines == NULL)
 		return p->result;
-	gist = arena_printf(p->arena, "%s", p->result.lines);
-	end = gist + strcspn(gist, "\n");
-	if (end > gist && end[-1] == ':' && *end == '\n' && !is_indented(end + 1))
+	headline = arena_printf(p->arena, "%s", p->result.lines);
+	end = headline + strcspn(headline, "\n");
+	if (end > headline && end[-1] == ':' && *end == '\n' && !is_indented(end + 1))
 		*end = ' ';
-	gist[strcspn(gist, "\n")] = '\0';
-	p->result.gist = gist;
+	headline[strcspn(headline, "\n")] = '\0';
+	p->result.headline = headline;
 	return p->result;
 }
 
@@ -369,7 +369,7 @@ traceback_find_with_source(struct arena *arena, const char *text, traceback_read
 		pick_stacks(&p, report != NONE ? report : stack);
 	else
 		pick_last(&p, 0, LAST_LINES);
-	return with_gist(&p);
+	return with_headline(&p);
 }
 
 /* "node.py:20: RuntimeWarning: ...", "(node:7) TimeoutOverflowWarning: ..." and "node.rb:3: warning: ...". */
@@ -399,5 +399,5 @@ traceback_find_warning(struct arena *arena, const char *text)
 		if (is_indented(p.lines[i + 1]))
 			pick(&p, p.lines[i + 1]);
 	}
-	return with_gist(&p);
+	return with_headline(&p);
 }

@@ -7,9 +7,9 @@
 #define TRACEBACK_LINES 12
 
 struct traceback {
-	const char *lines; /* at most TRACEBACK_LINES, joined by newlines; NULL: nothing matters */
-	const char *gist;  /* the one of them that names the error, with its reason, if they are recognised */
-	bool recognised;   /* they are a runtime's report of an error, and not just the last lines */
+	const char *lines;    /* at most TRACEBACK_LINES, joined by newlines; NULL: nothing matters */
+	const char *headline; /* the one of them that names the error, with its reason, if they are recognised */
+	bool recognised;      /* they are a runtime's report of an error, and not just the last lines */
 };
 
 /*

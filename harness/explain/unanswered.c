@@ -72,7 +72,7 @@ has_spoilt_reply(const struct value *violations, const char *node)
 		const char *kind = ranks_kind_of_violation(entry);
 
 		if ((node == NULL || strcmp(evidence_text(entry, "node"), node) == 0) &&
-		    (ranks_gravity(kind) == GRAVITY_CUT_OFF ||
+		    (ranks_severity(kind) == SEVERITY_CUT_OFF ||
 			strcmp(evidence_text(entry, "rule"), "in-reply-to") == 0))
 			return true;
 	}
@@ -85,8 +85,8 @@ is_excused(const struct unanswered_walk *walk, const struct op *op, enum unanswe
 	const struct value *protocol = value_get(walk->results, "protocol");
 
 	if (way == UNANSWERED_FORGOTTEN)
-		return !calm_has_recovered(&walk->calm, op_partner(walk->history, op)->time);
-	return walk->calm.disturbed || evidence_number(protocol, "late-replies") > 0 ||
+		return !fault_free_has_recovered(&walk->fault_free, op_partner(walk->history, op)->time);
+	return walk->fault_free.disturbed || evidence_number(protocol, "late-replies") > 0 ||
 	       has_spoilt_reply(value_get(protocol, "errors"), op->node) ||
 	       has_spoilt_reply(value_get(protocol, "warnings"), op->node);
 }
@@ -95,10 +95,10 @@ struct unanswered_walk
 unanswered_begin(const struct history *history, const struct value *results, const struct check_options *options)
 {
 	static const struct check_options unknown;
-	struct calm calm = calm_begin(options != NULL ? options : &unknown);
+	struct fault_free fault_free = fault_free_begin(options != NULL ? options : &unknown);
 
-	calm.ignored = 0; /* a duplicate, too, may be what makes a node stuck */
-	return (struct unanswered_walk){.history = history, .results = results, .calm = calm};
+	fault_free.ignored = 0; /* a duplicate, too, may be what makes a node stuck */
+	return (struct unanswered_walk){.history = history, .results = results, .fault_free = fault_free};
 }
 
 const struct op *
@@ -108,7 +108,7 @@ unanswered_next(struct unanswered_walk *walk)
 		const struct op *op = &walk->history->ops[walk->next++];
 		const enum unanswered_way way = unanswered_way_of(op);
 
-		calm_note(&walk->calm, op);
+		fault_free_note(&walk->fault_free, op);
 		if (way != UNANSWERED_NOT && op->pair >= 0 && !is_excused(walk, op, way))
 			return op;
 	}

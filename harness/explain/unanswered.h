@@ -6,7 +6,7 @@
 #ifndef UNANSWERED_H
 #define UNANSWERED_H
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 
 struct trace_message;
 
@@ -29,7 +29,7 @@ struct unanswered_walk {
 	const struct history *history;
 	const struct value *results;
 	size_t next;
-	struct calm calm;
+	struct fault_free fault_free;
 };
 
 /* Begins a walk. It borrows the history and the results of a run. The options may be NULL. */

@@ -7,8 +7,7 @@
 
 #include <stddef.h>
 
-/* From now on, all descendants of this process are killed whenever they together have more than so many bytes in RAM.
- */
+/* From now on, kills all descendants of this process whenever they have more than so many bytes in RAM. */
 void memory_guard_begin(size_t bytes);
 
 #endif

@@ -1,13 +1,13 @@
 /* Judges a run of Maelstrom as `eddy test --as-maelstrom` would, but without asking the nodes anything more. */
 #include <sys/param.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/unfinished_run.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
-#include "harness/run/judge/evasion.h"
 #include "harness/run/judge/judge.h"
 #include "harness/run/judge/no_reply.h"
+#include "harness/run/judge/refusals.h"
 #include "harness/run/judge/reminders.h"
 #include "harness/run/workload/workload.h"
 #include "maelstrom_run.h"
@@ -99,7 +99,7 @@ with_silence(struct maelstrom_run *m, const struct value *results, const struct 
 	m->run.verdict = VERDICT_VALID;
 	m->run.first_fault_ns = INT64_MAX;
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
-		if (calm_is_disturbed_by(op))
+		if (fault_free_is_disturbed_by(op))
 			m->run.first_fault_ns = MIN(m->run.first_fault_ns, op->time);
 	return check_with_workload(
 	    &history->arena, results, no_reply_judge(&m->run, &m->options.test, check, &(struct reminders){0}));
@@ -118,8 +118,8 @@ judge(struct maelstrom_run *m, bool strict)
 	results = check_all(arena, history, &check, workload->checker.check, workload->checker.explain.meanings);
 	result = rules_judge_file(arena, value_get(results, "workload"), history, &workload->rules, &check);
 	results = check_with_workload(arena, results, result);
-	results = evasion_judge_errors(arena, results, history, workload, &check, false);
-	results = evasion_judge_finals(arena, results, history, workload, SIZE_MAX, strict);
+	results = refusals_judge_errors(arena, results, history, workload, &check, false);
+	results = refusals_judge_finals(arena, results, history, workload, SIZE_MAX, strict);
 	return check_unfinished(arena, with_silence(m, complete(m, results, strict), &check), history);
 }
 

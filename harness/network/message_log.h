@@ -19,7 +19,7 @@
  * message that woke the node, or "cause":"timer".
  *
  * In a simulation, the line of an arrival has "queued":NS behind its id if the message has waited for its receiver
- *after it was due.
+ * after it was due.
  *
  * A line in the form of a step (step_line.h) is recorded among the messages, but does not count as one of `lines`:
  *

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "gist.h"
 #include "harness/value/digest.h"
 #include "memory.h"
 #include "net_internal.h"
+#include "normal_body.h"
 
 #define SMALL      32   /* the first messages of a cascade are not looked at: most cascades have no more */
 #define FIRST_MARK 4    /* steps of a chain after which its first mark is replaced */
-#define SEEN_SIZE  8192 /* a gist that is forgotten counts as new */
+#define SEEN_SIZE  8192 /* a normalised body that is forgotten counts as new */
 
 /* Repeats of repeats that are under way at once, if they multiply: in one cascade of n nodes, or in all. */
 #define WIDE(n)  (2000 + 4 * (n) * (n))
@@ -76,9 +76,9 @@ keep(struct storm_message *kept, const struct packet *packet, const struct endpo
 }
 
 static uint64_t
-key_of(uint64_t gist, const struct endpoint *src, const struct endpoint *dest)
+key_of(uint64_t normal, const struct endpoint *src, const struct endpoint *dest)
 {
-	return digest_number(digest_number(gist, src->hash), dest->hash);
+	return digest_number(digest_number(normal, src->hash), dest->hash);
 }
 
 /* Returns how often a message with this key was sent within the scope, for the caller to count. */
@@ -139,7 +139,7 @@ multiplies(const struct storm_watch *w, const struct cascade *c)
 static bool
 outlasts(const struct storm_watch *w, const struct cascade *c, int64_t now, int64_t span)
 {
-	return now - c->endless_since >= span && w->events.calm_for(w->events.arg) >= span;
+	return now - c->endless_since >= span && w->events.fault_free_for(w->events.arg) >= span;
 }
 
 /*
@@ -162,15 +162,15 @@ never_ends(const struct storm_watch *w, const struct cascade *c, const struct pa
 		return retries ? count > pairs + POLLS && outlasts(w, c, now, settle) : count > pairs;
 	if (!is_answered(c))
 		return outlasts(w, c, now,
-		    retries                                          ? PATIENCE_NS
-		    : w->events.calm_for(w->events.arg) == INT64_MAX ? SETTLE_NS / 10
-								     : SETTLE_NS);
+		    retries                                                ? PATIENCE_NS
+		    : w->events.fault_free_for(w->events.arg) == INT64_MAX ? SETTLE_NS / 10
+									   : SETTLE_NS);
 	if (retries)
 		return count > w->node_count && outlasts(w, c, now, settle);
 	if (count > w->node_count)
 		return true;
 	return !c->has_news && (count > 1 || packet->repeats >= PROOF || is_old) &&
-	       (kind_of(c) == STORM_ANSWERS || (!is_token && gist_quotes(request, body_of(packet))));
+	       (kind_of(c) == STORM_ANSWERS || (!is_token && normal_body_quotes(request, body_of(packet))));
 }
 
 static void
@@ -221,7 +221,7 @@ count_repeat(struct storm_watch *w, struct packet *packet, const struct endpoint
 {
 	const struct packet *cause = dest->net->cause;
 	struct cascade *c = packet->cascade;
-	const bool after_reply = gist_of(body_of(cause)).is_reply;
+	const bool after_reply = normal_body_of(body_of(cause)).is_reply;
 
 	packet->repeats = cause->repeats + 1;
 	if (packet->repeats < 2)
@@ -268,7 +268,7 @@ static void
 follow(struct storm_watch *w, struct packet *packet, struct packet *cause, const struct endpoint *dest)
 {
 	struct cascade *c;
-	struct gist gist;
+	struct normal_body normal;
 	uint64_t key;
 
 	if (cause->cascade == NULL)
@@ -279,11 +279,11 @@ follow(struct storm_watch *w, struct packet *packet, struct packet *cause, const
 		memset(c->kinds, 0, sizeof(*c) - offsetof(struct cascade, kinds));
 	if (c->sent <= SMALL)
 		return;
-	gist = gist_of(body_of(packet));
-	key = key_of(gist.hash, packet->src, dest);
+	normal = normal_body_of(body_of(packet));
+	key = key_of(normal.hash, packet->src, dest);
 	take_step(packet, cause, key);
 	if ((*times_seen(w, c->root_id, key))++ > 0) {
-		count_repeat(w, packet, dest, gist.is_reply);
+		count_repeat(w, packet, dest, normal.is_reply);
 	} else {
 		packet->has_come_back = false;
 		c->has_news |= c->is_endless;
@@ -301,7 +301,7 @@ storm_sent(struct packet *packet, struct endpoint *dest)
 		return;
 	if (!loop_is_virtual(net->loop)) {
 		if (storm_is_possible(net))
-			++*times_seen(w, 0, key_of(gist_of(body_of(packet)).hash, packet->src, dest));
+			++*times_seen(w, 0, key_of(normal_body_of(body_of(packet)).hash, packet->src, dest));
 		return;
 	}
 	if (net->cause != NULL && net->handler == packet->src)
@@ -319,7 +319,7 @@ storm_forget(struct net *net, const struct packet *packet)
 	if (--c->under_way > 0)
 		return;
 	w->endless[c->client != NULL] -= c->is_endless;
-	w->ended += c->is_endless && !w->found && w->events.calm_for(w->events.arg) > 0;
+	w->ended += c->is_endless && !w->found && w->events.fault_free_for(w->events.arg) > 0;
 	c->next = w->spare;
 	w->spare = c;
 }
@@ -392,15 +392,15 @@ storm_is_waiting(struct net *net, uint64_t least, struct storm *storm)
 	for (struct endpoint *e = net_next_endpoint(net, NULL); e != NULL; e = net_next_endpoint(net, e)) {
 		for (size_t i = 0; i < e->queue.count && !e->is_client; i++) {
 			const struct packet *packet = e->queue.heap[i].packet;
-			const struct gist gist = gist_of(body_of(packet));
-			const uint32_t times = *times_seen(net->storms, 0, key_of(gist.hash, packet->src, e));
+			const struct normal_body normal = normal_body_of(body_of(packet));
+			const uint32_t times = *times_seen(net->storms, 0, key_of(normal.hash, packet->src, e));
 
 			/* Acknowledgements all look the same, so they only count if there is nothing else. */
-			if (shows_reply && !gist.is_reply) {
+			if (shows_reply && !normal.is_reply) {
 				shows_reply = false;
 				storm->under_way = storm->sent = repeats = 0;
 			}
-			if (gist.is_reply != shows_reply)
+			if (normal.is_reply != shows_reply)
 				continue;
 			storm->under_way++;
 			if (times < OFTEN)

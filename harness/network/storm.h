@@ -3,8 +3,8 @@
  *
  * In a simulation a server handles one message at a time, so what it sends meanwhile is caused by that message. All
  * that follows from one request of a client, or from one message that a timer has sent, is a cascade. A message is a
- * repeat if its cascade has already sent the same gist (gist.h) from this sender to this receiver. Heartbeats, gossip
- * and retries after a pause come from timers, so each begins a new cascade.
+ * repeat if its cascade has already sent the same normalised body (normal_body.h) from this sender to this receiver.
+ * Heartbeats, gossip and retries after a pause come from timers, so each begins a new cascade.
  *
  * A storm needs a proof: in one chain of causes, a message has come back unchanged, and has caused the same again. A
  * token that circles by design does that too, in one endless cascade. In a storm the repeats multiply, or ever more
@@ -49,7 +49,7 @@ struct storm {
 
 struct storm_events {
 	/* Returns for how long no fault has been in force, in nanoseconds; INT64_MAX if there has been none. */
-	int64_t (*calm_for)(void *arg);
+	int64_t (*fault_free_for)(void *arg);
 	/* Called once. The storm is borrowed. */
 	void (*found)(void *arg, const struct storm *);
 	void *arg;
@@ -61,8 +61,7 @@ void storm_watch(struct net *, int node_count, const struct storm_events *);
 void storm_begin(struct net *);
 /* Ends the watch: no more events are called. */
 void storm_end(struct net *);
-/* Says that the message which a node is handling is not the only cause of what it sends: a timer is due, for example.
- */
+/* Says that the message which a node handles is not the only cause of what it sends: a timer is due, say. */
 void storm_has_other_cause(struct net *);
 
 /* ---- in real time, where causes are unknown: see harness/run/judge/storm_probe.h ---------------- */

@@ -199,7 +199,7 @@ print_unanswered(struct shown_run *shown)
 
 /* Appends the verdict and the finding of `screen` as one line, unless the run has not failed. */
 static void
-write_gist(struct buffer *to, struct shown_run *shown)
+write_sentence(struct buffer *to, struct shown_run *shown)
 {
 	struct screen_verdict verdict;
 
@@ -207,25 +207,25 @@ write_gist(struct buffer *to, struct shown_run *shown)
 		return;
 	present_set_heading(shown, &shown->run);
 	verdict = verdict_of_heading(shown);
-	closing_write_gist(to, &verdict, &shown->screen);
+	closing_write_sentence(to, &verdict, &shown->screen);
 }
 
 /* A deferred explanation is made now only if the store needs its pages, or if there may be no time for it later. */
 static void
 print_report(struct shown_run *shown, bool defers)
 {
-	struct buffer gist = {0};
+	struct buffer sentence = {0};
 
 	report_print_results(&shown->run, &shown->options->test);
 	if (!defers) {
 		explain_whole(shown, shown->has_source);
 		print_whole(shown, false);
-		write_gist(&gist, shown);
+		write_sentence(&sentence, shown);
 	} else if (!shown->is_explained && (shown->run.store_path.length > 0 || budget_time_left() < AMPLE_TIME_S)) {
 		explain_whole(shown, false);
 	}
 	print_unanswered(shown);
-	fputs(words_take(&shown->arena, &gist), stdout);
+	fputs(words_take(&shown->arena, &sentence), stdout);
 	report_print_verdict(&shown->run, &shown->options->test);
 	if (shown_run_is_drawn(shown))
 		swarm_print(&shown->swarm);
@@ -245,7 +245,7 @@ present_report(struct shown_run *shown, struct buffer *deferred)
 		buffer_append_char(deferred, '\n');
 		screen_write(deferred, &shown->screen);
 		buffer_append_char(deferred, '\n');
-		write_gist(deferred, shown);
+		write_sentence(deferred, shown);
 	}
 	print_report(shown, shown->is_deferred);
 }

@@ -45,7 +45,7 @@ explain_commands(struct arena *arena, const struct shown_run *shown)
 	for (const struct ranked *f = list.items; f < list.items + list.count; f++) {
 		struct buffer line = {0};
 
-		if (!ranks_can_choose(f->kind) || f->is_violation || !(f->is_warning || f->gravity == GRAVITY_NOTE))
+		if (!ranks_can_choose(f->kind) || f->is_violation || !(f->is_warning || f->severity == SEVERITY_NOTE))
 			continue;
 		options_strict_command(shown->given, f->kind, &line);
 		lines = words_join(arena, lines, "\n", arena_printf(arena, "Explain it: %s", words_take(arena, &line)));

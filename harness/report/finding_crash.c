@@ -348,7 +348,7 @@ find_error(struct arena *arena, const char *log)
 		const char *line = strsep(&rest, "\n"), *dropped = strstr(line, NODE_DROPPED);
 
 		if (dropped != NULL && strstr(line, NODE_UNKNOWN_TYPE) != NULL)
-			return (struct traceback){.lines = line, .gist = dropped, .recognised = true};
+			return (struct traceback){.lines = line, .headline = dropped, .recognised = true};
 	}
 	return traceback;
 }
@@ -369,7 +369,7 @@ add_survived(struct finding *finding, const struct run *run, const struct cluste
 		if (!found.recognised || found.lines == NULL)
 			continue;
 		finding->printed = found.lines;
-		finding_printf(finding, survived, "%s printed \"%s\"", node, found.gist);
+		finding_printf(finding, survived, "%s printed \"%s\"", node, found.headline);
 		finding->seen = words_join(arena, finding->seen, "\n",
 		    arena_printf(arena, "%s printed the %s below%s.", node, what,
 			run->history.unfinished == NULL ? ", and ran on" : ""));

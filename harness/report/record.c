@@ -35,7 +35,7 @@ take_findings(struct record *record, struct arena *arena)
 	struct ranked_list *list = &record->findings;
 
 	record->silent = value_get(result, SILENCE_KEY) != NULL;
-	record->failure = (struct ranked){.gravity = GRAVITY_FAILURE};
+	record->failure = (struct ranked){.severity = SEVERITY_FAILURE};
 	ranks_collect(list, arena, results);
 	if (record->status != 0) {
 		const bool has_kind = !ranks_checker_fails(result) && !findings_yield_to_stall(results);
@@ -104,7 +104,7 @@ take_warnings(struct record *record, struct arena *arena)
 		length -= at[length - 1] == '.';
 		ranks_insert(&record->findings,
 		    (struct ranked){
-			.title = arena_copy(arena, at, length), .gravity = GRAVITY_NOTE, .is_warning = true});
+			.title = arena_copy(arena, at, length), .severity = SEVERITY_NOTE, .is_warning = true});
 	}
 }
 
@@ -149,7 +149,7 @@ record_free(struct record *record)
 bool
 record_warns_of(const struct ranked *finding)
 {
-	return !finding->is_violation || finding->gravity != GRAVITY_NOTE;
+	return !finding->is_violation || finding->severity != SEVERITY_NOTE;
 }
 
 const char *

@@ -27,7 +27,7 @@ struct record {
 
 	/* What was found. */
 	const char *signature;       /* see failure.h; NULL: it has none, or is that of a job */
-	struct ranked failure;       /* a crash, a stall and a checker's own failure have only a gravity */
+	struct ranked failure;       /* a crash, a stall and a checker's own failure have only a severity */
 	struct ranked_list findings; /* beside the failure; of a valid run, all findings and warnings */
 	bool late;                   /* the run had late replies that its faults excuse */
 	bool silent;                 /* it had time-outs that no fault explains */

@@ -157,8 +157,7 @@ is_plain_log(const struct trace *trace, const struct remark *r)
 	return r->kind == REMARK_PRINT && (trace->step_count == 0 || !step_line_parse(&step, r->text, strlen(r->text)));
 }
 
-/* Gives each message the first line of the last entry that its receiver logged right after it, and before the next one.
- */
+/* Gives each message the first line of the last entry that its receiver logged before the next message. */
 static void
 add_logs(struct explanation *e, const struct remarks *remarks)
 {

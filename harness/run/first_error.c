@@ -33,10 +33,10 @@ first_error_take(struct first_error *e, const char *node, const char *line, size
 const char *
 first_error_words(struct arena *arena, const struct first_error *e)
 {
-	const char *gist =
-	    e->lines > 0 ? traceback_find(arena, arena_copy(arena, e->text.bytes, e->text.length)).gist : NULL;
+	const char *headline =
+	    e->lines > 0 ? traceback_find(arena, arena_copy(arena, e->text.bytes, e->text.length)).headline : NULL;
 
-	return gist != NULL ? arena_printf(arena, "%s printed \"%s\"", e->node, gist) : NULL;
+	return headline != NULL ? arena_printf(arena, "%s printed \"%s\"", e->node, headline) : NULL;
 }
 
 void

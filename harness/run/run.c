@@ -522,11 +522,11 @@ files_path(void *arg, const char *node, struct buffer *path)
 /* ---- storms and budgets ------------------------------------------------------------ */
 
 static int64_t
-calm_for(void *arg)
+fault_free_for(void *arg)
 {
 	const struct test *test = arg;
 
-	return test->generator != NULL ? nemesis_calm_for(generator_nemesis(test->generator), elapsed(test)) : 0;
+	return test->generator != NULL ? nemesis_fault_free_for(generator_nemesis(test->generator), elapsed(test)) : 0;
 }
 
 /* Jepsen knows no storms. But a simulation cannot follow one that multiplies. */
@@ -977,7 +977,7 @@ run_phases(struct test *test)
 	test->progress = progress_start(test->loop, test->net, o);
 	announce_run(test);
 	if (o->scheduler == NULL)
-		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){calm_for, on_storm, test});
+		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){fault_free_for, on_storm, test});
 	prepare_cluster(test, &setup);
 	if (real) {
 		test->cluster_options.node.directory = node_data_begin(test->run, &o->cluster);

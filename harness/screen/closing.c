@@ -76,7 +76,7 @@ first_text(const struct screen *screen, const enum screen_kind *kinds)
 static const char *
 title_of(const struct screen *screen)
 {
-	return first_text(screen, (const enum screen_kind[]){SCREEN_GIST, SCREEN_TITLE, SCREEN_KINDS});
+	return first_text(screen, (const enum screen_kind[]){SCREEN_SENTENCE, SCREEN_TITLE, SCREEN_KINDS});
 }
 
 static const char *
@@ -101,19 +101,19 @@ rest_words(const struct screen_verdict *v, const char *title)
 }
 
 static const char *
-gist_words(const struct screen_verdict *v, const char *title)
+sentence_words(const struct screen_verdict *v, const char *title)
 {
 	return arena_printf(&closing.arena, "%s: %s%s", v->subject, v->word, rest_words(v, title));
 }
 
 void
-closing_write_gist(struct buffer *to, const struct screen_verdict *verdict, const struct screen *screen)
+closing_write_sentence(struct buffer *to, const struct screen_verdict *verdict, const struct screen *screen)
 {
-	struct screen gist = {0};
+	struct screen sentence = {0};
 
-	screen_add(&gist, SCREEN_TITLE, gist_words(verdict, title_of(screen)));
-	screen_write(to, &gist);
-	screen_free(&gist);
+	screen_add(&sentence, SCREEN_TITLE, sentence_words(verdict, title_of(screen)));
+	screen_write(to, &sentence);
+	screen_free(&sentence);
 }
 
 /* ---- screens ------------------------------------------------------------------------ */

@@ -30,6 +30,6 @@ void closing_printf(const char *format, ...) __attribute__((format(printf, 1, 2)
 void closing_print(void);
 
 /* Appends a verdict and a screen's finding as one line, for a report that has its own last lines. */
-void closing_write_gist(struct buffer *, const struct screen_verdict *, const struct screen *);
+void closing_write_sentence(struct buffer *, const struct screen_verdict *, const struct screen *);
 
 #endif

@@ -40,7 +40,7 @@ static const char *const names[SCREEN_KINDS] = {
     [SCREEN_SHRINK] = "shrink",
     [SCREEN_NEXT] = "next",
     [SCREEN_SUMMARY] = "summary",
-    [SCREEN_GIST] = "gist",
+    [SCREEN_SENTENCE] = "gist",
 };
 
 /* A title or a row is one line, whatever a node has put into it. */
@@ -155,8 +155,8 @@ screen_shorten(struct screen *screen)
 	struct arena arena = {0};
 	const char *summary = screen_text(&arena, screen, SCREEN_SUMMARY);
 
-	if (!screen_has(screen, SCREEN_GIST))
-		screen_add(screen, SCREEN_GIST, screen_text(&arena, screen, SCREEN_TITLE));
+	if (!screen_has(screen, SCREEN_SENTENCE))
+		screen_add(screen, SCREEN_SENTENCE, screen_text(&arena, screen, SCREEN_TITLE));
 	for (enum screen_kind kind = SCREEN_TITLE; summary != NULL && kind <= SCREEN_EXPECTED; kind++)
 		screen_remove(screen, kind);
 	for (char *rest = summary != NULL ? arena_printf(&arena, "%s", summary) : NULL; rest != NULL;)

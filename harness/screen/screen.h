@@ -55,8 +55,8 @@ enum screen_kind {
 	SCREEN_NEXT, /* commands, with commas between them */
 
 	/* These are not printed. */
-	SCREEN_SUMMARY, /* replaces the finding on a short screen */
-	SCREEN_GIST,    /* the finding in one sentence, for closing.h, if the title is gone or says less */
+	SCREEN_SUMMARY,  /* replaces the finding on a short screen */
+	SCREEN_SENTENCE, /* the finding in one sentence, for closing.h, if the title is gone or says less */
 	SCREEN_KINDS,
 };
 

@@ -226,7 +226,8 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
 	screen_add(screen, SCREEN_SUMMARY, e->finding.seen_says_all ? e->finding.seen : NULL);
 	if (e->finding.survived != NULL && strstr(e->finding.title, e->finding.survived) == NULL)
-		screen_add(screen, SCREEN_GIST, words_join(&arena, e->finding.title, ", and ", e->finding.survived));
+		screen_add(
+		    screen, SCREEN_SENTENCE, words_join(&arena, e->finding.title, ", and ", e->finding.survived));
 	if (e->costs != NULL)
 		screen_add_costs(
 		    screen, e->costs, e->finding.misses == MISSES_TIME ? COSTS_TIME_FIRST : COSTS_MESSAGES_FIRST);

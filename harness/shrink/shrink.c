@@ -116,7 +116,7 @@ shrink_first(struct shrinker *m)
 	const struct allowance all = attempts_ration(&m->attempts, SHRINK_SHARE);
 	const bool cuts_first = m->now.work > CHEAP_WORK;
 
-	shrinker_calm(m);
+	shrinker_without_faults(m);
 	if (cuts_first)
 		shrinker_cut(m, CUT_STEPS);
 	shrinker_simplify(m);
@@ -179,7 +179,7 @@ lighten(struct shrinker *m, const struct options *model)
 
 	if (!is_long(&m->now) && needs_luck(m)) {
 		shrinker_make_fair(m);
-		shrinker_calm(m);
+		shrinker_without_faults(m);
 		shrink_roughly(m);
 	}
 	for (int i = 0; i < HEAVY_HITS && luck != LUCK_NONE && weight_of(&m->now) > HEAVY && needs_luck(m); i++) {

@@ -55,7 +55,7 @@ bool shrinker_keeps_ops(const struct shrinker *);
 bool shrinker_can_remove(const struct parts *, int node);
 
 /* Tries the run without any fault, under some seeds. */
-void shrinker_calm(struct shrinker *);
+void shrinker_without_faults(struct shrinker *);
 /* Cuts off what follows the damage. That leaves all before it as it was, and makes all later attempts shorter. It
  * halves the time so often. */
 void shrinker_cut(struct shrinker *, int steps);

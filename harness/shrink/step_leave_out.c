@@ -8,15 +8,15 @@
 #include "memory.h"
 #include "shrink_steps.h"
 
-#define MANY_OPS      12   /* with more, whole keys are left out first */
-#define ROUGH_PARTS   8    /* into which a list is cut at most, for a first impression */
-#define CALM_SEEDS    24   /* that are tried without any fault, ... */
-#define KIND_SEEDS    8    /* ... without a kind of fault, ... */
-#define FAULT_SEEDS   4    /* ... and without a single one */
-#define CALM_SHARE    0.05 /* of the allowance that is left, for each of these three */
-#define KIND_SHARE    0.03
-#define FAULT_SHARE   0.1
-#define CHANCE_FAULTS 4 /* with more faults than this, another seed hardly ever meets them all */
+#define MANY_OPS       12   /* with more, whole keys are left out first */
+#define ROUGH_PARTS    8    /* into which a list is cut at most, for a first impression */
+#define NO_FAULT_SEEDS 24   /* that are tried without any fault, ... */
+#define KIND_SEEDS     8    /* ... without a kind of fault, ... */
+#define FAULT_SEEDS    4    /* ... and without a single one */
+#define NO_FAULT_SHARE 0.05 /* of the allowance that is left, for each of these three */
+#define KIND_SHARE     0.03
+#define FAULT_SHARE    0.1
+#define CHANCE_FAULTS  4 /* with more faults than this, another seed hardly ever meets them all */
 
 #define WAIT_NS (5 * S_NS) /* the longest that a client waits for an answer */
 
@@ -214,12 +214,13 @@ shrinker_can_remove(const struct parts *parts, int node)
 static bool
 needs_its_faults(struct shrinker *m)
 {
-	struct parts calm = parts_without_kinds(&m->now.parts, ~0u);
+	struct parts fault_free = parts_without_kinds(&m->now.parts, ~0u);
 	const size_t runs = m->attempts.runs;
-	const bool needs = m->now.parts.faults.count == 0 ||
-			   (attempts_first(&m->attempts, 1, make_reseeded, &calm) == 1 && m->attempts.runs > runs);
+	const bool needs =
+	    m->now.parts.faults.count == 0 ||
+	    (attempts_first(&m->attempts, 1, make_reseeded, &fault_free) == 1 && m->attempts.runs > runs);
 
-	parts_free(&calm);
+	parts_free(&fault_free);
 	return needs;
 }
 
@@ -346,10 +347,10 @@ shrinker_cut_faults(struct shrinker *m)
 /* ---- kinds of trouble ------------------------------------------------------------- */
 
 void
-shrinker_calm(struct shrinker *m)
+shrinker_without_faults(struct shrinker *m)
 {
 	if (m->now.parts.faults.count > 0)
-		take_by_chance(m, parts_without_kinds(&m->now.parts, ~0u), CALM_SEEDS, CALM_SHARE);
+		take_by_chance(m, parts_without_kinds(&m->now.parts, ~0u), NO_FAULT_SEEDS, NO_FAULT_SHARE);
 }
 
 /* Tries the run without each kind of fault. While it is long, it has many chances to fail anyway. */

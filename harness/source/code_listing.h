@@ -1,6 +1,5 @@
 /*
- * Prints functions as they stand in their files. A star marks each line that ran, and a dot one without code of its
- *own:
+ * Prints functions as they stand in their files. A star marks each line that ran, and a dot one without code:
  *
  *	   30 * | def handle_broadcast(value):
  *	   31 . |     global seen

@@ -33,8 +33,7 @@ row_of(const struct gathering *g, const struct trace_message *m)
 	return g->slice != NULL ? g->slice->shown_as[row] : row;
 }
 
-/* The row 0 stands for none. Outside of the rows, a screen lists no statement that lacks a function, as an import does.
- */
+/* The row 0 stands for none. Outside of the rows, a screen lists no statement without a function. */
 static void
 note_line(struct gathering *g, const struct code_line *line, size_t row, bool is_start)
 {

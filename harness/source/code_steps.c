@@ -31,8 +31,7 @@ listing_of(struct execution *x, const struct episode *e)
 	return l;
 }
 
-/* Returns whether an earlier step has all marks of a passage. The anchor's must also be that of the same node and line.
- */
+/* Returns whether an earlier step has all marks of a passage, and for the anchor also its node and line. */
 static bool
 repeats(const struct step *step, const struct passage *p, const struct step *earlier)
 {

@@ -71,6 +71,12 @@ node_of(const struct options *o)
 	return o->test.cluster.node.simulator == NULL ? o->test.program_name : o->node;
 }
 
+static const struct node_about *
+promise_of(const struct options *o)
+{
+	return promise_find(o->test.workload, node_of(o));
+}
+
 /* ---- words ------------------------------------------------------------------------- */
 
 /* A command line that is being drawn, and its seed. */
@@ -173,7 +179,7 @@ draw_beyond(struct drawing *d, const char *flag, int every, int listed, int most
 static void
 fit_nodes(struct drawing *d, const struct options *o, int count)
 {
-	const int most = promise_reach(promise_find(o->test.workload, node_of(o))).nodes;
+	const int most = promise_reach(promise_of(o)).nodes;
 
 	if (most < NODES_LISTED && count > most && !are_named(o))
 		add_number(d, "--node-count", most);
@@ -246,7 +252,7 @@ allowed_faults(const struct options *o)
 	unsigned kinds = o->test.nemesis.faults;
 
 	for (int i = 0; o->test.nemesis.faults == 0 && i < FAULT_KINDS; i++)
-		if (promise_includes(promise_find(o->test.workload, node_of(o)), faults[i].name))
+		if (promise_includes(promise_of(o), faults[i].name))
 			kinds |= FAULT_BIT(i);
 	return kinds;
 }
@@ -267,7 +273,7 @@ draw_faults(const struct drawing *d, const struct options *o)
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (draw(d, faults[i].name, 8) < MAX(eighths, least_eighths[i]))
 			kinds |= FAULT_BIT(i);
-	if (d->style == &style_of_quiet && promise_find(o->test.workload, node_of(o))->always)
+	if (d->style == &style_of_quiet && promise_of(o)->always)
 		kinds &= RUNNING_FAULTS;
 	if (o->test.nemesis.liars > 0)
 		kinds |= FAULT_BIT(FAULT_LIE);
@@ -349,7 +355,7 @@ chooses_promise(const struct options *o)
 static struct node_variant
 draw_variant(const struct drawing *d, const struct options *o, const struct options *so_far)
 {
-	const struct node_about *promise = promise_find(o->test.workload, node_of(o));
+	const struct node_about *promise = promise_of(o);
 	struct node_variant variant = {0};
 	uint64_t count = 0;
 
@@ -366,8 +372,7 @@ draw_variant(const struct drawing *d, const struct options *o, const struct opti
 static bool
 can_check_survivors(const struct drawing *d, const struct options *o, const struct test_options *so_far)
 {
-	const char *survives = promise_find(o->test.workload, node_of(o))->survives,
-		   *with = promise_find(o->test.workload, node_of(o))->survives_with;
+	const char *survives = promise_of(o)->survives, *with = promise_of(o)->survives_with;
 	struct core_promise promise;
 
 	if (survives == NULL || so_far->cluster.node_count < 3 || (d->faults & FAULT_BIT(FAULT_LIE)) != 0)
@@ -386,8 +391,8 @@ can_check_survivors(const struct drawing *d, const struct options *o, const stru
 static void
 draw_core(struct drawing *d, const struct options *o, const struct test_options *so_far, struct node_variant variant)
 {
-	const struct node_reach reach = promise_reach(promise_find(o->test.workload, node_of(o)));
-	const char *core = variant.core != NULL ? variant.core : promise_find(o->test.workload, node_of(o))->core;
+	const struct node_reach reach = promise_reach(promise_of(o));
+	const char *core = variant.core != NULL ? variant.core : promise_of(o)->core;
 	int room_ms = so_far->latency.dist == LATENCY_CONSTANT ? reach.latency_ms : reach.random_ms;
 
 	if (o->test.cluster.node.args[0] != NULL || 2 * so_far->latency.mean_ms > room_ms ||
@@ -397,8 +402,8 @@ draw_core(struct drawing *d, const struct options *o, const struct test_options 
 		shell_words_add_flag(&d->words, "--core", core);
 	} else if (variant.core == NULL && can_check_survivors(d, o, so_far) &&
 		   draw(d, "survivors", SURVIVORS_EVERY) == 0) {
-		shell_words_add_flag(&d->words, "--core", promise_find(o->test.workload, node_of(o))->survives);
-		shell_words_add_all(&d->words, promise_find(o->test.workload, node_of(o))->survives_with);
+		shell_words_add_flag(&d->words, "--core", promise_of(o)->survives);
+		shell_words_add_all(&d->words, promise_of(o)->survives_with);
 	}
 }
 
@@ -406,8 +411,7 @@ draw_core(struct drawing *d, const struct options *o, const struct test_options 
 static void
 add_availability(struct drawing *d, const struct options *o)
 {
-	if (promise_find(o->test.workload, node_of(o))->always && o->test.cluster.node.args[0] == NULL &&
-	    (d->faults & ~RUNNING_FAULTS) == 0)
+	if (promise_of(o)->always && o->test.cluster.node.args[0] == NULL && (d->faults & ~RUNNING_FAULTS) == 0)
 		shell_words_add_flag(&d->words, "--availability", "total");
 }
 
@@ -439,8 +443,8 @@ draw_state_bytes(const struct drawing *d, const struct options *o)
 {
 	static const int limits[] = {300, 1000, 3000};
 
-	if (promise_find(o->test.workload, node_of(o)) == &promise_unlisted || is_short(d->style) ||
-	    is_given(o, "--liveness") || is_given(o, "--core"))
+	if (promise_of(o) == &promise_unlisted || is_short(d->style) || is_given(o, "--liveness") ||
+	    is_given(o, "--core"))
 		return 0;
 	if (d->style->tactic == TACTIC_CRASH || draw(d, "full", FULL_EVERY) > 0)
 		return 0;
@@ -495,9 +499,9 @@ add_given(struct drawing *d, const struct options *o)
 static bool
 draw_quiet(const struct drawing *d, const struct options *o)
 {
-	if (promise_find(o->test.workload, node_of(o))->always || o->test.check.availability != AVAILABILITY_ANY)
+	if (promise_of(o)->always || o->test.check.availability != AVAILABILITY_ANY)
 		return draw(d, "quiet", QUIET_ALWAYS_EVERY) == 0;
-	return promise_find(o->test.workload, node_of(o)) != &promise_unlisted && draw(d, "quiet", QUIET_EVERY) == 0;
+	return promise_of(o) != &promise_unlisted && draw(d, "quiet", QUIET_EVERY) == 0;
 }
 
 static bool
@@ -572,7 +576,7 @@ draw_flags(struct drawing *d, const struct options *o, const struct node_about *
 static bool
 draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buffer *text)
 {
-	const struct node_about *promise = promise_find(o->test.workload, node_of(o));
+	const struct node_about *promise = promise_of(o);
 	struct drawing d = {.words.arena = &swarm->arena, .seed = seed};
 	struct node_variant variant;
 	const char *why;
@@ -666,8 +670,7 @@ swarm_explain(const struct options *o)
 {
 	struct buffer others = {0};
 
-	if (o->test.quiet || o->test.nemesis.faults != 0 ||
-	    promise_find(o->test.workload, node_of(o)) != &promise_unlisted)
+	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &promise_unlisted)
 		return;
 	for (int i = 0; i < FAULT_KINDS; i++)
 		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))

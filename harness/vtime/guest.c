@@ -433,7 +433,7 @@ guest_free(struct server *server)
 	framing_free(&guest->out);
 	framing_free(&guest->err);
 	buffer_free(&guest->line);
-	number_map_free(&guest->flood.gists);
+	number_map_free(&guest->flood.bodies);
 	buffer_free(&guest->storing.bytes);
 	free(guest);
 }

@@ -61,8 +61,8 @@ struct guest {
 	size_t logged;          /* bytes in its log */
 	struct buffer line;     /* the message of this turn */
 	struct guest_flood {
-		uint64_t sent, repeats;  /* in this turn. Its first messages count as no repeats */
-		struct number_map gists; /* of the later ones */
+		uint64_t sent, repeats;   /* in this turn. Its first messages count as no repeats */
+		struct number_map bodies; /* of the later ones */
 	} flood;
 };
 

@@ -8,7 +8,7 @@
 #include "harness/cluster/checked_node.h"
 #include "harness/cluster/process/crash.h"
 #include "harness/cluster/process/program_file.h"
-#include "harness/network/gist.h"
+#include "harness/network/normal_body.h"
 #include "harness/value/digest.h"
 
 #define FLOOD_LEAST 1000 /* messages in one turn, below which eddy does not look for repeats */
@@ -66,16 +66,17 @@ watch_for_flood(struct guest *guest)
 	const struct server *server = &guest->server;
 	const struct parsed_envelope *m = &server->parsed;
 	struct guest_flood *flood = &guest->flood;
-	uint64_t gist, limit = FLOOD_REPEATS + FLOOD_REPEATS_EACH * (uint64_t)server->delivered;
+	uint64_t normal, limit = FLOOD_REPEATS + FLOOD_REPEATS_EACH * (uint64_t)server->delivered;
 
 	if (++flood->sent == FLOOD_LEAST) {
 		flood->repeats = 0;
-		number_map_free(&flood->gists);
+		number_map_free(&flood->bodies);
 	}
 	if (flood->sent < FLOOD_LEAST || server->events.repeat_limit == NULL)
 		return;
-	gist = digest_bytes(gist_of((struct body_text){m->body, m->length}).hash, m->dest.bytes, m->dest.length);
-	if ((*number_map_add(&flood->gists, gist, 0))++ > 0 &&
+	normal =
+	    digest_bytes(normal_body_of((struct body_text){m->body, m->length}).hash, m->dest.bytes, m->dest.length);
+	if ((*number_map_add(&flood->bodies, normal, 0))++ > 0 &&
 	    ++flood->repeats >= server->events.repeat_limit(server->events.arg, limit))
 		guest_floods(guest);
 }

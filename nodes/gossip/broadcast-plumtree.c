@@ -12,8 +12,8 @@
  *	read		from a client: all values that this node has
  *	topology	from a client: the neighbours of each node
  *
- * nodes/gossip/plumtree/plumtree_internal.h lists the messages between nodes (gossip, ihave, graft, prune), and the
- *state.
+ * nodes/gossip/plumtree/plumtree_internal.h lists the messages between nodes (gossip, ihave, graft, prune),
+ * and the state.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value reaches every node that a path of
  * neighbours leads to, though messages are lost, repeated or reordered and partitions come and go. Values are any JSON,

@@ -69,7 +69,7 @@ termination_is_for_each_node_and_instance(void **state)
 static void
 termination_needs_time_and_tries(void **state)
 {
-	const struct check_options patient = {.recovery_s = 11}, search = {.is_never_calm = true};
+	const struct check_options patient = {.recovery_s = 11}, search = {.is_never_fault_free = true};
 
 	(void)state;
 	finds("()", REFUSES(1000) REFUSES(6000) REFUSES(10999));

@@ -1,7 +1,7 @@
 /* Whole simulated tests: verdicts, faults, protocol errors, determinism, sweeps, and the output. */
 #include "runs.h"
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/explain/fault_words.h"
 #include "harness/report/report.h"
 #include "harness/run/faults/fault.h"
@@ -218,7 +218,7 @@ test_each_fault_has_words_and_an_end(void **state)
 {
 	(void)state;
 	for (int kind = 0; kind < FAULT_KINDS; kind++) {
-		struct calm calm = calm_begin(&(struct check_options){0});
+		struct fault_free fault_free = fault_free_begin(&(struct check_options){0});
 		struct arena arena = {0};
 		int starts = 0, stops = 0;
 		struct run run;
@@ -228,14 +228,14 @@ test_each_fault_has_words_and_an_end(void **state)
 		    faults[kind].name);
 		simulate(&run, text);
 		for (const struct op *op = run.history.ops; op < run.history.ops + run.history.count; op++) {
-			calm_note(&calm, op);
+			fault_free_note(&fault_free, op);
 			starts += fault_is_start(op);
 			stops += fault_is_stop(op);
 			if (fault_is_start(op) || fault_is_stop(op))
 				assert_true(strlen(fault_words(&arena, &run.history, op)) > 0);
 		}
 		assert_true(starts > 0 && stops > 0);
-		assert_int_equal(calm.lasting != 0, kind == FAULT_LIE);
+		assert_int_equal(fault_free.lasting != 0, kind == FAULT_LIE);
 		arena_free(&arena);
 		run_free(&run);
 	}

@@ -161,14 +161,14 @@ test_output(void **state)
 }
 
 static void
-test_gists(void **state)
+test_headlines(void **state)
 {
 	struct arena arena = {0};
 
 	(void)state;
-	assert_string_equal(traceback_find(&arena, tracebacks[0].text).gist, "ValueError: bad");
-	assert_string_equal(traceback_find(&arena, tracebacks[1].text).gist, "fatal error: concurrent map writes");
-	assert_null(traceback_find(&arena, "1\n2").gist);
+	assert_string_equal(traceback_find(&arena, tracebacks[0].text).headline, "ValueError: bad");
+	assert_string_equal(traceback_find(&arena, tracebacks[1].text).headline, "fatal error: concurrent map writes");
+	assert_null(traceback_find(&arena, "1\n2").headline);
 	arena_free(&arena);
 }
 
@@ -196,7 +196,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_tracebacks),
-	    cmocka_unit_test(test_gists),
+	    cmocka_unit_test(test_headlines),
 	    cmocka_unit_test(test_warnings),
 	    cmocka_unit_test(test_crashes),
 	    cmocka_unit_test(test_output),

@@ -13,9 +13,9 @@
  */
 #include "accounts.h"
 
+#include "harness/check/always_refused.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "ledger.h"
 
 enum {
@@ -203,7 +203,7 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	    .options = options,
 	    .errors = {{.name = "wrong-total"}, {.name = "wrong-snapshot"}, {.name = "negative-value"},
 		{.name = "wrong-balance"}, {.name = "impossible-balance"}, {.name = "false-refusal"},
-		{.name = "no-order"}, {.name = REFUSALS_ERROR}, {.name = "unequal-reads"}},
+		{.name = "no-order"}, {.name = ALWAYS_REFUSED_ERROR}, {.name = "unequal-reads"}},
 	    .total = options->total_amount != 0 ? options->total_amount : (int64_t)ACCOUNTS * ACCOUNTS_BALANCE,
 	};
 	struct value *result = value_collection(arena, VALUE_MAP);
@@ -219,7 +219,7 @@ check_accounts(struct arena *arena, const struct history *history, const struct 
 	given_up = follow_accounts(&a, history);
 	if (check_is_eventual(options) && !options->keeps_result)
 		compare_finals(&a, history);
-	refusals_judge(
+	always_refused_judge(
 	    arena, history, options, check_is_eventual(options) ? saga_excuses : excuses, &a.errors[REFUSED]);
 	named_errors_put(arena, result, a.errors, ERRORS,
 	    final_reads_answered(arena, history) && a.reads > 0 ? NULL : "a final read failed, or there is none");

@@ -4,11 +4,11 @@
  * pass over the history finds both, however many transfers overlap or have no answer.
  *
  * In a strict bank a transfer is certain once it is acknowledged. In any other it is once it has had time to spread
- * (calm.h). An aborted transfer counts as one whose money may have moved, and is then certain to be back.
+ * (fault_free.h). An aborted transfer counts as one whose money may have moved, and is then certain to be back.
  *
  * A second pass judges snapshots without their money under way: that must arrive in the time to spread.
  */
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/value/sentence.h"
 #include "ledger.h"
 
@@ -19,7 +19,7 @@ struct sums {
 struct bounds {
 	const struct ledger *ledger;
 	bool booked; /* this is the second pass */
-	struct calm calm;
+	struct fault_free fault_free;
 	struct sums asked, certain;
 	size_t spread;         /* the completions before this place of the history are certain */
 	struct sums *at_start; /* by posting: what was certain when it began */
@@ -43,7 +43,7 @@ begin(struct bounds *b, const struct posting *p)
 
 		if (earlier == NULL || earlier->ended != &l->history->ops[b->spread])
 			continue;
-		if ((!l->is_strict || b->booked) && !calm_has_spread(&b->calm, earlier->ended, p->asked))
+		if ((!l->is_strict || b->booked) && !fault_free_has_spread(&b->fault_free, earlier->ended, p->asked))
 			break;
 		t = &earlier->transfer;
 		if (earlier->kind == POSTING_DONE)
@@ -95,7 +95,7 @@ judge_balances(const struct bounds *b, const struct posting *p, struct named_err
 static void
 pass(const struct ledger *l, bool booked, struct named_error *impossible, struct named_error *false_refusal)
 {
-	struct bounds b = {.ledger = l, .booked = booked, .calm = calm_begin(l->options)};
+	struct bounds b = {.ledger = l, .booked = booked, .fault_free = fault_free_begin(l->options)};
 
 	b.at_start = arena_alloc(l->arena, (l->count + 1) * sizeof(*b.at_start));
 	for (size_t i = 0; i < l->history->count; i++) {
@@ -103,7 +103,7 @@ pass(const struct ledger *l, bool booked, struct named_error *impossible, struct
 		const struct posting *p = l->of_op[i];
 
 		if (p == NULL)
-			calm_note(&b.calm, op);
+			fault_free_note(&b.fault_free, op);
 		else if (op == p->asked)
 			begin(&b, p);
 		else if (booked && p->kind != POSTING_SNAPSHOT)

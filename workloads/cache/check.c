@@ -22,8 +22,8 @@
 
 #include "array.h"
 #include "cache.h"
+#include "harness/check/always_refused.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/network/loop.h"
 #include "harness/value/bisect.h"
 #include "harness/value/op_error.h"
@@ -288,11 +288,11 @@ check_cache(struct arena *arena, const struct history *history, const struct che
 		[WRONG_ERROR] = {.name = "wrong-error"},
 		[EAGER_PROBE] = {.name = "eager-probe"},
 		[UNSTORED] = {.name = "unstored-value"},
-		[REFUSED] = {.name = REFUSALS_ERROR}},
+		[REFUSED] = {.name = ALWAYS_REFUSED_ERROR}},
 	};
 	const struct value *result;
 
-	refusals_judge(arena, history, options, NULL, &c.errors[REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &c.errors[REFUSED]);
 	result = judge(&c);
 	value_table_free(&c.keys);
 	value_table_free(&c.values);

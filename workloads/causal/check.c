@@ -4,7 +4,7 @@
  * - Every read must return a post behind all posts that it answers, and only once.
  * - It must return no post that no client has asked for, or that was refused before.
  * - A client's reads must not lose a post that it has read before.
- * - A client must read its own posts, and those of others once they have had time to spread (calm.h).
+ * - A client must read its own posts, and those of others once they have had time to spread (fault_free.h).
  * - Final reads must return every acknowledged post, and every post that a read before them has shown.
  * - With the consistency model "prefix", of any two reads one must be the beginning of the other. A node
  *   that is cut off cannot know the place of a new post, so its own clients wait like all others.
@@ -24,10 +24,10 @@
 #include <string.h>
 
 #include "array.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
@@ -55,7 +55,7 @@ struct forum {
 	struct reader *readers;
 	size_t reader_count, reader_capacity;
 	size_t reads;
-	struct calm calm;
+	struct fault_free fault_free;
 	bool one_order, keeps_result;
 	const struct op *longest; /* read; NULL: there was none */
 	struct named_error errors[ERRORS];
@@ -171,7 +171,7 @@ judge_missing(struct forum *forum, const struct op *read)
 			continue;
 		if (read->final)
 			complain(forum, LOST, forum->table.values[i], read);
-		else if (is_own || calm_has_spread(&forum->calm, posted, asked))
+		else if (is_own || fault_free_has_spread(&forum->fault_free, posted, asked))
 			named_error_tell(forum->arena, &forum->errors[is_own ? OWN_UNSEEN : UNSEEN], posted, read,
 			    "Post %s of process %lld was acknowledged at %.3f s. A read of process %lld lacked it "
 			    "at "
@@ -262,7 +262,7 @@ judge(struct forum *forum)
 	for (size_t i = 0; error == NULL && i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 
-		calm_note(&forum->calm, op);
+		fault_free_note(&forum->fault_free, op);
 		if (op_is_client(op))
 			error = strcmp(op->f, "read") == 0 ? judge_read(forum, op) : judge_post(forum, op);
 	}
@@ -302,15 +302,15 @@ check_causal(struct arena *arena, const struct history *history, const struct ch
 		[OWN_UNSEEN] = {.name = "own-write-unseen"},
 		[UNSEEN] = {.name = "unseen-write"},
 		[STRANDED] = {.name = "stranded-post"},
-		[REFUSED] = {.name = REFUSALS_ERROR}},
+		[REFUSED] = {.name = ALWAYS_REFUSED_ERROR}},
 	    .keeps_result = options->keeps_result,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .one_order = check_has_model(options, "prefix"),
 	};
 	const struct value *result;
 	const char *error;
 
-	refusals_judge(arena, history, options, NULL, &forum.errors[REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &forum.errors[REFUSED]);
 	error = judge(&forum);
 	result = error != NULL ? check_failed(arena, "%s", error) : report(&forum);
 	free(forum.posts);

@@ -15,7 +15,7 @@
  */
 #include <stdlib.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
 #include "harness/value/sentence.h"
@@ -56,10 +56,10 @@ struct clocks {
 	struct value_table asked; /* the names of the nodes that clients asked */
 	struct streak *streaks;   /* by the numbers of these names */
 
-	struct calm calm;            /* of all faults */
-	struct calm calm_but_clocks; /* of all but wrong clocks */
-	struct value_table wrong;    /* the nodes whose clocks have been wrong since the last fault-free period */
-	int64_t judged_from;         /* earlier requests are excused */
+	struct fault_free fault_free;            /* of all faults */
+	struct fault_free fault_free_but_clocks; /* of all but wrong clocks */
+	struct value_table wrong; /* the nodes whose clocks have been wrong since the last fault-free period */
+	int64_t judged_from;      /* earlier requests are excused */
 
 	struct bound lower, upper;
 	int64_t judged, excused;
@@ -117,7 +117,7 @@ are_too_many_wrong(const struct clocks *c)
 static void
 note_time(struct clocks *c, int64_t time)
 {
-	if (c->wrong.count == 0 || !calm_has_recovered(&c->calm, time))
+	if (c->wrong.count == 0 || !fault_free_has_recovered(&c->fault_free, time))
 		return;
 	if (are_too_many_wrong(c))
 		c->judged_from = time;
@@ -128,12 +128,12 @@ note_time(struct clocks *c, int64_t time)
 static void
 note_fault(struct clocks *c, const struct op *op)
 {
-	calm_note(&c->calm, op);
+	fault_free_note(&c->fault_free, op);
 	if (strcmp(op->f, "bump-clock") == 0) {
 		for (size_t i = 0; op->value->type == VALUE_MAP && i < op->value->count; i += 2)
 			value_table_add(&c->wrong, op->value->items[i]);
 	} else if (strcmp(op->f, "reset-clock") != 0) {
-		calm_note(&c->calm_but_clocks, op);
+		fault_free_note(&c->fault_free_but_clocks, op);
 	}
 }
 
@@ -187,7 +187,7 @@ judge_date(struct clocks *c)
 static bool
 is_due_since(const struct clocks *c, const struct op *request)
 {
-	return request->time >= c->judged_from && calm_has_recovered(&c->calm_but_clocks, request->time);
+	return request->time >= c->judged_from && fault_free_has_recovered(&c->fault_free_but_clocks, request->time);
 }
 
 /* A client cannot tell at which moment of its wait the interval was right, so a slow answer is as bad as a wide one. */
@@ -294,7 +294,7 @@ check_clock(struct arena *arena, const struct history *history, const struct che
 	    .node_count = options->node_count,
 	    .date_ns = options->date_ns,
 	    .width_ms = WIDTH_MS + WIDTH_LATENCIES * options->latency_ms,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .errors = {[WRONG_TIME] = {.name = "wrong-time"},
 		[IMPRECISE] = {.name = "imprecise"},
 		[WRONG_DATE] = {.name = "wrong-date"}},
@@ -302,8 +302,8 @@ check_clock(struct arena *arena, const struct history *history, const struct che
 	const char *fault = survey(&c, options);
 	const struct value *result;
 
-	c.calm.settle_ns = SETTLE_NS; /* so that the final answers are judged */
-	c.calm_but_clocks = c.calm;
+	c.fault_free.settle_ns = SETTLE_NS; /* so that the final answers are judged */
+	c.fault_free_but_clocks = c.fault_free;
 	result = fault != NULL ? check_failed(arena, "%s", fault) : judge(&c);
 	value_table_free(&c.asked);
 	value_table_free(&c.wrong);

@@ -4,14 +4,15 @@
  * Agreement: all answers have the same value.
  * Validity: a proposal of that value began before the answer, and did not definitely fail.
  * Termination: no node leaves an instance undecided while clients keep asking for a whole settling time without a
- * fault (calm.h). A later answer of that node makes up for it. Nor may all proposals fail for that long (refusals.h).
+ * fault (fault_free.h). A later answer of that node makes up for it. Nor may all proposals fail for that long
+ * (always_refused.h).
  */
 #include <stdlib.h>
 
 #include "consensus.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 #include "memory.h"
 
@@ -27,7 +28,7 @@ struct stall {
 struct consensus {
 	struct arena *arena;
 	const struct history *history;
-	struct calm calm;
+	struct fault_free fault_free;
 	struct value_table proposed;     /* [instance value] of the proposals so far that may take effect */
 	struct value_table decided;      /* instances */
 	const struct op **first_answers; /* by the numbers of `decided` */
@@ -73,7 +74,7 @@ stall_of(struct consensus *c, const struct op *invocation)
 static bool
 is_undisturbed(const struct consensus *c, const struct op *completion)
 {
-	return c->calm.lasting == 0 && invocation_of(c, completion)->time >= c->calm.changed;
+	return c->fault_free.lasting == 0 && invocation_of(c, completion)->time >= c->fault_free.changed;
 }
 
 static void
@@ -87,8 +88,9 @@ note_failure(struct consensus *c, const struct op *op)
 		*stall = (struct stall){.first = op};
 	stall->last = op;
 	stall->tries++;
-	stall->is_too_long = stall->tries >= CONSENSUS_TRIES &&
-			     calm_has_spread(&c->calm, invocation_of(c, stall->first), invocation_of(c, op));
+	stall->is_too_long =
+	    stall->tries >= CONSENSUS_TRIES &&
+	    fault_free_has_spread(&c->fault_free, invocation_of(c, stall->first), invocation_of(c, op));
 }
 
 static void
@@ -153,7 +155,7 @@ judge(struct consensus *c, const struct check_options *options)
 		const char *why;
 
 		if (!op_is_client(op))
-			calm_note(&c->calm, op);
+			fault_free_note(&c->fault_free, op);
 		else if ((why = why_malformed(c, op)) != NULL)
 			return check_failed(c->arena, "%s", why);
 		else if (op->type == OP_INVOKE)
@@ -164,7 +166,7 @@ judge(struct consensus *c, const struct check_options *options)
 			note_failure(c, op);
 	}
 	report_stalls(c);
-	refusals_judge(c->arena, c->history, options, NULL, &c->errors[REFUSED]);
+	always_refused_judge(c->arena, c->history, options, NULL, &c->errors[REFUSED]);
 	named_errors_put(c->arena, result, c->errors, ERRORS, c->decided.count > 0 ? NULL : "no instance was decided");
 	value_put_int(c->arena, result, "decided-count", (int64_t)c->decided.count);
 	return result;
@@ -176,13 +178,13 @@ check_consensus(struct arena *arena, const struct history *history, const struct
 	struct consensus c = {
 	    .arena = arena,
 	    .history = history,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .first_answers = memory_zero(history->count * sizeof(const struct op *)),
 	    .stalls = memory_zero(history->count * sizeof(struct stall)),
 	    .errors[DISAGREEMENT].name = "disagreement",
 	    .errors[UNPROPOSED].name = "unproposed-value",
 	    .errors[UNDECIDED].name = "undecided",
-	    .errors[REFUSED].name = REFUSALS_ERROR,
+	    .errors[REFUSED].name = ALWAYS_REFUSED_ERROR,
 	};
 	const struct value *result = judge(&c, options);
 

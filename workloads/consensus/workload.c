@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "consensus.h"
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/network/loop.h"
 #include "harness/run/judge/judge.h"
 
@@ -42,7 +42,7 @@ begin(void *arg, struct arena *arena, const struct test_options *options)
 
 	state->node_count = options->cluster.node_count;
 	state->visits = arena_zero(arena, (size_t)state->node_count * sizeof(*state->visits));
-	state->give_up_ns = calm_begin(&timing).settle_ns + RETRY_NS; /* a little later than the checker */
+	state->give_up_ns = fault_free_begin(&timing).settle_ns + RETRY_NS; /* a little later than the checker */
 }
 
 static void

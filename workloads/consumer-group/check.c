@@ -7,16 +7,16 @@
  *	fetch [0 0]       ok, [0 0 ["R1" "R1"]]
  *
  * Results come later than their records, and a group may have much to catch up with. So a result is missing only if its
- * log has stood still without it for a whole settling time without faults (calm.h).
+ * log has stood still without it for a whole settling time without faults (fault_free.h).
  */
 #include <stdlib.h>
 
 #include "array.h"
 #include "consumer_group.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/bisect.h"
 #include "harness/value/value_table.h"
 
@@ -60,7 +60,7 @@ struct checker {
 	struct arena *arena;
 	const struct history *history;
 	const struct check_options *options;
-	struct calm calm;
+	struct fault_free fault_free;
 	struct partition partitions[GROUP_PARTITIONS];
 	int64_t acknowledged, with_result, repeated, lost, pending; /* counts of records */
 	bool awaits_result;                                         /* a pending record must have one */
@@ -181,12 +181,12 @@ note_fetch_begins(struct checker *c, const struct op *op, const struct group_op 
 static bool
 has_stood_still(const struct checker *c, const struct partition *p, const struct op *begin)
 {
-	struct calm calm = c->calm;
+	struct fault_free fault_free = c->fault_free;
 
-	if (begin->final && c->options->is_never_calm)
-		calm.lasting = 0;
-	return calm_has_recovered(&calm, begin->time) &&
-	       (p->longest == NULL || calm_has_spread(&calm, p->longest, begin));
+	if (begin->final && c->options->is_never_fault_free)
+		fault_free.lasting = 0;
+	return fault_free_has_recovered(&fault_free, begin->time) &&
+	       (p->longest == NULL || fault_free_has_spread(&fault_free, p->longest, begin));
 }
 
 static void
@@ -230,7 +230,7 @@ note_history(struct checker *c)
 		const struct op *op = &c->history->ops[i];
 		struct group_op decoded;
 
-		calm_note(&c->calm, op);
+		fault_free_note(&c->fault_free, op);
 		if (!op_is_client(op) || (op->type != OP_INVOKE && op->type != OP_OK))
 			continue;
 		if (!group_op_decode(op, &decoded))
@@ -316,7 +316,7 @@ standstill_after(const struct checker *c, const struct partition *p, const struc
 	if (acknowledgement->time < 0)
 		return NULL;
 	BISECT(i, 0, p->standstill_count,
-	    begin_of(c, p->standstills[i].op)->time - acknowledgement->time >= c->calm.settle_ns);
+	    begin_of(c, p->standstills[i].op)->time - acknowledgement->time >= c->fault_free.settle_ns);
 	return i < p->standstill_count && p->standstills[i].offset <= p->known ? &p->standstills[i] : NULL;
 }
 
@@ -324,7 +324,8 @@ standstill_after(const struct checker *c, const struct partition *p, const struc
 static void
 judge_record(struct checker *c, const struct partition *p, const struct record *record, const struct value *result)
 {
-	const bool is_owed = group_forbids_losses(c->options) || calm_has_recovered(&c->calm, record->begin->time);
+	const bool is_owed =
+	    group_forbids_losses(c->options) || fault_free_has_recovered(&c->fault_free, record->begin->time);
 	const struct witness *standstill = standstill_after(c, p, record->end);
 
 	c->acknowledged++;
@@ -366,7 +367,7 @@ judge(struct checker *c)
 			if (is_acknowledged(&p->records[i]))
 				judge_record(c, p, &p->records[i], p->results.values[i]);
 	}
-	refusals_judge(c->arena, c->history, c->options, NULL, &c->errors[REFUSED]);
+	always_refused_judge(c->arena, c->history, c->options, NULL, &c->errors[REFUSED]);
 	named_errors_put(c->arena, result, c->errors, ERRORS, why_unproven(c));
 	value_put_int(c->arena, result, "acknowledged-count", c->acknowledged);
 	value_put_int(c->arena, result, "missing-count", c->lost);
@@ -382,7 +383,7 @@ check_consumer_group(struct arena *arena, const struct history *history, const s
 	    .arena = arena,
 	    .history = history,
 	    .options = options,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .errors = {[INVENTED] = {.name = "invented-result"},
 		[CHANGED] = {.name = "changed-result"},
 		[SHRUNK] = {.name = "shrunken-log"},
@@ -390,7 +391,7 @@ check_consumer_group(struct arena *arena, const struct history *history, const s
 		[MISSING] = {.name = "missing-result"},
 		[REORDERED] = {.name = "reordered-results"},
 		[LATE] = {.name = "late-result"},
-		[REFUSED] = {.name = REFUSALS_ERROR}},
+		[REFUSED] = {.name = ALWAYS_REFUSED_ERROR}},
 	};
 	const char *error = note_history(&c);
 	const struct value *result = error != NULL ? check_failed(arena, "%s", error) : judge(&c);

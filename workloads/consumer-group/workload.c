@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "consumer_group.h"
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/network/loop.h"
 #include "harness/run/judge/judge.h"
@@ -74,7 +74,7 @@ begin(void *arg, struct arena *arena, const struct test_options *options)
 
 	state->reader_count = options->cluster.node_count;
 	state->readers = arena_zero(arena, (size_t)state->reader_count * sizeof(*state->readers));
-	state->settle_ns = calm_begin(&check).settle_ns;
+	state->settle_ns = fault_free_begin(&check).settle_ns;
 	state->allows_losses = !group_forbids_losses(&check);
 }
 

@@ -117,7 +117,7 @@ is_settled(struct election *election, const struct op *op)
 	if (op->pair < 0 || !majority_has_lasted(m, election->history->ops[op->pair].time))
 		return false;
 	if (op->node == NULL) /* a node that answers is at least running */
-		return m->deaf == NULL && (op->type == OP_OK || m->calm.lasting == 0);
+		return m->deaf == NULL && (op->type == OP_OK || m->fault_free.lasting == 0);
 	return majority_absence(m, value_string(election->arena, op->node)) == NULL;
 }
 
@@ -136,15 +136,15 @@ judge_refusal(struct election *election, const struct op *op)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], NULL, op,
 		    "Process %lld had no answer from %.3f s to %.3f s. Its node had been in a majority since %.3f s.",
 		    (long long)op->process, named_error_seconds(&election->history->ops[op->pair]),
-		    named_error_seconds(op), (double)election->majority.calm.changed / (double)S_NS);
+		    named_error_seconds(op), (double)election->majority.fault_free.changed / (double)S_NS);
 	else if (asker->waits == NULL || !is_settled(election, asker->waits))
 		asker->waits = op;
-	else if (op->time >= 0 && op->time - election->majority.calm.settle_ns / 2 >= asker->waits->time)
+	else if (op->time >= 0 && op->time - election->majority.fault_free.settle_ns / 2 >= asker->waits->time)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,
 		    "Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority since "
 		    "%.3f s.",
 		    (long long)op->process, named_error_seconds(asker->waits), named_error_seconds(op),
-		    (double)election->majority.calm.changed / (double)S_NS);
+		    (double)election->majority.fault_free.changed / (double)S_NS);
 }
 
 /* One election may happen at any time. Names that keep changing mean that the nodes do not agree, or never rest. */
@@ -159,7 +159,7 @@ judge_change(struct election *e, const struct op *op)
 	if (e->change == NULL || op->time - e->change->time > REST_NS)
 		e->first_change = op;
 	e->change = op;
-	if (op->time - e->first_change->time >= e->majority.calm.settle_ns / 2)
+	if (op->time - e->first_change->time >= e->majority.fault_free.settle_ns / 2)
 		named_error_tell(e->arena, &e->errors[RESTLESS], before, op,
 		    "From %.3f s to %.3f s the nodes of a lasting majority never named one leader for %d s.",
 		    named_error_seconds(e->first_change), named_error_seconds(op), (int)(REST_NS / S_NS));
@@ -181,7 +181,7 @@ judge_leader(struct election *election, const struct op *op)
 		named_error_tell(arena, &election->errors[DEAD_LEADER], NULL, op,
 		    "At %.3f s a node of the majority named %s, which was %s. Nothing had changed since %.3f s.",
 		    named_error_seconds(op), check_text(arena, election_node(op->value)), absence,
-		    (double)election->majority.calm.changed / (double)S_NS);
+		    (double)election->majority.fault_free.changed / (double)S_NS);
 	if (before == NULL || !(election->monotonic || is_settled(election, before)))
 		return;
 	if (value_compare(election_term(op->value), election_term(before->value), &comparable) < 0 && comparable)

@@ -20,7 +20,7 @@ void
 majority_begin(
     struct majority *m, struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	*m = (struct majority){.calm = calm_begin(options), .exists = !options->is_never_calm};
+	*m = (struct majority){.fault_free = fault_free_begin(options), .exists = !options->is_never_fault_free};
 	for (size_t at = 0; at < history->count; at++) {
 		const struct op *op = &history->ops[at];
 		const struct value *map = by_node(op);
@@ -87,7 +87,7 @@ majority_note(struct majority *m, const struct op *op)
 
 	if (op_is_client(op))
 		return;
-	calm_note(&m->calm, op);
+	fault_free_note(&m->fault_free, op);
 	if (strcmp(op->f, "start-partition") == 0 && map == NULL)
 		m->is_clean =
 		    m->deaf == NULL && op->value->type == VALUE_KEYWORD && !value_is_keyword(op->value, "flaky");
@@ -108,15 +108,15 @@ majority_note(struct majority *m, const struct op *op)
 			m->stopped[node] = 0;
 	}
 	for (size_t i = 0; i < m->nodes.count; i++)
-		m->stopped[i] &= m->calm.lasting;
-	m->exists = find(m) && (m->calm.lasting &
+		m->stopped[i] &= m->fault_free.lasting;
+	m->exists = find(m) && (m->fault_free.lasting &
 				   ~(FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_PAUSE) | FAULT_BIT(FAULT_PARTITION))) == 0;
 }
 
 bool
 majority_has_lasted(const struct majority *m, int64_t time)
 {
-	return m->exists && time >= 0 && time - m->calm.settle_ns >= m->calm.changed;
+	return m->exists && time >= 0 && time - m->fault_free.settle_ns >= m->fault_free.changed;
 }
 
 const char *

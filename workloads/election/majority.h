@@ -2,11 +2,11 @@
 #ifndef MAJORITY_H
 #define MAJORITY_H
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/value/value_table.h"
 
 struct majority {
-	struct calm calm;
+	struct fault_free fault_free;
 	struct value_table nodes; /* all that clients have asked or faults have named */
 	unsigned *stopped;        /* by number of the node: the FAULT_BIT() of its kill or its pause */
 	const struct value *deaf; /* the partition, {node #{those that it does not hear}}; NULL: there is none */
@@ -23,7 +23,7 @@ void majority_note(struct majority *, const struct op *);
 
 /*
  * Returns whether a majority of the nodes run, hear each other and have no contact with any other one, under no other
- * fault; and whether nothing had changed for the time of calm.h at that time.
+ * fault; and whether nothing had changed for the time of fault_free.h at that time.
  */
 bool majority_has_lasted(const struct majority *, int64_t time);
 /* Returns "dead", "paused" or "cut off" if a node is known to be outside that majority, otherwise NULL. */

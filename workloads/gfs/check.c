@@ -11,8 +11,8 @@
 
 #include "array.h"
 #include "chunks.h"
+#include "harness/check/always_refused.h"
 #include "harness/check/final_reads.h"
-#include "harness/check/refusals.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "utf8.h"
@@ -363,7 +363,7 @@ check_gfs(struct arena *arena, const struct history *history, const struct check
 		return check_failed(arena, "%s", history->fault);
 	for (int i = 0; i < ALWAYS_REFUSED; i++)
 		files.errors[i].name = gfs_meanings[i].name;
-	files.errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
+	files.errors[ALWAYS_REFUSED].name = ALWAYS_REFUSED_ERROR;
 	odd = judge(&files);
 	value_table_free(&files.texts);
 	value_table_free(&files.places);
@@ -373,7 +373,7 @@ check_gfs(struct arena *arena, const struct history *history, const struct check
 	if (odd != NULL)
 		return check_failed(arena, "operation %" PRId64 " is no append or read of the workload gfs: %s",
 		    odd->index, check_text(arena, odd->value));
-	refusals_judge(arena, history, options, NULL, &files.errors[ALWAYS_REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &files.errors[ALWAYS_REFUSED]);
 	named_errors_put(arena, result, files.errors, ERRORS,
 	    final_reads_answered(arena, history) ? NULL : "a chunk could not be read in the end");
 	value_put_int(arena, result, "record-count", files.acknowledged);

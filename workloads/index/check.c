@@ -7,18 +7,18 @@
  *	put ["k1" "blue"]  ok
  *	find ["red" nil]   ok, ["red" ["k1"]]
  *
- * Under the model `eventual` a find reads only the records whose puts have had time to reach the index (calm.h). It may
- * list any other record or not, provided that some put has given it the attribute.
+ * Under the model `eventual` a find reads only the records whose puts have had time to reach the index
+ * (fault_free.h). It may list any other record or not, provided that some put has given it the attribute.
  */
 #include <sys/param.h>
 
 #include <stdlib.h>
 
 #include "array.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 #include "secondary_index.h"
 
@@ -41,7 +41,7 @@ struct checker {
 	struct arena *arena;
 	const struct history *history;
 	bool is_eventual;
-	struct calm calm;
+	struct fault_free fault_free;
 	struct value_table key_numbers, attribute_numbers;
 	struct key *keys;              /* by number */
 	struct candidate **candidates; /* by the attribute's number */
@@ -155,7 +155,7 @@ must_be_exact(const struct checker *c, const struct op *find, const struct key *
 	if (!c->is_eventual)
 		return true;
 	return key->puts_end < (size_t)find->pair &&
-	       (find->final || calm_has_spread(&c->calm, &ops[key->puts_end], &ops[find->pair]));
+	       (find->final || fault_free_has_spread(&c->fault_free, &ops[key->puts_end], &ops[find->pair]));
 }
 
 static void
@@ -195,7 +195,7 @@ note_history(struct checker *c)
 		const struct op *op = &c->history->ops[i];
 		const bool is_put = strcmp(op->f, "put") == 0;
 
-		calm_note(&c->calm, op);
+		fault_free_note(&c->fault_free, op);
 		if (!op_is_client(op) || op->type != (is_put ? OP_INVOKE : OP_OK))
 			continue;
 		if (!value_is_pair(op->value) || (!is_put && op->pair < 0))
@@ -303,7 +303,7 @@ judge(struct checker *c, const struct check_options *options)
 		else if (verdict == VERDICT_UNKNOWN)
 			unproven = "the search for an order of a key's puts was given up: raise --search-budget";
 	}
-	refusals_judge(c->arena, c->history, options, NULL, &c->errors[REFUSED]);
+	always_refused_judge(c->arena, c->history, options, NULL, &c->errors[REFUSED]);
 	named_errors_put(c->arena, result, c->errors, ERRORS, unproven);
 	value_put_int(c->arena, result, "key-count", (int64_t)c->key_numbers.count);
 	value_put_int(c->arena, result, "find-count", c->finds);
@@ -317,14 +317,14 @@ check_index(struct arena *arena, const struct history *history, const struct che
 	    .arena = arena,
 	    .history = history,
 	    .is_eventual = check_is_eventual(options),
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .errors = {[INVENTED] = {.name = "invented-read"},
 		[WRONG_GET] = {.name = "outdated-record"},
 		[MISSING] = {.name = "missing-entry"},
 		[OUTDATED] = {.name = "outdated-entry"},
 		[CONTRADICTION] = {.name = "contradicting-answers"},
 		[REPEATED] = {.name = "repeated-entry"},
-		[REFUSED] = {.name = REFUSALS_ERROR}},
+		[REFUSED] = {.name = ALWAYS_REFUSED_ERROR}},
 	};
 	const char *error = note_history(&c);
 	const struct value *result = error != NULL ? check_failed(arena, "%s", error) : judge(&c, options);

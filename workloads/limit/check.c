@@ -8,11 +8,11 @@
  *	at 0 s	take 20		ok
  *	at 1 s	take 11		ok
  *
- * In calm stretches (calm.h), a take must be granted if demand has been steady for 2 s: see is_steady().
+ * In fault-free periods (fault_free.h), a take must be granted if demand has been steady for 2 s: see is_steady().
  */
 #include <stdlib.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
 #include "harness/value/bisect.h"
@@ -31,7 +31,7 @@ struct event {
 	size_t limit;
 	const struct op *op, *take; /* take: the invocation */
 	int64_t asked, ended;       /* the tokens of the limit's takes that were asked, and had ended, before it */
-	bool is_calm;               /* since its take was asked */
+	bool is_fault_free;         /* since its take was asked */
 };
 
 /*
@@ -50,7 +50,7 @@ struct limits {
 	struct event *events; /* by limit, then in the order of the history */
 	size_t count;
 	size_t *places; /* of each operation among its limit's events */
-	struct calm calm;
+	struct fault_free fault_free;
 	int64_t steady;
 	struct named_error errors[ERRORS];
 };
@@ -141,7 +141,7 @@ judge_answer(struct limits *l, const struct event *events, size_t at)
 	const struct op *op = events[at].op;
 	struct value *map;
 
-	if (!events[at].is_calm || !is_steady(events, at))
+	if (!events[at].is_fault_free || !is_steady(events, at))
 		return;
 	l->steady++;
 	if (op->type == OP_OK)
@@ -219,7 +219,7 @@ find_events(struct limits *l, struct value_table *names)
 		const struct value *name;
 
 		if (!op_is_client(op)) {
-			calm_note(&l->calm, op);
+			fault_free_note(&l->fault_free, op);
 			continue;
 		}
 		if (op->time < time)
@@ -230,7 +230,7 @@ find_events(struct limits *l, struct value_table *names)
 		l->events[l->count++] = (struct event){.limit = value_table_add(names, name),
 		    .op = op,
 		    .take = take,
-		    .is_calm = calm_has_recovered(&l->calm, take->time)};
+		    .is_fault_free = fault_free_has_recovered(&l->fault_free, take->time)};
 	}
 	return h->fault;
 }
@@ -265,7 +265,7 @@ check_limit(struct arena *arena, const struct history *history, const struct che
 	struct limits l = {
 	    .arena = arena,
 	    .history = history,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .events = memory_alloc(history->count * sizeof(*l.events)),
 	    .places = memory_alloc(history->count * sizeof(*l.places)),
 	    .errors = {[OVER_LIMIT] = {.name = "over-limit"}, [NEEDLESS_REFUSAL] = {.name = "needless-refusal"}},

@@ -1,9 +1,9 @@
 /*
- * In calm stretches (calm.h) a lock must also be of use.
+ * In fault-free periods (fault_free.h) a lock must also be of use.
  *
  *	holder-refused		a write or release did not succeed within its client's claim
  *	free-lock-refused	an acquire was refused, although nobody else had or wanted the lock
- *	lock-stuck		clients kept asking, and nobody got the lock for the time of calm.h
+ *	lock-stuck		clients kept asking, and nobody got the lock for the time of fault_free.h
  *	release-ignored		no release ever let another client in before the time to live had passed
  *
  * Clients do not see all that holds the lock. A node may refuse an acquire after a long wait, and get the lock for it
@@ -19,7 +19,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/value/sentence.h"
 #include "memory.h"
 
@@ -36,13 +36,13 @@ struct acquire {
 	const struct op *asked, *ended;
 	int64_t ttl_ns;
 	const struct op *released; /* the answer to its release; NULL: there is none */
-	bool is_calm;
+	bool is_fault_free;
 };
 
 struct progress {
 	struct arena *arena;
 	struct named_error *errors;
-	struct calm calm;
+	struct fault_free fault_free;
 	int64_t lag_ns;           /* for news to reach every node, and for nodes to agree on a claim */
 	struct acquire *acquires; /* in the order of their invocations */
 	size_t count;
@@ -96,8 +96,8 @@ has_time(const struct op *op)
 }
 
 /*
- * Judges a write or release that a holder has asked for in a calm stretch. A failure that comes after the claim has run
- * out may be due to a node that stood still for a moment. But not every time.
+ * Judges a write or release that a holder has asked for in a fault-free period. A failure that comes after the claim
+ * has run out may be due to a node that stood still for a moment. But not every time.
  */
 static void
 judge_use(struct progress *p, const struct acquire *a, const struct op *asked, const struct op *ended)
@@ -121,12 +121,12 @@ judge_use(struct progress *p, const struct acquire *a, const struct op *asked, c
 static void
 follow_claim(struct progress *p, const struct history *history, struct acquire *a)
 {
-	struct calm calm = p->calm;
+	struct fault_free fault_free = p->fault_free;
 
 	for (const struct op *op = a->asked; op < history->ops + history->count; op++) {
 		const struct op *asked = op->pair >= 0 ? &history->ops[op->pair] : op;
 
-		calm_note(&calm, op);
+		fault_free_note(&fault_free, op);
 		if (op->time >= lease_end(a) + WAIT_NS + S_NS)
 			return;
 		if (op <= a->ended || op->process != a->asked->process || op->type == OP_INVOKE || !has_time(op))
@@ -134,7 +134,7 @@ follow_claim(struct progress *p, const struct history *history, struct acquire *
 		if (asked->time >= lease_end(a) || (strcmp(op->f, "acquire") == 0 && op->type == OP_OK))
 			return; /* it is over, or the client has another token now */
 		if (strcmp(op->f, "acquire") != 0 && asked->time < expiry(a) &&
-		    calm_has_recovered(&calm, a->asked->time))
+		    fault_free_has_recovered(&fault_free, a->asked->time))
 			judge_use(p, a, asked, op);
 		if (strcmp(op->f, "release") == 0) {
 			a->released = op->type == OP_OK && op->time < lease_end(a) ? op : NULL;
@@ -153,9 +153,9 @@ find_acquires(struct progress *p, const struct history *history)
 		const struct op *op = &history->ops[i];
 		struct acquire *a = &p->acquires[p->count];
 
-		calm_note(&p->calm, op);
+		fault_free_note(&p->fault_free, op);
 		if (ending[i] != NULL)
-			ending[i]->is_calm = calm_has_recovered(&p->calm, ending[i]->asked->time);
+			ending[i]->is_fault_free = fault_free_has_recovered(&p->fault_free, ending[i]->asked->time);
 		if (!op_is_client(op) || op->type != OP_INVOKE || strcmp(op->f, "acquire") != 0)
 			continue;
 		if (op->pair < 0 || !has_time(op) || !has_time(&history->ops[op->pair]) ||
@@ -178,7 +178,8 @@ find_acquires(struct progress *p, const struct history *history)
 static bool
 is_plain_refusal(const struct acquire *a, int64_t needed_ns)
 {
-	return a->is_calm && !is_granted(a) && (a->ttl_ns > needed_ns || a->ended->time < expiry(a) - a->ttl_ns / 8);
+	return a->is_fault_free && !is_granted(a) &&
+	       (a->ttl_ns > needed_ns || a->ended->time < expiry(a) - a->ttl_ns / 8);
 }
 
 /* Until the first grant the nodes may still be starting. */
@@ -193,7 +194,7 @@ judge_refusals(struct progress *p)
 	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++) {
 		bool has_rival = a + 1 < p->acquires + p->count && a[1].asked < a->ended;
 
-		if (is_granted(a) || !a->is_calm)
+		if (is_granted(a) || !a->is_fault_free)
 			refusals = 0;
 		if (is_plain_refusal(a, p->lag_ns / 2)) {
 			if (refusals++ == 0)
@@ -204,7 +205,7 @@ judge_refusals(struct progress *p)
 				    "released or over, and nobody else was asking.",
 				    (long long)a->asked->process, named_error_seconds(a->asked));
 			if (refusals >= STUCK_REFUSALS &&
-			    a->asked->time - first->asked->time - p->longest_ns > p->calm.settle_ns)
+			    a->asked->time - first->asked->time - p->longest_ns > p->fault_free.settle_ns)
 				named_error_tell(p->arena, &p->errors[STUCK], first->ended, a->ended,
 				    "None of the acquires from %.3f s to %.3f s was granted.",
 				    named_error_seconds(first->asked), named_error_seconds(a->asked));
@@ -222,7 +223,7 @@ is_always_late(const struct progress *p)
 	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++) {
 		if (gives_a_claim(a))
 			return false;
-		late += is_granted(a) && a->is_calm && a->ttl_ns > 2 * p->lag_ns;
+		late += is_granted(a) && a->is_fault_free && a->ttl_ns > 2 * p->lag_ns;
 	}
 	return late >= STUCK_REFUSALS;
 }
@@ -239,7 +240,7 @@ was_wanted(const struct progress *p, const struct acquire *claim)
 	while (a > p->acquires && a[-1].asked->time > from - WAIT_NS)
 		a--;
 	for (; from < to && a < p->acquires + p->count && a->asked->time < to; a++)
-		if (a->is_calm && a->ttl_ns > 2 * p->lag_ns && a->ended->time > from)
+		if (a->is_fault_free && a->ttl_ns > 2 * p->lag_ns && a->ended->time > from)
 			return true;
 	return false;
 }
@@ -261,7 +262,7 @@ judge_releases(struct progress *p)
 	size_t wasted = 0;
 
 	for (const struct acquire *a = p->acquires; a < p->acquires + p->count; a++)
-		if (a->released != NULL && a->is_calm && was_wanted(p, a) && wasted++ == 0)
+		if (a->released != NULL && a->is_fault_free && was_wanted(p, a) && wasted++ == 0)
 			example = *a;
 	if (wasted < WASTED_RELEASES)
 		return;
@@ -286,13 +287,13 @@ lock_progress_judge(struct arena *arena, const struct history *history, const st
 	struct progress p = {
 	    .arena = arena,
 	    .errors = errors,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	    .lag_ns = WORK_NS + MIN((20 + 2 * options->node_count) * options->latency_ms, TIME_MAX / MS_NS) * MS_NS,
 	    .acquires = memory_alloc((history->count + 1) * sizeof(*p.acquires)),
 	};
 	const char *unproven = NULL;
 
-	p.calm.ignored = 0; /* late copies look like a slow network, and nodes may then take their time */
+	p.fault_free.ignored = 0; /* late copies look like a slow network, and nodes may then take their time */
 	errors[HOLDER_REFUSED].name = "holder-refused";
 	errors[FREE_REFUSED].name = "free-lock-refused";
 	errors[STUCK].name = "lock-stuck";

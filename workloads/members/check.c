@@ -19,7 +19,7 @@
 #include <string.h>
 
 #include "array.h"
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/fault_kinds.h"
 #include "harness/network/loop.h"
@@ -38,7 +38,7 @@ struct members {
 	size_t capacity;
 	bool asked; /* the history says whom clients asked */
 	const struct check_options *options;
-	struct calm calm;
+	struct fault_free fault_free;
 	int64_t judged;
 	struct named_error errors[ERRORS];
 };
@@ -88,7 +88,7 @@ note_nodes(struct members *members, const struct op *op)
 static void
 note_fault(struct members *members, const struct op *op)
 {
-	calm_note(&members->calm, op);
+	fault_free_note(&members->fault_free, op);
 	if (strcmp(op->f, "kill") == 0 || strcmp(op->f, "start") == 0 || strcmp(op->f, "restart-one") == 0)
 		note_nodes(members, op);
 }
@@ -157,8 +157,8 @@ is_dead(const struct members *members, const char *node)
 static bool
 is_quiet(const struct members *members, const struct op *request)
 {
-	return (members->calm.lasting & ~(FAULT_BIT(FAULT_KILL) | CALM_FOREIGN)) == 0 &&
-	       request->time - QUIET_NS >= members->calm.changed;
+	return (members->fault_free.lasting & ~(FAULT_BIT(FAULT_KILL) | FOREIGN_FAULT)) == 0 &&
+	       request->time - QUIET_NS >= members->fault_free.changed;
 }
 
 /* No fault excuses an invented node. But only a run knows the cluster: a short history may not have asked all nodes. */

@@ -8,7 +8,7 @@
  * - All final reads must return the same elements.
  *
  * The first two rules also hold for earlier reads, with the changes that they must know of: those of their own client,
- * and those that have had time to spread (calm.h).
+ * and those that have had time to spread (fault_free.h).
  *
  * A remove also takes away an add of another node, if its own node has shown that add to a client before.
  *
@@ -25,9 +25,9 @@
 #include <string.h>
 
 #include "array.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "or_set.h"
@@ -62,7 +62,7 @@ struct set {
 	size_t capacity;
 	uint64_t reads, final_reads;
 	bool keeps_result;
-	struct calm calm;
+	struct fault_free fault_free;
 	struct named_error errors[ERRORS];
 };
 
@@ -111,7 +111,7 @@ is_known(const struct set *set, const struct change *change, const struct op *re
 	if (done == NULL || read == NULL || read->final)
 		return done != NULL;
 	return done->process == read->process ||
-	       (read->pair >= 0 && calm_has_spread(&set->calm, done, &set->history->ops[read->pair]));
+	       (read->pair >= 0 && fault_free_has_spread(&set->fault_free, done, &set->history->ops[read->pair]));
 }
 
 /* Returns the add for which the read must return the element, or NULL. */
@@ -289,7 +289,7 @@ judge(struct set *set)
 		bool reads = strcmp(op->f, "read") == 0;
 
 		if (!op_is_client(op))
-			calm_note(&set->calm, op);
+			fault_free_note(&set->fault_free, op);
 		else if (!reads && op->type == OP_INVOKE)
 			note_change(set, op);
 		else if (reads && op->type == OP_OK && !value_is_sequence(op->value))
@@ -314,14 +314,14 @@ check_or_set(struct arena *arena, const struct history *history, const struct ch
 		[INVENTED] = {.name = "invented-read"},
 		[KEPT] = {.name = "kept-element"},
 		[REPEATED] = {.name = "repeated-element"},
-		[REFUSED] = {.name = REFUSALS_ERROR}},
+		[REFUSED] = {.name = ALWAYS_REFUSED_ERROR}},
 	    .keeps_result = options->keeps_result,
-	    .calm = calm_begin(options),
+	    .fault_free = fault_free_begin(options),
 	};
 	const char *error = judge(&set);
 	const struct value *result;
 
-	refusals_judge(arena, history, options, NULL, &set.errors[REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &set.errors[REFUSED]);
 	result = error != NULL ? check_failed(arena, "%s", error) : report(&set);
 	free(set.elements);
 	value_table_free(&set.table);

@@ -2,7 +2,7 @@
  * Judges registers under keys. They must be linearizable, and a read of nil means that nothing was written yet.
  *
  * With the model `eventual` any read may be stale. But it returns no value that nobody wrote, and not nil once a write
- * has had time to spread (calm.h). The final reads of a key must be equal, and return a value that may
+ * has had time to spread (fault_free.h). The final reads of a key must be equal, and return a value that may
  * have been written; nil only if no write was acknowledged. And nobody may have overwritten that value knowingly:
  *
  *	process 0  write 1  ok
@@ -14,10 +14,10 @@
  */
 #include <string.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
-#include "harness/check/refusals.h"
 #include "harness/value/value_table.h"
 #include "registers.h"
 
@@ -37,7 +37,7 @@ struct registers {
 	struct key *keys; /* by number in `names` */
 	struct named_error errors[ERRORS];
 	struct value_table written; /* each [key value] that may have been written so far */
-	struct calm calm;
+	struct fault_free fault_free;
 	bool proven;
 };
 
@@ -83,7 +83,7 @@ judge_read(struct registers *r, const struct op *asked, const struct op *read)
 		named_error_tell(r->arena, &r->errors[INVENTED], NULL, read,
 		    "A read of key %s returned %s. No write of that value can have happened by then.",
 		    check_text(r->arena, name), check_text(r->arena, value));
-	else if (first != NULL && calm_has_spread(&r->calm, first, asked))
+	else if (first != NULL && fault_free_has_spread(&r->fault_free, first, asked))
 		named_error_tell(r->arena, &r->errors[UNSEEN], first, read,
 		    "Key %s was written at %.3f s, and a read found nothing at %.3f s.", check_text(r->arena, name),
 		    named_error_seconds(first), named_error_seconds(read));
@@ -153,7 +153,7 @@ judge(struct registers *r, const struct history *history)
 		if (op_is_client(&ops[i]))
 			take(r, history, &ops[i]);
 		else
-			calm_note(&r->calm, &ops[i]);
+			fault_free_note(&r->fault_free, &ops[i]);
 	for (size_t i = 0; i < r->names.count; i++) {
 		judge_key(r, &r->keys[i]);
 		value_table_free(&r->keys[i].readers);
@@ -170,8 +170,8 @@ check_registers(struct arena *arena, const struct history *history, const struct
 	struct registers r = {
 	    .arena = arena,
 	    .errors = {{.name = "unwritten-value"}, {.name = "overwritten-value"}, {.name = "diverged"},
-		{.name = "invented-read"}, {.name = "unseen-write"}, {.name = REFUSALS_ERROR}},
-	    .calm = calm_begin(options),
+		{.name = "invented-read"}, {.name = "unseen-write"}, {.name = ALWAYS_REFUSED_ERROR}},
+	    .fault_free = fault_free_begin(options),
 	    .proven = final_reads_answered(arena, history),
 	};
 	struct history exact = *history;
@@ -180,7 +180,7 @@ check_registers(struct arena *arena, const struct history *history, const struct
 	exact.exact = true;
 	if (!check_is_eventual(options))
 		return check_linearizable(arena, &exact, options);
-	refusals_judge(arena, history, options, NULL, &r.errors[REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &r.errors[REFUSED]);
 	result = judge(&r, history);
 	value_table_free(&r.names);
 	value_table_free(&r.written);

@@ -15,9 +15,9 @@
 
 #include "array.h"
 #include "documents.h"
-#include "harness/check/calm.h"
+#include "harness/check/always_refused.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
-#include "harness/check/refusals.h"
 #include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 
@@ -54,7 +54,7 @@ const struct meaning text_promises[] = {
 struct edit {
 	struct edit *next; /* of the same document, in the order of their ends */
 	const struct op *asked, *done;
-	struct calm calm; /* at its end */
+	struct fault_free fault_free; /* at its end */
 };
 
 struct document {
@@ -290,7 +290,8 @@ why_known(const struct edit *edit, const struct op *earlier)
 		return "Then, to the same client,";
 	if (edit->done->final && !earlier->final)
 		return "In the end,";
-	return calm_has_spread(&edit->calm, earlier, edit->asked) ? "After a long time without faults," : NULL;
+	return fault_free_has_spread(&edit->fault_free, earlier, edit->asked) ? "After a long time without faults,"
+									      : NULL;
 }
 
 /* Each delete without an answer explains one missing character. */
@@ -448,13 +449,13 @@ static const struct op *
 sort_edits(
     struct library *library, struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	struct calm calm = calm_begin(options);
+	struct fault_free fault_free = fault_free_begin(options);
 
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct op *asked = op->type == OP_INVOKE ? op : op_partner(history, op);
 		struct edit *edit;
 
-		calm_note(&calm, op);
+		fault_free_note(&fault_free, op);
 		if (!op_is_client(op) || (op->type == OP_INVOKE && op->pair >= 0))
 			continue;
 		if (op->type == OP_FAIL && (asked == NULL || !documents_has_arguments(asked)))
@@ -462,7 +463,7 @@ sort_edits(
 		if (asked == NULL || !documents_has_arguments(asked) || (op->type == OP_OK && !has_answer(op)))
 			return op;
 		edit = arena_zero(arena, sizeof(*edit));
-		*edit = (struct edit){.asked = asked, .done = op, .calm = calm};
+		*edit = (struct edit){.asked = asked, .done = op, .fault_free = fault_free};
 		shelve(library, edit);
 	}
 	return NULL;
@@ -483,7 +484,7 @@ check_text_editing(struct arena *arena, const struct history *history, const str
 	judge->history = history;
 	for (int i = 0; i < ALWAYS_REFUSED; i++)
 		judge->errors[i].name = text_meanings[i].name;
-	judge->errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
+	judge->errors[ALWAYS_REFUSED].name = ALWAYS_REFUSED_ERROR;
 	odd = sort_edits(&library, arena, history, options);
 	count = library.names.count;
 	for (size_t i = 0; odd == NULL && i < count; i++)
@@ -494,7 +495,7 @@ check_text_editing(struct arena *arena, const struct history *history, const str
 		return check_failed(arena,
 		    "operation %" PRId64 " is no insert, delete or read of the workload text: %s", odd->index,
 		    check_text(arena, odd->value));
-	refusals_judge(arena, history, options, NULL, &judge->errors[ALWAYS_REFUSED]);
+	always_refused_judge(arena, history, options, NULL, &judge->errors[ALWAYS_REFUSED]);
 	named_errors_put(arena, result, judge->errors, ERRORS,
 	    final_reads_answered(arena, history) ? NULL : "a final read has failed");
 	value_put_int(arena, result, "document-count", (int64_t)count);

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "harness/check/refusals.h"
+#include "harness/check/always_refused.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 #include "znodes.h"
@@ -30,7 +30,7 @@ struct client {
 struct pass {
 	struct judgement *judgement;
 	const struct check_options *options;
-	struct calm calm;
+	struct fault_free fault_free;
 	struct value_table processes, ids;
 	struct client **clients;   /* by their number in `processes` */
 	struct session **sessions; /* by their number in `ids` */
@@ -191,7 +191,7 @@ note_spread(struct pass *pass, const struct op *asked)
 	for (; pass->unspread < pass->judgement->count; pass->unspread++) {
 		const struct step *step = &pass->judgement->steps[pass->unspread];
 
-		if (!calm_has_spread(&pass->calm, step->done, asked))
+		if (!fault_free_has_spread(&pass->fault_free, step->done, asked))
 			return;
 		if (step_is_change(step) && (pass->spread == NULL || step->zxid > pass->spread->zxid))
 			pass->spread = step;
@@ -224,7 +224,7 @@ note_life(const struct pass *pass, struct session *session, const struct step *s
 int64_t
 session_recent_use_ns(const struct session *session, const struct step *step)
 {
-	int64_t alive_ns = step->calm.disturbed ? session->heard_ns : session->pinged_ns;
+	int64_t alive_ns = step->fault_free.disturbed ? session->heard_ns : session->pinged_ns;
 
 	return is_within_timeout(session->timeout_ms, alive_ns, step->done->time) ? alive_ns : -1;
 }
@@ -297,7 +297,7 @@ take_end(struct pass *pass, struct client *client, const struct op *op)
 
 	*step = client->open;
 	step->done = op;
-	step->calm = pass->calm;
+	step->fault_free = pass->fault_free;
 	if (step->kind == CRASH) {
 		client->session = NULL;
 		return true;
@@ -324,7 +324,7 @@ take_history(struct pass *pass, const struct history *history)
 		const struct op *end = op->type == OP_INVOKE ? op_partner(history, op) : op;
 		struct client *client;
 
-		calm_note(&pass->calm, op);
+		fault_free_note(&pass->fault_free, op);
 		if (!op_is_client(op))
 			continue;
 		if (zookeeper_kind(op->f) == KINDS || (op->type != OP_INVOKE && op->pair < 0))
@@ -367,7 +367,7 @@ check_refusals(struct judgement *judgement, const struct history *history, const
 	static const char *const excused[] = {INVALID_PATH, NULL};
 	struct history features = *history;
 
-	refusals_judge(judgement->arena, history, options, excused, &judgement->errors[ALWAYS_REFUSED]);
+	always_refused_judge(judgement->arena, history, options, excused, &judgement->errors[ALWAYS_REFUSED]);
 	if (judgement->errors[ALWAYS_REFUSED].count > 0)
 		return;
 	features.ops = arena_zero(judgement->arena, (history->count + 1) * sizeof(*features.ops));
@@ -380,7 +380,7 @@ check_refusals(struct judgement *judgement, const struct history *history, const
 		else if (op_is_client(op))
 			op->pair = -1; /* so it does not count */
 	}
-	refusals_judge(judgement->arena, &features, options, excused, &judgement->errors[ALWAYS_REFUSED]);
+	always_refused_judge(judgement->arena, &features, options, excused, &judgement->errors[ALWAYS_REFUSED]);
 }
 
 static const struct value *
@@ -400,7 +400,7 @@ const struct value *
 check_zookeeper(struct arena *arena, const struct history *history, const struct check_options *options)
 {
 	struct judgement judgement = {.arena = arena};
-	struct pass pass = {.judgement = &judgement, .options = options, .calm = calm_begin(options)};
+	struct pass pass = {.judgement = &judgement, .options = options, .fault_free = fault_free_begin(options)};
 	size_t most = history->count + 1;
 	const struct op *odd;
 
@@ -409,7 +409,7 @@ check_zookeeper(struct arena *arena, const struct history *history, const struct
 	for (int i = 0; i < UNSEEN_WRITE; i++)
 		judgement.errors[i].name = zookeeper_meanings[i].name;
 	judgement.errors[UNSEEN_WRITE].name = "unseen-write";
-	judgement.errors[ALWAYS_REFUSED].name = REFUSALS_ERROR;
+	judgement.errors[ALWAYS_REFUSED].name = ALWAYS_REFUSED_ERROR;
 	judgement.steps = arena_zero(arena, most * sizeof(struct step));
 	pass.clients = arena_zero(arena, most * sizeof(struct client *));
 	pass.sessions = arena_zero(arena, most * sizeof(struct session *));

@@ -331,12 +331,12 @@ static void
 check_owner_lives(const struct model *model, struct znode *znode)
 {
 	const struct op *last_used = znode->owner != NULL ? znode->owner->last_used : NULL;
-	struct calm calm = model->step->calm;
+	struct fault_free fault_free = model->step->fault_free;
 
 	if (last_used == NULL || last_used->type == OP_INVOKE || spare(model, znode, CREATE) > 0)
 		return;
-	calm.settle_ns += (znode->owner->timeout_ms - SESSION_TIMEOUT_MS) * MS_NS;
-	if (!calm_has_spread(&calm, last_used, model->step->asked))
+	fault_free.settle_ns += (znode->owner->timeout_ms - SESSION_TIMEOUT_MS) * MS_NS;
+	if (!fault_free_has_spread(&fault_free, last_used, model->step->asked))
 		return;
 	named_error_tell(model->arena, &model->judgement->errors[LATE_EXPIRY], last_used, model->step->done,
 	    "%s still exists. But it is ephemeral, and its client has been silent since %.3f s. The time-out is %g s.",

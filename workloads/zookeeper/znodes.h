@@ -8,7 +8,7 @@
 #ifndef WORKLOADS_ZNODES_H
 #define WORKLOADS_ZNODES_H
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/run/workload/workload.h"
 
@@ -132,9 +132,9 @@ struct step {
 	const struct value *created, *children, *events;
 	int64_t version, expected; /* -1: none */
 
-	const struct step *floor;  /* the answer with the highest zxid before this operation began */
-	const struct step *spread; /* the same among those that have had time to reach all nodes */
-	struct calm calm;          /* at its end */
+	const struct step *floor;     /* the answer with the highest zxid before this operation began */
+	const struct step *spread;    /* the same among those that have had time to reach all nodes */
+	struct fault_free fault_free; /* at its end */
 };
 
 /* What the checker knows of a history. */

@@ -77,7 +77,7 @@ glomers_explain(struct arena *arena, const struct glomers_run *run, struct scree
 {
 	const struct ranked_list *list = &run->record.findings;
 	const struct figure *missed = case_first_missed(run->test, run->record.results);
-	const bool is_silent = run->record.silent || (list->count > 0 && list->items[0].gravity == GRAVITY_CUT_OFF);
+	const bool is_silent = run->record.silent || (list->count > 0 && list->items[0].severity == SEVERITY_CUT_OFF);
 	const bool fails_often = fails_often_in(run->record.results);
 	const char *latest = folder_path(arena, run->folder, "latest");
 	struct stored_run stored = {0};
@@ -94,7 +94,7 @@ glomers_explain(struct arena *arena, const struct glomers_run *run, struct scree
 
 		finding_printf(&e.finding, title, "The run is valid, but it misses a bound. %c%s.",
 		    toupper((unsigned char)*words), words + 1);
-		screen_add(screen, SCREEN_GIST,
+		screen_add(screen, SCREEN_SENTENCE,
 		    arena_printf(arena, SENTENCE("misses-bound bound", "The run misses a bound: %s"), words));
 	}
 	if (is_read) {

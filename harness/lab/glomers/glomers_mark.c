@@ -190,7 +190,7 @@ objection_to(const struct mark *mark)
 {
 	const struct ranked *gravest = mark->findings.items;
 
-	return mark->why == NULL && mark->findings.count > 0 && gravest->gravity < GRAVITY_NOTE ? gravest : NULL;
+	return mark->why == NULL && mark->findings.count > 0 && gravest->severity < SEVERITY_NOTE ? gravest : NULL;
 }
 
 /* Returns what follows the word "passed" in a headline. */
@@ -228,7 +228,7 @@ explain_command(struct arena *arena, const struct mark *mark, const struct ranke
 static void
 print_finding(const struct ranked *finding, const char *indent)
 {
-	printf("%s%s: %s.\n", indent, finding->gravity == GRAVITY_NOTE ? "Note" : "Warning", finding->title);
+	printf("%s%s: %s.\n", indent, finding->severity == SEVERITY_NOTE ? "Note" : "Warning", finding->title);
 }
 
 /* Lists the findings that the headline lacks. Without an indent, each gets the command that explains it. */
@@ -325,7 +325,7 @@ struct searching {
 	struct ranked_list listed; /* the findings that are on the screen already */
 	struct ranked known;       /* the gravest finding so far; it has no kind at first */
 	struct glomers_run shown;  /* the search that is to be explained; without a folder: none */
-	enum gravity gravity;      /* of what that has found */
+	enum severity severity;    /* of what that has found */
 	struct glomers_run race;   /* the search that has found a data race, likewise */
 	int done;
 };
@@ -341,7 +341,7 @@ static void
 print_news(struct searching *s, const struct ranked_list *list)
 {
 	for (const struct ranked *f = list->items; f < list->items + list->count; f++) {
-		if (f->kind != NULL || f->gravity != GRAVITY_NOTE || !record_warns_of(f) ||
+		if (f->kind != NULL || f->severity != SEVERITY_NOTE || !record_warns_of(f) ||
 		    ranks_find(&s->listed, f) != NULL || strstr(s->mark->checked, f->title) != NULL)
 			continue;
 		print_finding(f, "    ");
@@ -359,7 +359,7 @@ sweep(struct searching *s, const struct challenge_test *test, struct glomers_run
 
 	*run = glomers_run_search(s->m->entrant, test->run, s->known.kind, next_folder(s));
 	if (repeats_mark) /* in Maelstrom's way no failure is slight */
-		run->record.failure = (struct ranked){.gravity = GRAVITY_FAILURE};
+		run->record.failure = (struct ranked){.severity = SEVERITY_FAILURE};
 	summary = run->record.summary;
 	runs = evidence_number(summary, "runs");
 	printf("  %s: ", test->title);
@@ -422,15 +422,15 @@ search_on(struct searching *s, const struct challenge_test *test)
 		s->known = run.record.failure;
 		if (!test->is_beyond || (s->shown.folder == NULL && s->race.folder == NULL)) {
 			s->shown = run;
-			s->gravity = s->known.gravity;
+			s->severity = s->known.severity;
 		}
-		if (s->known.gravity > GRAVITY_FAILURE && ranks_has(&s->listed, s->known.kind))
+		if (s->known.severity > SEVERITY_FAILURE && ranks_has(&s->listed, s->known.kind))
 			printf("    That is the finding %s again.\n", s->known.kind);
-		else if (s->known.gravity > GRAVITY_FAILURE)
+		else if (s->known.severity > SEVERITY_FAILURE)
 			printf("    Found: %s.\n    Explain it: %s\n", s->known.title, run.command);
 		else if (s->shown.folder != run.folder)
 			printf("    Explain it: %s\n", run.command);
-	} while (s->known.gravity > GRAVITY_FAILURE);
+	} while (s->known.severity > SEVERITY_FAILURE);
 	return false;
 }
 
@@ -444,17 +444,17 @@ weigh_race(struct searching *s)
 	const struct ranked *own = objection_to(s->mark);
 	const struct glomers_run *run;
 
-	if (s->shown.folder != NULL && s->gravity < GRAVITY_SLIGHT)
+	if (s->shown.folder != NULL && s->severity < SEVERITY_SLIGHT)
 		return;
 	s->shown = s->race;
-	s->gravity = GRAVITY_FAILURE;
-	if (own != NULL && own->gravity < GRAVITY_SLIGHT && (run = run_with(s->mark, own)) != NULL) {
+	s->severity = SEVERITY_FAILURE;
+	if (own != NULL && own->severity < SEVERITY_SLIGHT && (run = run_with(s->mark, own)) != NULL) {
 		const struct glomers_run again = glomers_run_once(s->m->entrant, run->test,
 		    arena_printf(s->m->arena, "--fail-on %s", own->kind), next_folder(s), NULL);
 
 		if (again.record.status == verdict_exit_status(VERDICT_INVALID)) {
 			s->shown = again;
-			s->gravity = own->gravity;
+			s->severity = own->severity;
 		}
 	}
 }
@@ -469,7 +469,7 @@ search(const struct marking *m, const struct mark *mark, bool is_explained)
 	const struct challenge *challenge = mark->challenge;
 	struct searching s = {.m = m, .mark = mark, .listed = mark->findings};
 
-	if (s.listed.count > 0 && s.listed.items[0].gravity == GRAVITY_CUT_OFF) /* nothing is graver */
+	if (s.listed.count > 0 && s.listed.items[0].severity == SEVERITY_CUT_OFF) /* nothing is graver */
 		return s.shown;
 	if (mark->last->not_simulated != NULL) {
 		puts("\nThere are no further tests, since they need the simulation.");
@@ -481,7 +481,7 @@ search(const struct marking *m, const struct mark *mark, bool is_explained)
 			break;
 	if (s.race.folder != NULL)
 		weigh_race(&s);
-	if (is_explained && s.gravity > GRAVITY_FAILURE)
+	if (is_explained && s.severity > SEVERITY_FAILURE)
 		return (struct glomers_run){0};
 	return s.shown;
 }

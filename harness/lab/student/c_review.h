@@ -1,5 +1,4 @@
-/* Looks for errors in C beside a challenge or a lab. They fail a lab's stage, but Maelstrom's way decides a challenge.
- */
+/* Looks for errors in C beside a challenge or a lab. They fail a lab's stage, but no challenge. */
 #ifndef C_REVIEW_H
 #define C_REVIEW_H
 

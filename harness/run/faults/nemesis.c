@@ -93,7 +93,7 @@ nemesis_describe(const struct nemesis *nemesis, struct buffer *text)
 }
 
 int64_t
-nemesis_calm_for(const struct nemesis *nemesis, int64_t now)
+nemesis_fault_free_for(const struct nemesis *nemesis, int64_t now)
 {
 	for (int kind = 0; kind < FAULT_KINDS; kind++)
 		if (nemesis->streams[kind].event != NULL)

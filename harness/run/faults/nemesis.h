@@ -108,7 +108,7 @@ void nemesis_tell_stored(struct nemesis *, int64_t now);
 int nemesis_honest(const struct nemesis *, int node);
 
 /* Returns for how long no fault has been in force at the time `now`; 0 while one is. */
-int64_t nemesis_calm_for(const struct nemesis *, int64_t now);
+int64_t nemesis_fault_free_for(const struct nemesis *, int64_t now);
 /* Appends the current faults, "partition majority, kill one". */
 void nemesis_describe(const struct nemesis *, struct buffer *);
 

@@ -71,7 +71,7 @@ conclude(struct generator *g, struct worker *worker)
 void
 final_learn(struct generator *g, struct worker *worker, const struct op *op)
 {
-	if (op->type != OP_OK && test_forbids_evasion(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
+	if (op->type != OP_OK && test_forbids_refusals(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
 		worker->final_due = op->time + RETRY_NS;
 }
 

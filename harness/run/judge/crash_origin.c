@@ -91,12 +91,12 @@ crash_origin_find(struct arena *arena, const char *errors)
 	const struct traceback found = traceback_find(arena, errors);
 	const char *panic, *frames;
 
-	if (found.gist == NULL)
+	if (found.headline == NULL)
 		return (struct crash_origin){.place = assertion_place(arena, errors)};
 	if (strstr(found.lines, PYTHON_FILE) != NULL && strstr(found.lines, PYTHON_LINE) != NULL)
 		return (struct crash_origin){.place = python_place(arena, found.lines)};
-	if (strstr(found.gist, RUST_PANIC) != NULL && (panic = strstr(errors, RUST_PANIC)) != NULL)
+	if (strstr(found.headline, RUST_PANIC) != NULL && (panic = strstr(errors, RUST_PANIC)) != NULL)
 		return rust_origin(arena, panic + strlen(RUST_PANIC));
 	frames = strchr(found.lines, '\n');
-	return (struct crash_origin){found.gist, frames != NULL ? first_place(arena, frames) : NULL};
+	return (struct crash_origin){found.headline, frames != NULL ? first_place(arena, frames) : NULL};
 }

@@ -1,7 +1,7 @@
 /* A follower has never served the kind of operation, so a node that stops serving is none. */
 #include "followers.h"
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/run/workload/workload.h"
 #include "judge.h"
 #include "liveness.h"
@@ -52,7 +52,7 @@ static struct test_options
 without_faults(const struct test_options *test)
 {
 	const struct check_options options = judge_options(test);
-	struct test_options calm = {.workload = test->workload,
+	struct test_options fault_free = {.workload = test->workload,
 	    .program_name = test->program_name,
 	    .cluster = test->cluster,
 	    .latency = test->latency,
@@ -60,7 +60,7 @@ without_faults(const struct test_options *test)
 	    .seed = test->seed,
 	    .concurrency = test->concurrency,
 	    .schedule = {.rate = CLIENT_RATE * test->concurrency,
-		.time_limit_s = calm_begin(&options).settle_ns / S_NS,
+		.time_limit_s = fault_free_begin(&options).settle_ns / S_NS,
 		.inspects = INSPECTS_NOTHING},
 	    .topology = test->topology,
 	    .key_count = test->key_count,
@@ -69,22 +69,22 @@ without_faults(const struct test_options *test)
 	    .check = test->check,
 	    .is_short = true};
 
-	test_silence(&calm, TEST_NEEDS_VERDICT);
-	return calm;
+	test_silence(&fault_free, TEST_NEEDS_VERDICT);
+	return fault_free;
 }
 
 bool
 followers_exist(const struct run *run, const struct test_options *test)
 {
 	struct test_options options;
-	struct run calm;
+	struct run fault_free;
 	bool exist;
 
 	if (run->first_fault_ns == INT64_MAX)
 		return has_follower(&run->history, test);
 	options = without_faults(test);
-	run_test(&calm, &options);
-	exist = has_follower(&calm.history, test);
-	run_free(&calm);
+	run_test(&fault_free, &options);
+	exist = has_follower(&fault_free.history, test);
+	run_free(&fault_free);
 	return exist;
 }

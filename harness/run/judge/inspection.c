@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "followers.h"
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/run/generator/generator_internal.h"
 #include "judge.h"
 
@@ -104,7 +104,7 @@ inspection_prepare(struct inspection *in, struct generator *g, bool has_failed)
 	in->options.nodes = o->cluster.nodes;
 	in->has_failed = has_failed;
 	in->least_wrong = in->least_open = 0;
-	in->patience_ns = calm_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
+	in->patience_ns = fault_free_begin(&in->options).settle_ns * (is_simulated ? SIMULATED_PATIENCE : 1);
 	in->due = generator_elapsed(g);
 	in->recovery_began = g->progress.final_from != SIZE_MAX ? g->recovery_began : in->due;
 	in->from = MIN(g->progress.final_from, g->history->count);
@@ -132,7 +132,7 @@ note_delay(struct inspection *in, const struct generator *g)
 	}
 	if (in->late == NULL || in->has_failed)
 		in->caught_up = 0;
-	if (in->late == NULL && delay >= calm_begin(&in->options).settle_ns)
+	if (in->late == NULL && delay >= fault_free_begin(&in->options).settle_ns)
 		in->late = value_copy(&g->history->arena, error->example);
 	if (in->doubt == DOUBT_NONE && delay >= recovery_ns(g))
 		in->doubt = DOUBT_OPEN;

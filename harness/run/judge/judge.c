@@ -1,7 +1,6 @@
 /* Calls the checkers after a run, and puts their results together. */
 #include <string.h>
 
-#include "evasion.h"
 #include "failure.h"
 #include "followers.h"
 #include "harness/explain/silence.h"
@@ -15,6 +14,7 @@
 #include "judge.h"
 #include "no_reply.h"
 #include "proof.h"
+#include "refusals.h"
 #include "storm_result.h"
 
 static bool
@@ -108,7 +108,7 @@ judge_options(const struct test_options *test)
 	options.keeps_result = test->schedule.inspects != INSPECTS_ALL;
 	options.node_count = test->cluster.node_count;
 	options.recovery_s = test->schedule.recovery_s;
-	options.is_never_calm = test->scheduler != NULL;
+	options.is_never_fault_free = test->scheduler != NULL;
 	return options;
 }
 
@@ -144,9 +144,9 @@ judge_run(struct run *run, const struct test_options *test, const struct value *
 	if (run->workload->maelstrom_lacks) /* there is no second verdict */
 		results = check_with_workload(
 		    arena, results, check_with(arena, value_get(results, "workload"), CHECK_OVERLOOKED, NULL));
-	if (!options.is_never_calm)
-		results = evasion_judge_errors(
-		    arena, results, &run->history, run->workload, &options, test_forbids_evasion(test));
+	if (!options.is_never_fault_free)
+		results = refusals_judge_errors(
+		    arena, results, &run->history, run->workload, &options, test_forbids_refusals(test));
 	run->verdict = judge(run, test, results);
 	for (size_t i = 0; i + 1 < results->count; i += 2)
 		if (!value_is_keyword(results->items[i], "valid?"))
@@ -196,7 +196,8 @@ judge_has_failure(const struct run *run)
 		if (failure_has(failure, *section))
 			return true;
 	for (size_t i = 0; i < run->protocol.entry_count; i++)
-		if (!run->protocol.entries[i].warning && ranks_gravity(run->protocol.entries[i].kind) < GRAVITY_SLIGHT)
+		if (!run->protocol.entries[i].warning &&
+		    ranks_severity(run->protocol.entries[i].kind) < SEVERITY_SLIGHT)
 			return true;
 	return rules_are_moot(value_get(run->results, "workload"));
 }
@@ -221,7 +222,7 @@ check_again(struct run *run, const struct inspection *in)
 	    check_one(arena, in->review.history, &options, checker->check, checker->explain.meanings), "workload");
 	if (!ranks_checker_fails(result)) {
 		overlooked = ranks_gravest(result);
-		if (overlooked.gravity < ranks_gravest(before).gravity)
+		if (overlooked.severity < ranks_gravest(before).severity)
 			replace_workload_result(
 			    run, check_overlooked(arena, before, &options, overlooked.kind, overlooked.title));
 		return;
@@ -255,7 +256,7 @@ apply_rules(struct run *run, const struct test_options *test, struct inspection 
 	review_free(review);
 }
 
-/* Returns the gravity of the gravest answer that breaks a rule, or -1 if none does. */
+/* Returns the severity of the gravest answer that breaks a rule, or -1 if none does. */
 static int
 gravest_answer(const struct run *run, const struct test_options *test)
 {
@@ -269,8 +270,8 @@ gravest_answer(const struct run *run, const struct test_options *test)
 	review_begin(&review, &run->history, &options, run->history.count);
 	run->workload->rules.answers.apply(&review);
 	for (size_t i = 0; i < review.error_count; i++)
-		if (gravest == -1 || (int)ranks_gravity(review.errors[i].kind->name) < gravest)
-			gravest = (int)ranks_gravity(review.errors[i].kind->name);
+		if (gravest == -1 || (int)ranks_severity(review.errors[i].kind->name) < gravest)
+			gravest = (int)ranks_severity(review.errors[i].kind->name);
 	review_free(&review);
 	return gravest;
 }
@@ -342,8 +343,8 @@ note_unchecked(struct run *run, const struct test_options *test, const struct in
 	const char *why = arena_printf(arena,
 	    "%s failed to answer its last read, %lld s after the test, so its final state could not be checked",
 	    in->silent, (long long)(in->patience_ns / S_NS));
-	const struct value *results = evasion_unchecked(arena, run->results, why, in->unanswered,
-	    judging_is_strict(&test->check) || (test_forbids_evasion(test) && test_checker_is_blind(test)));
+	const struct value *results = refusals_unchecked(arena, run->results, why, in->unanswered,
+	    judging_is_strict(&test->check) || (test_forbids_refusals(test) && test_checker_is_blind(test)));
 
 	run->verdict = verdict_of(results);
 	run->results = results;
@@ -427,9 +428,9 @@ note_unfinished(struct run *run, const struct inspection *in)
 static const struct value *
 with_finals(struct run *run, const struct test_options *test)
 {
-	return evasion_judge_finals(&run->history.arena, run->results, &run->history, run->workload,
+	return refusals_judge_finals(&run->history.arena, run->results, &run->history, run->workload,
 	    workload_has_final(run->workload) ? run->final_from : SIZE_MAX,
-	    test_forbids_evasion(test) || judging_is_strict(&test->check));
+	    test_forbids_refusals(test) || judging_is_strict(&test->check));
 }
 
 /* Asks whether the program has followers only if that would change the verdict. */
@@ -479,7 +480,8 @@ judge_further(
 
 	judge_recovery(run, test, in);
 	/* No delay explains an answer that was never true. */
-	if (has_caught_up && (in->late != NULL || judge_has_failure(run)) && gravest_answer(run, test) != GRAVITY_WRONG)
+	if (has_caught_up && (in->late != NULL || judge_has_failure(run)) &&
+	    gravest_answer(run, test) != SEVERITY_WRONG)
 		note_lateness(run, in);
 	update_protocol(run, test);
 	if (in->rounds > 0 && !workload_has_final(run->workload))

@@ -72,14 +72,14 @@ find_excuses(struct lost *lost)
 {
 	const struct history *h = &lost->run->history;
 	const bool may_recover = no_reply_may_prove(lost->test, h, lost->run->first_fault_ns);
-	struct calm calm = calm_begin(lost->options);
+	struct fault_free fault_free = fault_free_begin(lost->options);
 
 	lost->is_excused = arena_zero(lost->arena, h->count * sizeof(*lost->is_excused));
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
-		calm_note(&calm, op);
-		lost->is_excused[op - h->ops] =
-		    op->time >= lost->run->first_fault_ns && !(may_recover && op->pair >= 0 && calm.disturbed &&
-								 calm_has_recovered(&calm, time_asked(lost, op)));
+		fault_free_note(&fault_free, op);
+		lost->is_excused[op - h->ops] = op->time >= lost->run->first_fault_ns &&
+						!(may_recover && op->pair >= 0 && fault_free.disturbed &&
+						    fault_free_has_recovered(&fault_free, time_asked(lost, op)));
 	}
 }
 
@@ -105,7 +105,7 @@ has_started(const struct lost *lost, const struct op *op)
 {
 	const struct history *h = &lost->run->history;
 
-	if (time_asked(lost, op) >= calm_begin(lost->options).settle_ns)
+	if (time_asked(lost, op) >= fault_free_begin(lost->options).settle_ns)
 		return true;
 	for (const struct op *other = h->ops; other < op_partner(h, op); other++)
 		if (op_is_client(other) && liveness_is_answer(lost->test->workload, other) &&

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/network/fault_kinds.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/op_error.h"
@@ -25,13 +25,13 @@ uint64_t
 proof_blame(
     const struct history *h, const struct workload *workload, const struct check_options *options, const char *f)
 {
-	struct calm calm = calm_begin(options);
+	struct fault_free fault_free = fault_free_begin(options);
 	uint64_t blame = 0;
 
 	for (const struct op *op = h->ops; op < h->ops + h->count && !review_is_question(op); op++) {
 		const struct op *asked = op_partner(h, op);
 
-		calm_note(&calm, op);
+		fault_free_note(&fault_free, op);
 		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0)
 			break;
 		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL ||
@@ -39,8 +39,8 @@ proof_blame(
 			continue;
 		if (is_unhandled(op))
 			blame += PROOF_BLAME;
-		else if (asked->time >= calm.settle_ns &&
-			 (calm_is_untouched(&calm, op->time) || calm_has_recovered(&calm, asked->time)))
+		else if (asked->time >= fault_free.settle_ns && (fault_free_is_untouched(&fault_free, op->time) ||
+								    fault_free_has_recovered(&fault_free, asked->time)))
 			blame++;
 	}
 	return blame;

@@ -27,7 +27,7 @@ const struct value *proof_judge(struct arena *, const struct value *results, con
 
 /*
  * Returns the history for a checker. If a kind of final operation has succeeded at no node, that is a copy which lacks
- * its end, so that no value counts as lost for want of a read. `final_from` is as for evasion_judge_finals().
+ * its end, so that no value counts as lost for want of a read. `final_from` is as for refusals_judge_finals().
  */
 const struct history *proof_history(struct arena *, const struct history *, size_t final_from);
 /* Returns whether the operations before this time have an anomaly that no later operation could make good. */

@@ -115,11 +115,13 @@ add_reminders(struct reminders *all, const struct run *run, const struct test_op
 static int64_t
 settled_at(const struct history *h, const struct check_options *options)
 {
-	struct calm calm = calm_begin(options);
+	struct fault_free fault_free = fault_free_begin(options);
 
 	for (size_t i = 0; i < h->count; i++)
-		calm_note(&calm, &h->ops[i]);
-	return calm.lasting != 0 ? INT64_MAX : calm.disturbed ? calm.changed + calm.settle_ns : 0;
+		fault_free_note(&fault_free, &h->ops[i]);
+	return fault_free.lasting != 0 ? INT64_MAX
+	       : fault_free.disturbed  ? fault_free.changed + fault_free.settle_ns
+				       : 0;
 }
 
 static void

@@ -186,10 +186,10 @@ review_final_state(struct review *review, const struct workload_rules *rules)
 		rules->evidence.apply(review);
 }
 
-static enum gravity
-gravity_of(const struct review_error *error)
+static enum severity
+severity_of(const struct review_error *error)
 {
-	return ranks_gravity(error->kind->name);
+	return ranks_severity(error->kind->name);
 }
 
 const struct review_error *
@@ -198,7 +198,7 @@ review_gravest(const struct review *review)
 	const struct review_error *gravest = NULL;
 
 	for (const struct review_error *e = review->errors; e < review->errors + review->error_count; e++)
-		if (gravest == NULL || gravity_of(e) < gravity_of(gravest))
+		if (gravest == NULL || severity_of(e) < severity_of(gravest))
 			gravest = e;
 	return gravest;
 }
@@ -242,8 +242,8 @@ with_error(
 {
 	const char *kind = error->kind->name, *title = value_get(error->example, "title")->text;
 	const struct value *both = value_get(result, CHECK_OVERLOOKED);
-	const bool is_note = gravity_of(error) == GRAVITY_NOTE;
-	const bool is_gravest = gravity_of(error) < ranks_gravest(result).gravity;
+	const bool is_note = severity_of(error) == SEVERITY_NOTE;
+	const bool is_gravest = severity_of(error) < ranks_gravest(result).severity;
 	const bool fails = judging_fails(review->options, kind) && (is_gravest || !result_is_failure(result));
 
 	if (is_note && !fails)
@@ -261,9 +261,9 @@ with_error(
 const struct value *
 review_result(const struct review *review, struct arena *arena, const struct value *result)
 {
-	for (enum gravity gravity = 0; gravity <= GRAVITY_NOTE; gravity++)
+	for (enum severity severity = 0; severity <= SEVERITY_NOTE; severity++)
 		for (size_t i = 0; i < review->error_count; i++)
-			if (gravity_of(&review->errors[i]) == gravity)
+			if (severity_of(&review->errors[i]) == severity)
 				result = with_error(review, arena, result, &review->errors[i]);
 	return result;
 }
@@ -282,7 +282,7 @@ rules_fail_on_warning(struct arena *arena, const struct value *result, const cha
 bool
 rules_are_moot(const struct value *result)
 {
-	return ranks_checker_fails(result) || ranks_gravest(result).gravity <= GRAVITY_MISSING;
+	return ranks_checker_fails(result) || ranks_gravest(result).severity <= SEVERITY_MISSING;
 }
 
 const struct value *

@@ -39,7 +39,7 @@ struct workload_rules {
 
 /* ---- writing a rule ---------------------------------------------------------------------- */
 
-/* harness/check/ranks.c has the gravity of each. */
+/* harness/check/ranks.c has the severity of each. */
 struct error_kind {
 	const char *name;    /* scenario files record it, so it must never change */
 	const char *promise; /* a sentence */

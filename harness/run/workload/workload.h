@@ -289,7 +289,7 @@ struct workload_checker {
 	/* Ends with a NULL text. NULL: the workload's summary says what is checked. */
 	const struct checked_promise *promises;
 	/*
-	 * Any other error is a refusal, and a node that keeps refusing is wrong (evasion.h). Ends with a code of 0.
+	 * Any other error is a refusal, and a node that keeps refusing is wrong (refusals.h). Ends with a code of 0.
 	 * NULL allows none. If an error says something of the state, check() must test whether that is true.
 	 */
 	const struct allowed_error *allowed_errors;
@@ -409,11 +409,11 @@ test_checker_is_blind(const struct test_options *test)
 }
 
 /*
- * Returns whether refusals and missing final reads count (evasion.h). For a workload that Maelstrom lacks there is no
+ * Returns whether refusals and missing final reads count (refusals.h). For a workload that Maelstrom lacks there is no
  * verdict of Maelstrom's to follow.
  */
 static inline bool
-test_forbids_evasion(const struct test_options *test)
+test_forbids_refusals(const struct test_options *test)
 {
 	return !test->as_maelstrom || test->workload->maelstrom_lacks;
 }

@@ -301,8 +301,7 @@ write_rows(struct writer *w, const struct placed_steps *steps, const struct valu
 
 /* ---- the needs ---------------------------------------------------------------------- */
 
-/* Returns the step in which the message of a need has arrived, or its last copy if it was doubled. NULL: none is known.
- */
+/* Returns the step in which the message of a need, or its last copy, has arrived. NULL: none is known. */
 static const struct placed_step *
 arrival_of(const struct trace *trace, const struct placed_steps *steps, const struct need *need)
 {

@@ -1,5 +1,5 @@
 /* Draws priorities, delays and stalls. The numbers were tuned on the programs in tests/programs/races/. */
-#include "harness/network/gist.h"
+#include "harness/network/normal_body.h"
 #include "harness/vtime/tracer/cpu/breakpoints.h"
 #include "harness/vtime/tracer/machine.h"
 
@@ -49,7 +49,7 @@ are_on(const struct machine *m)
 static int64_t
 delay(struct machine *m, int ms)
 {
-	m->races.calm_until = m->now + 2 * ms * MS_NS;
+	m->races.delays_from = m->now + 2 * ms * MS_NS;
 	return m->now + ms * MS_NS;
 }
 
@@ -83,16 +83,17 @@ races_message(struct machine *m, const struct buffer *message)
 	if (!are_on(m))
 		return;
 	if (races->points == RACES_LOCKS)
-		lock_sites_grant(&races->sites, gist_of((struct body_text){message->bytes, message->length}).type);
+		lock_sites_grant(
+		    &races->sites, normal_body_of((struct body_text){message->bytes, message->length}).type);
 	races->site = NULL;
 	if (m->streams.input.length > 0 &&
 	    races->input_due > m->now) { /* company has come, and a stall may follow at once */
-		races->input_due = races->calm_until = m->now;
+		races->input_due = races->delays_from = m->now;
 		if (races->sites.count > 0)
 			choose_site(races);
-	} else if (m->now >= races->calm_until && races->sites.count > 0) {
+	} else if (m->now >= races->delays_from && races->sites.count > 0) {
 		races->input_due = delay(m, RACES_DELAY_MS);
-	} else if (m->now >= races->calm_until && happens(races, COMPANY_ODDS)) {
+	} else if (m->now >= races->delays_from && happens(races, COMPANY_ODDS)) {
 		races->input_due = delay(m, draw_delay_ms(races));
 	}
 }
@@ -117,7 +118,7 @@ is_busy(const struct machine *m)
 static bool
 may_stall(const struct machine *m)
 {
-	return is_busy(m) && m->now >= m->races.calm_until;
+	return is_busy(m) && m->now >= m->races.delays_from;
 }
 
 static void

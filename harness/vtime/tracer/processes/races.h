@@ -33,7 +33,7 @@ struct races {
 	int64_t last_priority; /* below all others */
 	int64_t input_due;     /* messages wait for company until this time */
 	int64_t busy_until;    /* until then threads work on a message, and stalls are worth their time */
-	int64_t calm_until;    /* no delay begins before this time */
+	int64_t delays_from;   /* no delay begins before this time */
 	uint64_t stall_odds;   /* one in so many system calls stalls its thread */
 
 	struct lock_sites sites;

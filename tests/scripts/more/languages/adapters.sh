@@ -28,7 +28,7 @@ busy+=' --minimise=false'
 check '13 is allowed for an operation that overlaps another' eddy sim -q $busy -- 13
 check "so is the program's own code" eddy sim -q $busy --store own -- 1000
 check 'also when the stored run is judged again' eddy check own/latest
-check 'a reserved code is a refusal, with its number' says 1 '<<evasion-refused error=999>>' eddy sim $busy --store \
+check 'a reserved code is a refusal, with its number' says 1 '<<request-refused error=999>>' eddy sim $busy --store \
 	reserved -- 999
 check 'also when it is judged again' expect 1 eddy check reserved/latest
 

@@ -77,7 +77,7 @@ check 'a commit of a final poll is not late at once' says 0 'all valid' \
 check 'so it gets no warning' lacks warning
 
 copy kafka 's/node_rpc\(n, node_peer\(n, owner\)/if (node_random(n, 4) > 0) &/'
-check 'requests that a node gives up get a warning' says 0 '<<evasion-gave-up count=[0-9]+>>' short --time-limit 30
+check 'requests that a node gives up get a warning' says 0 '<<requests-given-up count=[0-9]+>>' short --time-limit 30
 
 copy kafka 's/(define BATCH_MS +)100/\140000/'
 check 'slow copies are late' says 0 '^warning: <<late-after-recovery>>' short --strict

@@ -35,7 +35,7 @@ shirks 0 '^Valid' g-set stumbles
 shirks 2 '^Unknown: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1
 shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c read-uncommitted --max-txn-length 1 \
 	--as-maelstrom
-shirks 1 '<<evasion-refused node=n0 request=\{"type":"add","element":[0-9]*\} error=abort...>>' g-set picky
+shirks 1 '<<request-refused node=n0 request=\{"type":"add","element":[0-9]*\} error=abort...>>' g-set picky
 shirks 1 ':refused-request' g-set picky --swarm --seeds 1..20
 shirks 0 '^warning: n0 refused \{"type":"add"' g-set picky --as-maelstrom
 shirks 1 'n0 refused \{"type":"transfer"' bank picky --as-maelstrom

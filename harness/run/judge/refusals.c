@@ -1,12 +1,12 @@
 /* Finds refusals and missing final reads. Each rule is one pass over the history. */
-#include "evasion.h"
+#include "refusals.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "array.h"
 #include "followers.h"
-#include "harness/check/calm.h"
+#include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/explain/words.h"
 #include "harness/network/fault_kinds.h"
@@ -163,7 +163,7 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 
 		if (review_is_question(op)) /* the inspection has its own rule */
 			return;
-		has_faults |= calm_is_disturbed_by(op);
+		has_faults |= fault_free_is_disturbed_by(op);
 		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
 		    refusals->harmless_ns <= op->time)
 			return;
@@ -209,7 +209,7 @@ tell(struct arena *arena, const struct refusals *refusals)
 		excerpt_edn(&request, op->value, REQUEST_SHOWN);
 	}
 	text = arena_printf(arena,
-	    SENTENCE("evasion-refused node request error excuse count total",
+	    SENTENCE("request-refused node request error excuse count total",
 		"%s refused %s with the error %s, %s. %zu of %zu operations got an error that this workload does not "
 		"allow"),
 	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op),
@@ -223,7 +223,7 @@ static const struct value *
 with_error(struct arena *arena, const struct value *result, const struct refusals *refusals)
 {
 	struct value *found = value_collection(arena, VALUE_MAP), *lines = value_collection(arena, VALUE_VECTOR);
-	struct named_error error = {.name = EVASION_ERROR};
+	struct named_error error = {.name = REFUSALS_ERROR};
 	const char *seen = tell(arena, refusals);
 
 	named_error_tell(arena, &error, NULL, refusals->first, "%s.", seen);
@@ -246,12 +246,13 @@ with_warning(struct arena *arena, const struct value *result, const char *kind, 
 }
 
 const struct value *
-evasion_judge_errors(struct arena *arena, const struct value *results, const struct history *history,
+refusals_judge_errors(struct arena *arena, const struct value *results, const struct history *history,
     const struct workload *workload, const struct check_options *options, bool decides)
 {
 	const struct value *result = value_get(results, "workload");
-	struct refusals refusals = {
-	    .startup_ns = calm_begin(options).settle_ns, .timeout_ns = OUTAGE_NS, .harmless_ns = options->harmless_ns};
+	struct refusals refusals = {.startup_ns = fault_free_begin(options).settle_ns,
+	    .timeout_ns = OUTAGE_NS,
+	    .harmless_ns = options->harmless_ns};
 	bool is_systematic;
 
 	/* A node that has waited for more than a round trip may have met a slow message. */
@@ -263,7 +264,7 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 	if (refusals.given_up >= OCCASIONS_MIN)
 		result = with_warning(arena, result, RANKS_GIVEN_UP, refusals.first_given_up,
 		    arena_printf(arena,
-			SENTENCE("evasion-gave-up count total",
+			SENTENCE("requests-given-up count total",
 			    "nodes gave up %zu of %zu operations after a second or more, although there was no fault"),
 			refusals.given_up, refusals.judged));
 	if (refusals.count == 0)
@@ -282,7 +283,7 @@ evasion_judge_errors(struct arena *arena, const struct value *results, const str
 /* ---- the final state ----------------------------------------------------------------- */
 
 const struct value *
-evasion_unchecked(struct arena *arena, const struct value *results, const char *why, int64_t failed, bool decides)
+refusals_unchecked(struct arena *arena, const struct value *results, const char *why, int64_t failed, bool decides)
 {
 	const struct value *result = value_get(results, "workload");
 
@@ -320,7 +321,7 @@ is_stood_in_for(const struct group *group, const struct groups *groups, const st
 }
 
 const struct value *
-evasion_judge_finals(struct arena *arena, const struct value *results, const struct history *history,
+refusals_judge_finals(struct arena *arena, const struct value *results, const struct history *history,
     const struct workload *workload, size_t final_from, bool decides)
 {
 	const bool has_followers = value_get(value_get(results, "workload"), FOLLOWERS_KEY) != NULL;
@@ -349,5 +350,5 @@ evasion_judge_finals(struct arena *arena, const struct value *results, const str
 			    group->f, group->node[0] != '\0' ? " at " : "", group->node);
 	}
 	free(groups.items);
-	return why != NULL ? evasion_unchecked(arena, results, why, failed, decides) : results;
+	return why != NULL ? refusals_unchecked(arena, results, why, failed, decides) : results;
 }

@@ -1,18 +1,18 @@
 /*
  * Follows the faults of a history. Nodes cannot promise progress while faults last, nor right after them. So checkers
- * ask for it in calm stretches only.
+ * ask for it in fault-free periods only.
  */
-#ifndef CALM_H
-#define CALM_H
+#ifndef FAULT_FREE_H
+#define FAULT_FREE_H
 
 #include "check.h"
 
 /* The sets below have a FAULT_BIT() for each kind of fault (fault_kinds.h), and this bit for any other. */
-#define CALM_FOREIGN (1u << 31)
+#define FOREIGN_FAULT (1u << 31)
 
-struct calm {
+struct fault_free {
 	unsigned ignored;    /* the faults that excuse nothing */
-	unsigned lasting;    /* those that last now. CALM_FOREIGN is an unknown fault, or one that never ends */
+	unsigned lasting;    /* those that last now. FOREIGN_FAULT is an unknown fault, or one that never ends */
 	bool disturbed;      /* there has been a fault */
 	int64_t changed;     /* when one last began or ended; 0: none has */
 	int64_t harmless_ns; /* as in check_options */
@@ -23,18 +23,18 @@ struct calm {
  * Ignores duplicates, which take nothing away. Nodes get 10 s, or --recovery if that is longer, and the time for a
  * message to go round all of them four times.
  */
-struct calm calm_begin(const struct check_options *);
+struct fault_free fault_free_begin(const struct check_options *);
 /* Takes the next operation of the history. The other functions speak of all that were taken. */
-void calm_note(struct calm *, const struct op *);
+void fault_free_note(struct fault_free *, const struct op *);
 
 /* Returns whether no fault had had an effect at that time. */
-bool calm_is_untouched(const struct calm *, int64_t time);
+bool fault_free_is_untouched(const struct fault_free *, int64_t time);
 /* Returns whether no fault lasts, and none had for settle_ns at that time. */
-bool calm_has_recovered(const struct calm *, int64_t time);
+bool fault_free_has_recovered(const struct fault_free *, int64_t time);
 /* Returns whether settle_ns without any fault lie between two operations: all nodes must know of the first by then. */
-bool calm_has_spread(const struct calm *, const struct op *first, const struct op *second);
+bool fault_free_has_spread(const struct fault_free *, const struct op *first, const struct op *second);
 
 /* Returns whether the operation injects a fault. */
-bool calm_is_disturbed_by(const struct op *);
+bool fault_free_is_disturbed_by(const struct op *);
 
 #endif

@@ -1,6 +1,6 @@
 /* The rules against nodes that dodge their work, each with a history on either side. */
 #include "check_help.h"
-#include "harness/run/judge/evasion.h"
+#include "harness/run/judge/refusals.h"
 #include "harness/run/workload/workload.h"
 
 #define OK          ":type :ok"
@@ -54,8 +54,8 @@ judge_at(int64_t latency_ms, const struct workload *workload, struct buffer *tex
 
 	history_from(&h, buffer_string(text));
 	results = check_one(&h.arena, &h, &options, passes, NULL);
-	results = evasion_judge_errors(&h.arena, results, &h, workload, &options, decides);
-	results = evasion_judge_finals(&h.arena, results, &h, workload, SIZE_MAX, decides);
+	results = refusals_judge_errors(&h.arena, results, &h, workload, &options, decides);
+	results = refusals_judge_finals(&h.arena, results, &h, workload, SIZE_MAX, decides);
 	if (verdict_of(results) == VERDICT_VALID)
 		finding = results_warning(results) != NULL ? WARNING : NOTHING;
 	else

@@ -1,9 +1,9 @@
 /* One pass over the history, with a series of failures for each kind of operation. */
-#include "refusals.h"
+#include "always_refused.h"
 
 #include <string.h>
 
-#include "calm.h"
+#include "fault_free.h"
 #include "harness/value/sentence.h"
 
 #define KINDS_MAX 8 /* no workload has more */
@@ -38,29 +38,31 @@ is_excused(const struct op *op, const char *const *excused)
 }
 
 void
-refusals_judge(struct arena *arena, const struct history *history, const struct check_options *options,
+always_refused_judge(struct arena *arena, const struct history *history, const struct check_options *options,
     const char *const *excused, struct named_error *error)
 {
 	struct series all[KINDS_MAX] = {{0}};
-	struct calm calm = calm_begin(options);
+	struct fault_free fault_free = fault_free_begin(options);
 
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i], *asked = op->pair >= 0 ? &history->ops[op->pair] : NULL;
 		struct series *series;
 
-		calm_note(&calm, op);
+		fault_free_note(&fault_free, op);
 		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL || is_excused(op, excused))
 			continue;
 		series = series_of(all, op->f);
 		if (series == NULL)
 			continue;
-		if (op->type == OP_OK || (series->first != NULL && !calm_has_recovered(&calm, series->first->time)))
+		if (op->type == OP_OK ||
+		    (series->first != NULL && !fault_free_has_recovered(&fault_free, series->first->time)))
 			*series = (struct series){.f = op->f};
-		if (op->type == OP_OK || op->final || !calm_has_recovered(&calm, asked->time))
+		if (op->type == OP_OK || op->final || !fault_free_has_recovered(&fault_free, asked->time))
 			continue;
 		if (series->count++ == 0)
 			series->first = op;
-		if (series->count < REFUSALS_MAX || series->is_reported || !calm_has_spread(&calm, series->first, op))
+		if (series->count < ALWAYS_REFUSED_MAX || series->is_reported ||
+		    !fault_free_has_spread(&fault_free, series->first, op))
 			continue;
 		series->is_reported = true;
 		named_error_tell(arena, error, series->first, op,

@@ -1,5 +1,5 @@
 /* Splits a body into its strings and numbers. Punctuation is skipped. */
-#include "gist.h"
+#include "normal_body.h"
 
 #include <string.h>
 
@@ -55,7 +55,7 @@ ends_in(struct body_text word, const char *ending)
 	return word.length > length && memcmp(word.bytes + word.length - length, ending, length) == 0;
 }
 
-/* Finds the next word that belongs to the gist. */
+/* Finds the next word that belongs to the normalised body. */
 static bool
 next(struct scanner *s)
 {
@@ -89,8 +89,8 @@ count_of(struct body_text word)
 	return count;
 }
 
-struct gist
-gist_of(struct body_text body)
+struct normal_body
+normal_body_of(struct body_text body)
 {
 	struct scanner s = scanner_of(body);
 	uint64_t hash = 0, type = 0;
@@ -100,11 +100,11 @@ gist_of(struct body_text body)
 		if (s.is_type && type == 0)
 			type = digest_bytes(0, s.word.bytes, s.word.length);
 	}
-	return (struct gist){hash, type, s.is_reply};
+	return (struct normal_body){hash, type, s.is_reply};
 }
 
 bool
-gist_quotes(struct body_text request, struct body_text body)
+normal_body_quotes(struct body_text request, struct body_text body)
 {
 	for (struct scanner r = scanner_of(request); next(&r);)
 		for (struct scanner b = scanner_of(body); (r.is_type || count_of(r.word) >= 0) && next(&b);)

@@ -6,21 +6,21 @@
  * Each takes the results of check_all() or check_one(), and returns them with what it has found under :workload. If
  * `decides` is false, the verdict must stay Jepsen's, and they only add a warning.
  */
-#ifndef EVASION_H
-#define EVASION_H
+#ifndef REFUSALS_H
+#define REFUSALS_H
 
 #include "harness/check/check.h"
 
 struct workload;
 
-#define EVASION_ERROR "refused-request" /* the name of the error */
+#define REFUSALS_ERROR "refused-request" /* the name of the error */
 
 /*
  * Looks for errors that the workload does not allow (`allowed_errors`), and that no fault explains. Any of them gets a
  * warning that shows the request. They make the verdict invalid if they are systematic: they come on five separate
  * occasions, and hit one operation in a hundred.
  */
-const struct value *evasion_judge_errors(struct arena *, const struct value *results, const struct history *,
+const struct value *refusals_judge_errors(struct arena *, const struct value *results, const struct history *,
     const struct workload *, const struct check_options *, bool decides);
 
 /*
@@ -28,14 +28,14 @@ const struct value *evasion_judge_errors(struct arena *, const struct value *res
  * :final? true, and all from the place `final_from` on. The workload is NULL for a model. If the
  * results say that the program has followers (followers.h), another node may stand in for one.
  */
-const struct value *evasion_judge_finals(struct arena *, const struct value *results, const struct history *,
+const struct value *refusals_judge_finals(struct arena *, const struct value *results, const struct history *,
     const struct workload *, size_t final_from, bool decides);
 
 /*
  * Does the same for any other reason why the final state could not be checked. `why` is a sentence without a stop, and
  * `failed` the index of an operation that shows it.
  */
-const struct value *evasion_unchecked(
+const struct value *refusals_unchecked(
     struct arena *, const struct value *results, const char *why, int64_t failed, bool decides);
 
 #endif

@@ -1,5 +1,5 @@
 /* Follows the faults of a history by their rows in the table of faults. */
-#include "calm.h"
+#include "fault_free.h"
 
 #include "harness/network/fault_kinds.h"
 
@@ -9,24 +9,24 @@
 #define SETTLE_S_MAX 1e9
 #define ROUNDS       4
 
-struct calm
-calm_begin(const struct check_options *options)
+struct fault_free
+fault_free_begin(const struct check_options *options)
 {
 	double seconds = options->recovery_s > SETTLE_S ? options->recovery_s : SETTLE_S;
 
 	seconds += ROUNDS * (double)options->node_count * (double)options->latency_ms / 1000;
 	seconds = seconds < SETTLE_S_MAX ? seconds : SETTLE_S_MAX;
-	return (struct calm){
+	return (struct fault_free){
 	    .ignored = FAULT_BIT(FAULT_DUPLICATE),
-	    .lasting = options->is_never_calm ? CALM_FOREIGN : 0,
-	    .disturbed = options->is_never_calm,
+	    .lasting = options->is_never_fault_free ? FOREIGN_FAULT : 0,
+	    .disturbed = options->is_never_fault_free,
 	    .harmless_ns = options->harmless_ns,
 	    .settle_ns = (int64_t)(seconds * (double)S_NS),
 	};
 }
 
 bool
-calm_is_disturbed_by(const struct op *op)
+fault_free_is_disturbed_by(const struct op *op)
 {
 	const struct fault *fault;
 
@@ -47,7 +47,7 @@ bit_of(const char *f, bool *ends)
 	if (fault_stops_one(f)) /* the usual stop follows the last of these */
 		return 0;
 	if (fault == NULL || fault->never_ends)
-		return CALM_FOREIGN;
+		return FOREIGN_FAULT;
 	if (fault == &faults[FAULT_COPY]) { /* a duplication that is over at once */
 		*ends = true;
 		return FAULT_BIT(FAULT_DUPLICATE);
@@ -59,7 +59,7 @@ bit_of(const char *f, bool *ends)
 }
 
 void
-calm_note(struct calm *calm, const struct op *op)
+fault_free_note(struct fault_free *fault_free, const struct op *op)
 {
 	unsigned bit;
 	bool ends;
@@ -67,28 +67,29 @@ calm_note(struct calm *calm, const struct op *op)
 	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0 || strcmp(op->f, "aftermath") == 0)
 		return;
 	bit = bit_of(op->f, &ends);
-	if ((calm->ignored & bit) != 0)
+	if ((fault_free->ignored & bit) != 0)
 		return;
-	calm->lasting = ends ? calm->lasting & ~bit : calm->lasting | bit;
-	calm->disturbed = true;
-	calm->changed = op->time;
+	fault_free->lasting = ends ? fault_free->lasting & ~bit : fault_free->lasting | bit;
+	fault_free->disturbed = true;
+	fault_free->changed = op->time;
 }
 
 bool
-calm_is_untouched(const struct calm *calm, int64_t time)
+fault_free_is_untouched(const struct fault_free *fault_free, int64_t time)
 {
-	return !calm->disturbed || (time >= 0 && time < calm->harmless_ns);
+	return !fault_free->disturbed || (time >= 0 && time < fault_free->harmless_ns);
 }
 
 bool
-calm_has_recovered(const struct calm *calm, int64_t time)
+fault_free_has_recovered(const struct fault_free *fault_free, int64_t time)
 {
-	return !calm->disturbed || (calm->lasting == 0 && time >= 0 && time - calm->settle_ns >= calm->changed);
+	return !fault_free->disturbed ||
+	       (fault_free->lasting == 0 && time >= 0 && time - fault_free->settle_ns >= fault_free->changed);
 }
 
 bool
-calm_has_spread(const struct calm *calm, const struct op *first, const struct op *second)
+fault_free_has_spread(const struct fault_free *fault_free, const struct op *first, const struct op *second)
 {
-	return first->time >= 0 && second->time >= 0 && second->time - first->time >= calm->settle_ns &&
-	       calm_has_recovered(calm, second->time);
+	return first->time >= 0 && second->time >= 0 && second->time - first->time >= fault_free->settle_ns &&
+	       fault_free_has_recovered(fault_free, second->time);
 }
