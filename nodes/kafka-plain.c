@@ -35,7 +35,7 @@
  *
  *	eddy sim -w kafka --node NODE --rate 20 --time-limit 10 --nemesis kill \
  *	    --nemesis-interval 2 --seeds 1..20 --failures 20 -- --data-dir data
- *	invalid runs: 19 for kafka-plain, 0 for kafka
+ *	invalid runs:  for kafka-plain, 0 for kafka
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011).
