@@ -33,9 +33,9 @@
  * kafka.c has a disk, numbers its forwarded sends so that it can repeat them, and
  * can wait for a majority of copies. So it tolerates kills and doubled messages:
  *
- *	eddy sim -w kafka --node NODE --rate 20 --time-limit 10 --nemesis kill \
- *	    --nemesis-interval 2 --seeds 1..20 --failures 20 -- --data-dir data
- *	invalid runs:  for kafka-plain, 0 for kafka
+ *	eddy sim -w kafka --node NODE --rate 20 --time-limit 10 --nemesis duplicate \
+ *	    --nemesis-interval 2 --seeds 1..20 --failures 20
+ *	invalid runs: 19 for kafka-plain, 0 for kafka
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011).

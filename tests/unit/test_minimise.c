@@ -325,7 +325,7 @@ test_point_of_no_return(void **state)
 	size_t last = 0;
 
 	(void)state;
-	shrink_within(&minimised, RESTARTS, (struct shrink_limits){.seconds = 0.02});
+	shrink_within(&minimised, RESTARTS, (struct shrink_limits){.seconds = 0.01});
 	assert_true(minimised.ended && minimised.damage_known);
 	for (size_t i = 0; i < list->count; i++)
 		last = list->events[i].start ? i : last;

@@ -17,4 +17,8 @@ handle_echo(struct node *n, const struct message *m)
 
 static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
 
-const struct program echo_program = {.name = "echo", .summary = "sends back what it gets", .routes = routes};
+const struct program echo_program = {
+    .name = "echo",
+    .summary = "sends back what it gets",
+    .routes = routes,
+};

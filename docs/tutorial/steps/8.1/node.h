@@ -27,9 +27,13 @@ struct route {
 	void (*handler)(struct node *, const struct message *);
 };
 
+/* The project's own nodes name their row in eddy's catalogue. This runtime only lets them compile. */
+#define NODE_CATALOGUE(...) NULL
+
 struct program {
 	const char *name, *summary;
 	const struct route *routes;
+	const void *about; /* is ignored */
 };
 
 extern const struct program PROGRAM;

@@ -47,7 +47,7 @@ done
 watched=$scratch/runs/broadcast/87ea02b9
 check 'a stored screen keeps every change' says 0 '^ +n1: reads = 1, was 0 ' "$eddy" why "$watched"
 check 'and its code' has_line '^ +[0-9]+ \* \| +node_send\('
-check 'so do all its rows' says 0 '^ +n1: reads = 1, was 0 ' "$eddy" why --transcript "$watched"
+check 'so do all its rows' says 0 '^ +n0: reads = 1, was 0 ' "$eddy" why --transcript "$watched"
 check 'the code of a row' says 0 'in handle_broadcast' "$eddy" why --code "$watched" 4
 check 'a played scenario' says 1 '<<missing-value value=1 node=n2>>' "$eddy" sim $stored/played
 

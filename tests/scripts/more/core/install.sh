@@ -59,7 +59,7 @@ check 'it runs as the same node in eddy does' same_run eddy ./my-node.c
 check 'eddy build --sim' keeps_simulator
 check 'a path is only a path' odd_path
 check 'a node may use names that eddy has' names_of_eddy
-check 'a wrong echo.c is not the echo of eddy' says 1 'again with: eddy sim echo ./echo.c' \
+check 'a wrong echo.c is not the echo of eddy' says 1 'again with: eddy sim (echo )?./echo.c' \
 	eddy sim -w echo --node ./echo.c --seeds 1..9 --failures 2 --junit bad.xml
 check 'its scenario fails' says 1 Invalid eddy sim --replay scenario-echo-1 --junit replay.xml
 cp "$tree/nodes/echo.c" .
@@ -70,8 +70,8 @@ check 'and passes once the file is mended' says 0 Valid eddy sim --replay scenar
 cp echo.c other.c && cp echo.c 2pc.c && echo 'int unfinished = ;' >unfinished.c && cp good.xml stale.xml
 # with_programs NAME...: builds other.c with these names for its program.
 with_programs() {
-	mkdir -p by-hand && { sed '/^const struct program /d' echo.c && for name; do
-		sed -n "/^const struct program /s/echo_program/$name/p" echo.c
+	mkdir -p by-hand && { sed '/^const struct program /,$d' echo.c && for name; do
+		sed -n "/^const struct program /,\${s/echo_program/$name/; p;}" echo.c
 	done; } >by-hand/other.c && with_pkg_config by-hand/other.c
 }
 runs_with() { with_programs "$@" && answers_init ./a.out; }

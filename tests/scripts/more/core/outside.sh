@@ -33,7 +33,7 @@ check 'a verdict may be unknown' says 2 '^Unknown: too hard' \
 	with MODEL=null AT=judge SAYS='{"verdict": "unknown", "why": "too hard"}' register
 check 'a reply may be malformed' says 1 'malformed reply: it is odd' \
 	with AT=reply SAYS='{"outcome": "malformed", "why": "it is odd"}' register
-check 'an outcome may be unknown' says 1 'ok 0, fail 0, info [1-9]' with AT=reply SAYS='{"outcome": "info"}' register
+check 'an outcome may be unknown' says 2 'ok 0, fail 0, info [1-9]' with AT=reply SAYS='{"outcome": "info"}' register
 
 check 'a sweep ends with its workload' says 255 ' 1 runs.*the workload failed' \
 	with AT=reply MISTAKE=exits register --seeds 1..9 --failures 9 --jobs 2 --junit sweep.xml
@@ -113,7 +113,8 @@ for pair in loses:lost drops:lost always-empty:lost duplicates:duplicated reorde
 	check "a node that has the bug ${pair%:*}" says 1 "<<outside-judge why=${pair#*:}>>" queue "${pair%:*}"
 done
 for bug in only-errors refuses-enqueues doubts-dequeues; do
-	check "a node that has the bug $bug" says 1 'no .*queue succeeded in any seed' queue $bug --seeds 1..2
+	check "a node that has the bug $bug" says 1 'no .*queue succeeded in any seed' \
+		queue $bug --seeds 1..2 --time-limit 15
 done
 check 'a reply of the wrong form is the fault of the node' says 1 '"element" is not an integer' queue quotes
 

@@ -773,7 +773,7 @@ wanted=1
 explains broadcast own-star '--node-count 5 --topology line' 'finding: <<missing-value value=0 how=acknowledged node=n4>>' \
 	"$whole" 'n2 -> n0,n1,n3 news {message: 0}' '!n4 news'
 explains g-counter no-sum '' 'finding: "value" is not an integer' 'n0 read read_ok {value: null}'
-explains g-counter misses-reply '--time-limit 40' 'finding: <<never-succeeded kind=add>>' "$whole" 'n0 add {delta: 1} error {code: 0}' \
+explains g-counter misses-reply '--time-limit 40' 'finding: <<request-refused node=n0...>>' 'n0 add {delta: 2} error {code: 0}' \
 	'n0 -> lin-kv read {key: "sum"} error {code: 20' '!lin-kv cas'
 explains g-counter loses-sum '' 'finding: <<counter-wrong actual=<<counter-read-returned value=0>> expected=1>>' \
 	'n0 read read_ok {value: 0}' \

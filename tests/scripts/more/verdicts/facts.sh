@@ -41,12 +41,12 @@ if can_trace; then
 	check 'a value that nobody added' tempted invents -w broadcast --node-count 2 --rate 1 --time-limit 1
 	check 'is the finding' has_line '^n0 <<unwritten-value value=1000>>' "$said"
 	check 'and is not missing' lacks 'is missing at'
-	check 'the oracle would reject that' refutes 's/^n0 answered a read with.*/Value 1000 is missing at n1/' 'is false: Value 1000'
+	check 'the oracle would reject that' refutes 's/^n0 answered .*/Value 1000 is missing at n1/' 'is false: Value 1000'
 
 	check 'a value that is written later' tempted is-old -w lin-kv --node-count 1 --concurrency 2 --rate 20 --time-limit 3
 	check 'had not been written' has_line '^n0 <<unwritten-value-of-key key=0 value=3>>' "$said"
 	check 'and may be old' has_line '^Hint: .*' "$said"
-	check 'the oracle rejects "never"' refutes 's/^(n0 answered a read of key 0 with 3, but 3) .*/\1 was never written/' \
+	check 'the oracle rejects "never"' refutes 's/^(n0 answered .*, but 3) .*/\1 was never written/' \
 		'is false: .* never written'
 
 	check 'a commit without time in transit' tempted forgets -w kafka --node-count 1 --rate 20 --time-limit 1 --transit 0
