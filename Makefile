@@ -1,4 +1,4 @@
-# Builds the nodes into build/bin/. That takes only nodes/ and common/, a C compiler, jansson, libbsd and zlib.
+# Builds the nodes into build/bin/. That takes only nodes/ and common/, GCC 16, jansson, libbsd and zlib.
 
 # macOS and the BSDs get what they lack from common/portable/. On Linux, PORTABLE=yes tries that code.
 SYSTEM	 := $(shell uname -s)
@@ -15,13 +15,14 @@ library_c    := $(filter-out common/runtime/%main.c,$(wildcard common/*/*.c)) $(
 nodes	     := $(basename $(sort $(notdir $(nodes_c))))
 object	      = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 
+STD	      = -std=c23
 CFLAGS	     ?= -O2 -g
 warnings      = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings
 libraries     = jansson $(if $(linux),libbsd-overlay) zlib
 pkg_cflags    = $(shell pkg-config --cflags $(libraries))
 program_libs  = $(shell pkg-config --libs $(libraries)) -lm
 override CPPFLAGS += -D_GNU_SOURCE -I. -Icommon $(algorithms:%=-I%) $(if $(portable),-Icommon/portable -include compat.h)
-compile	      = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
+compile	      = $(CC) $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
 link	      = $(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(program_libs)
 
 .SUFFIXES:

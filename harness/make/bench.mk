@@ -7,7 +7,7 @@ benches	  := $(patsubst tests/bench/%.c,%,$(wildcard tests/bench/*.c))
 $(BUILD)/bench/length-dead: bench_link := -Wl,--wrap=node_free
 $(BUILD)/bench/%: tests/bench/%.c $(BUILD)/libharness.a $(BUILD)/libcommon.a
 	$(mkdir)
-	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -o $@ $< \
+	$(call say,CC,$<)$(CC) $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(LDFLAGS) -o $@ $< \
 	    $(BUILD)/libharness.a $(BUILD)/libcommon.a $(program_libs) $(bench_link)
 
 ## measures speed and memory, and fails if a limit is missed; PARTS='...' runs some parts

@@ -17,6 +17,7 @@ need() {
 need_compiler() {
 	case $1 in
 	cc | gcc) need "$1" 'gcc libc6-dev' gcc gcc ;;
+	clang-22) need 'GCC 16 or a Clang for C23' 'gcc libc6-dev clang-22 libclang-rt-22-dev' gcc llvm ;;
 	clang*) need "$1" "$1 libc6-dev" "$1" llvm ;;
 	*) fail "the compiler of CC is not there: $1" ;;
 	esac
@@ -25,7 +26,7 @@ need_compiler() {
 has_library() { pkg-config --exists "$1" 2>/dev/null; }
 
 look_build() {
-	compiler=${CC:-cc}
+	compiler=${CC:-$(harness/make/compiler.sh)}
 	if ! have "${compiler%% *}"; then
 		need_compiler "${compiler%% *}"
 	elif ! echo '#include <stdlib.h>' | $compiler -E - >/dev/null 2>&1; then
@@ -34,6 +35,9 @@ look_build() {
 		case $($compiler -dumpmachine 2>/dev/null) in
 		*-musl*) fail "on Linux the runtime needs glibc, since musl has no swapcontext(3): use .devcontainer/Dockerfile" ;;
 		esac
+		# shellcheck disable=SC2086 # a command with its flags
+		[ -n "${PKG_CONFIG_SYSROOT_DIR:-}" ] || harness/make/compiler.sh $compiler ||
+			fail "$compiler is too old: the build needs GCC 16, or a Clang that knows C23. Name one with CC, or unset CC"
 	fi
 	have $make || need $make make make $make
 	have pkg-config || need pkg-config pkg-config pkgconf-pkg-config pkg-config
@@ -123,7 +127,8 @@ look_languages() {
 	look_oracle
 	have python3 || need Python python3 python3 python
 	have ruby || need Ruby ruby ruby ruby
-	have node || need Node.js nodejs nodejs node
+	node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null ||
+		fail 'these tests need Node.js 26, which Debian lacks. Get it from nodejs.org'
 	have go || need Go golang-go golang go
 	have rustc || need Rust rustc rust rust
 	have cargo || need Cargo cargo cargo rust

@@ -17,11 +17,11 @@ shim_flags = -O2 -ffreestanding -fno-stack-protector -fno-jump-tables \
 $(BUILD)/obj/harness/vtime/tracer/shim/shim.o $(BUILD)/fuzz/obj/harness/vtime/tracer/shim/shim.o: \
 	harness/vtime/tracer/shim/shim.c $(BUILD)/config.mk
 	$(mkdir)
-	$(call say,CC,$<)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(filter -Werror,$(CFLAGS)) $(shim_flags) \
+	$(call say,CC,$<)$(CC) $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags) $(filter -Werror,$(CFLAGS)) $(shim_flags) \
 	    -MMD -MP -c -o $@ $<
 
 $(BUILD)/eddy-symbols: $(symbols_c) $(wildcard harness/source/symbols/*.h) $(BUILD)/config.mk
-	$(call say,LD,$@)$(CC) -std=c11 $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
+	$(call say,LD,$@)$(CC) $(STD) $(warnings) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $(symbols_c) $(libdw)
 
 # The reference of a lab is written like a student's node.c.
 $(BUILD)/obj/tests/programs/labs/%.o $(BUILD)/fuzz/obj/tests/programs/labs/%.o: \

@@ -17,7 +17,7 @@ $(BUILD)/gen/version.c: FORCE
 	    { grep -qsxF "$$line" $@ || echo "$$line" >$@; }
 # For clangd. It names the folder of the checkout, which may have moved.
 $(BUILD)/compile_commands.json: FORCE
-	@harness/make/compile_commands.sh $@ -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags)
+	@harness/make/compile_commands.sh $@ $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags)
 
 # The playground's menu of nodes.
 $(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy

@@ -19,7 +19,7 @@ savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
 savings	+= -pipe
 # gcc parses the usual system headers only once, if they come first. Other compilers just include them.
 precompiled = $(BUILD)/gen/usual_headers.h.gch
-compile	 = $(CC) -std=c11 $(warnings) -include usual_headers.h $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) \
+compile	 = $(CC) $(STD) $(warnings) -include usual_headers.h $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(savings) \
 	-MMD -MP -c -o $@ $<
 node_linker = $(fast_linker)
 endif
@@ -30,4 +30,4 @@ $(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),common/por
 	$(mkdir)
 	@printf '#include <%s.h>\n' $(if $(portable),compat) assert inttypes jansson stdarg stdbool stddef stdio stdlib \
 	    string >$(basename $@)
-	$(quiet)$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -x c-header -o $@ $(basename $@)
+	$(quiet)$(CC) $(STD) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -x c-header -o $@ $(basename $@)

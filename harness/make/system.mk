@@ -1,5 +1,12 @@
 # What differs between systems, and how the libraries are found.
 
+ifeq ($(origin CC),default)
+CC	:= $(shell harness/make/compiler.sh)
+endif
+# Debian's emscripten, libFuzzer and linters know only a draft of C23, as do its cross compilers (cross.sh). So the
+# sources use no more of C23 than these flags give them.
+draft_std = -std=c2x -include stdbool.h
+
 OBJCOPY	?= objcopy
 STRIP	?= strip
 # They differ in a cross build: the compiler that `eddy build` will call, and an eddy that runs on this machine.

@@ -9,7 +9,7 @@ $(BUILD)/test-deps: harness/make/deps.sh
 
 # Tests keep their objects, so a change of the libraries only links them again.
 unit_o := $(call object,$(wildcard tests/unit/*.c))
-compile_test = $(CC) -std=c11 $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
+compile_test = $(CC) $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) -MMD -MP -c -o $@ $<
 link_test    = $(CC) $(CFLAGS) $(test_linker) $(LDFLAGS) -o $@ $^ $(pkg_libs)
 
 # Optimising a test takes longer than running it.
@@ -52,7 +52,7 @@ soak: all $(BUILD)/unit/test_lin_kv_availability $(BUILD)/unit/test_lin_kv_memor
 	@BUILD=$(BUILD) MAKE='$(MAKE)' $(patching) tests/scripts/soak/soak.sh
 
 # How tests/tools/gallery/patches.sh builds an eddy with a planted bug. It optimises no more than for the right node.
-patching = COMPILE='$(CC) -std=c11 $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(if $(savings),-O1) $(LDFLAGS)' \
+patching = COMPILE='$(CC) $(STD) $(CPPFLAGS) $(pkg_cflags) $(CFLAGS) $(if $(savings),-O1) $(LDFLAGS)' \
 	LIBRARIES='$(test_linker) $(pkg_libs)'
 
 # NAME='one another' for some of them; BRIEF=1 without the sweeps of right nodes; TABLE=1 for the table in Markdown;

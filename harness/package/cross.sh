@@ -42,4 +42,4 @@ if [ -n "${CROSS_CFLAGS:-}" ]; then savings=no; else savings=yes; fi
 export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"
 exec ${MAKE:-make} --no-print-directory BUILD="$build/cross/$architecture" HOST_EDDY="$build/bin/eddy" \
 	CC="$triple-gcc" AR="$triple-ar" OBJCOPY="$triple-objcopy" STRIP="$triple-strip" NODE_CC=cc CFLAGS="${CROSS_CFLAGS:--O2}" \
-	SAVINGS=$savings DEBUG_INFO= PORTABLE=no STATIC=yes "$@"
+	STD=-std=c2x CPPFLAGS='-include stdbool.h' SAVINGS=$savings DEBUG_INFO= PORTABLE=no STATIC=yes "$@"

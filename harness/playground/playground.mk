@@ -30,7 +30,7 @@ wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BU
 	$(call object,$(wildcard harness/os/portable/*.c)))
 wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm_harness_o))) $(wasm_libraries:.c=.o)
 
-wasm_flags = -std=c11 $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. -Icommon $(algorithms:%=-I%) -I$(BUILD)/gen -Icommon/portable \
+wasm_flags = $(draft_std) $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. -Icommon $(algorithms:%=-I%) -I$(BUILD)/gen -Icommon/portable \
 	$(patsubst %,-isystem $(wasm)/%,include libraries/jansson libraries/zlib) \
 	-include harness/playground/libc.h -include compat.h -ffp-contract=off
 wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$*),-O2,-Os) -MMD -MP -c -o $@ $<

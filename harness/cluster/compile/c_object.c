@@ -208,13 +208,16 @@ c_object_redirect(const struct c_object *o, const char *const *functions, const 
 
 /* ---- compiling ------------------------------------------------------------- */
 
-/* No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. */
+/*
+ * No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. gnu2x is C23, by the
+ * name that the compiler of an autograder on Ubuntu 22.04 knows, too.
+ */
 const char *
 c_object_compiler(const struct c_program *p)
 {
 	if (!p->uses_runtime)
 		return "$CC " DEBUG " -pthread $CFLAGS -fno-lto";
-	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu11 " DEBUG
+	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu2x " DEBUG
 	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
@@ -308,7 +311,7 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
 	if (output[0] != '/')
 		output = arena_printf(p->arena, "%s/%s", c_program_real_name(p->arena, "."), output);
-	command = arena_printf(p->arena, "%s -w -std=gnu11 %s -o %s %s -x c - -x none%s %s <%s", c_object_compiler(p),
+	command = arena_printf(p->arena, "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s %s <%s", c_object_compiler(p),
 	    l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries, quoted(o, glue));
 	if (l->is_temporary)
 		command = tool_link_quickly(p->arena, command, l->has_harness);

@@ -262,7 +262,7 @@ request_of_user(struct arena *arena, const char *word)
 const char *
 c_program_input(const struct c_program *p, const char *source)
 {
-	return arena_printf(p->arena, "%s%s", p->is_cxx && !c_program_is_cxx(source) ? "-w -std=gnu11 -x c " : "",
+	return arena_printf(p->arena, "%s%s", p->is_cxx && !c_program_is_cxx(source) ? "-w -std=gnu2x -x c " : "",
 	    tool_quote(p->arena, source));
 }
 

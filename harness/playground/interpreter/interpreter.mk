@@ -10,7 +10,7 @@ $(quickjs_o): $(quickjs)/LICENSE $(wasm)/config.mk
 	$(call say,WASM,$(@:.o=.c))$(wasm_cc) -O2 -w -fwrapv -D_GNU_SOURCE -DCONFIG_STACK_CHECK -DCONFIG_VERSION='""' \
 		-c -o $@ $(@:.o=.c)
 $(quickjs)/binding.o: $(interpreter)/binding.c $(quickjs)/LICENSE $(wasm)/config.mk
-	$(call say,WASM,$<)$(wasm_cc) -O2 -std=c11 -D_GNU_SOURCE $(warnings) -isystem $(quickjs) -c -o $@ $<
+	$(call say,WASM,$<)$(wasm_cc) -O2 $(draft_std) -D_GNU_SOURCE $(warnings) -isystem $(quickjs) -c -o $@ $<
 
 # It has no runtime in JavaScript, but emcc must find something for its imports.
 $(wasm)/quickjs.wasm: $(quickjs)/binding.o $(quickjs_o)

@@ -16,7 +16,7 @@
 
 #define DIMENSIONS_MAX 16
 
-static const int c_languages[] = {0x01, 0x02, 0x0c, 0x1d, 0x2c}; /* DW_LANG_C89, _C, _C99, _C11 and _C17 */
+static const int c_languages[] = {0x01, 0x02, 0x0c, 0x1d, 0x2c, 0x3e}; /* DW_LANG_C89, _C, and _C99 to _C23 */
 
 static const char *const kinds[] = {[C_SIGNED] = "signed",
     [C_UNSIGNED] = "unsigned",

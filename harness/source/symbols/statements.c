@@ -14,12 +14,15 @@ static const char *loaded; /* the path of that file */
 static char **lines;
 static int line_count;
 
+enum { LANGUAGE_C17 = 0x2c, LANGUAGE_C23 = 0x3e }; /* Debian's <dwarf.h> lacks these */
+
 static bool
 is_c(Dwarf_Die *unit)
 {
 	const int language = dwarf_srclang(unit);
 
-	return language == DW_LANG_C89 || language == DW_LANG_C || language == DW_LANG_C99 || language == DW_LANG_C11;
+	return language == DW_LANG_C89 || language == DW_LANG_C || language == DW_LANG_C99 || language == DW_LANG_C11 ||
+	       language == LANGUAGE_C17 || language == LANGUAGE_C23;
 }
 
 static void *

@@ -4,7 +4,7 @@
 
 command -v bsdtar >/dev/null || skip_rest "$0: no bsdtar"
 # The system's Python starts sooner than that of a version manager.
-! /usr/bin/python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null || PATH=/usr/bin:$PATH
+! /usr/bin/python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null || PATH=/usr/local/bin:/usr/bin:$PATH
 
 # stage KIND POINTS LINE...: prints a stage.
 stage() {

@@ -48,7 +48,7 @@ does_not_link() {
 is_mended() {
 	sed 's/echo_program/unfinished_program/' nodes/echo.c >nodes/unfinished.c
 	cp "$tree/nodes/gossip/broadcast-flood.c" nodes/gossip/broadcast-flood.c
-	make_it 0 && knows unfinished && knows broadcast-flood && has_line '^CC nodes/unfinished.c$' output && ! grep -q -e '-std=c11' output
+	make_it 0 && knows unfinished && knows broadcast-flood && has_line '^CC nodes/unfinished.c$' output && ! grep -q -e '-std=c23' output
 }
 
 # Two nodes have functions of the same name that are not static.

@@ -42,7 +42,7 @@ class Swarm:
     def compile(self, source):
         """Returns the object code, or None. Undefined values are errors: the outcome would depend on luck."""
         includes = [self.args.file.parent, ".", "common", *{header.parent for header in Path("nodes").rglob("*.h")}]
-        command = [*CC, "-std=c11", "-D_GNU_SOURCE", "-O1", "-Werror=uninitialized", "-Werror=return-type",
+        command = [*CC, "-std=c23", "-D_GNU_SOURCE", "-O1", "-Werror=uninitialized", "-Werror=return-type",
                    *(f"-I{folder}" for folder in includes), *self.config["pkg_cflags"],
                    "-c", "-o", self.folder / "node.o", "-x", "c", "-"]
         if subprocess.run(command, input=source, text=True, capture_output=True).returncode != 0:

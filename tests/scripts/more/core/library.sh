@@ -29,7 +29,7 @@ checked: main.c
 	$(CC) -g -Wall -Werror $(shell pkg-config --cflags eddy-node-checked) -o $@ $^ $(shell pkg-config --libs eddy-node-checked)
 END
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(mine C)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(EDDY REQUIRED IMPORTED_TARGET eddy-node)

@@ -50,7 +50,7 @@ write_compiler() {
 	ZIG_VERBOSE_CC=1 $zig_cc -c -o "$scratch/empty.o" "$scratch/empty.c" 2>"$scratch/command"
 	flags=$(sed -n 's/ -MD -MV -MF [^ ]*//; s/.*empty\.c \(.*\) -c -o .*/\1/p' "$scratch/command")
 	[ -n "$flags" ] || { cat "$scratch/command" && echo 'zig does not tell its flags: use version 0.15' && return 1; }
-	"$zig" clang $flags -std=c11 -Wall -Wextra -Wwrite-strings -Werror -D_GNU_SOURCE -ffp-contract=off \
+	"$zig" clang $flags -std=c23 -Wall -Wextra -Wwrite-strings -Werror -D_GNU_SOURCE -ffp-contract=off \
 		-x c-header -c -o "$scratch/compat.pch" common/portable/compat.h || return
 	cat >"$cc" <<-END && chmod +x "$cc"
 		#!/bin/sh
