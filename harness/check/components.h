@@ -7,8 +7,6 @@
 #ifndef COMPONENTS_H
 #define COMPONENTS_H
 
-#include <stdbool.h>
-
 #include "graph.h"
 
 /* The members of component c are members[first[c]] ... members[first[c + 1] - 1], in rising order. */

@@ -213,12 +213,11 @@ report(struct arena *arena, const struct history *history, struct sums *sums)
 }
 
 const struct value *
-check_counter(struct arena *arena, const struct history *history, const struct check_options *options)
+check_counter(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	const struct value *result = NULL;
 	struct sums sums = {0};
 
-	(void)options;
 	if (find_acceptable(&sums, history))
 		result = report(arena, history, &sums);
 	if (result == NULL)

@@ -71,14 +71,13 @@ report(struct arena *arena, const struct class *class)
 }
 
 const struct value *
-check_exceptions(struct arena *arena, const struct history *history, const struct check_options *options)
+check_exceptions(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct value *result = value_collection(arena, VALUE_MAP), *list = value_collection(arena, VALUE_LIST);
 	struct classes classes = {0};
 	const struct op *op;
 	size_t i;
 
-	(void)options;
 	for (i = 0; i < history->count; i++) {
 		op = &history->ops[i];
 		if (op->type == OP_INFO && op->exception != NULL)

@@ -1,7 +1,6 @@
 /* Builds graphs from edges, and selects parts of them. */
 #include "graph.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "memory.h"

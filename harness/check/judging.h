@@ -6,8 +6,6 @@
 #ifndef JUDGING_H
 #define JUDGING_H
 
-#include <stdbool.h>
-
 #include "ranks.h"
 
 struct check_options;

@@ -43,13 +43,12 @@ judge_read(struct arena *arena, const struct op *op, struct tally *tally)
 }
 
 const struct value *
-check_sequential(struct arena *arena, const struct history *history, const struct check_options *options)
+check_sequential(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct value *result = value_collection(arena, VALUE_MAP);
 	struct tally tally = {
 	    .bad = value_collection(arena, VALUE_LIST), .lines = value_collection(arena, VALUE_VECTOR)};
 
-	(void)options;
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 

@@ -73,7 +73,7 @@ stats_may_fail(const char *f)
 }
 
 const struct value *
-check_stats(struct arena *arena, const struct history *history, const struct check_options *options)
+check_stats(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct value *by_f_map = value_collection(arena, VALUE_MAP), *result;
 	struct tallies tallies = {0};
@@ -82,7 +82,6 @@ check_stats(struct arena *arena, const struct history *history, const struct che
 	bool valid = true;
 	size_t i;
 
-	(void)options;
 	for (i = 0; i < history->count; i++) {
 		op = &history->ops[i];
 		if (op->type == OP_INVOKE || !op_is_client(op))

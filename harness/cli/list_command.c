@@ -62,9 +62,8 @@ print_programs(void)
 typedef const char *cell_fn(struct arena *, const struct node_about *);
 
 static const char *
-faults_cell(struct arena *arena, const struct node_about *about)
+faults_cell(struct arena *, const struct node_about *about)
 {
-	(void)arena;
 	return about->faults;
 }
 
@@ -78,16 +77,14 @@ reach_cell(struct arena *arena, const struct node_about *about)
 }
 
 static const char *
-core_cell(struct arena *arena, const struct node_about *about)
+core_cell(struct arena *, const struct node_about *about)
 {
-	(void)arena;
 	return about->core;
 }
 
 static const char *
-survives_cell(struct arena *arena, const struct node_about *about)
+survives_cell(struct arena *, const struct node_about *about)
 {
-	(void)arena;
 	return about->survives;
 }
 

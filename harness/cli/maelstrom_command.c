@@ -203,9 +203,8 @@ analyze(char *argv[], eddy_main_fn *eddy)
 /* ---- commands --------------------------------------------------------------------------- */
 
 static int
-doc(char *argv[], eddy_main_fn *eddy)
+doc(char *argv[], eddy_main_fn *)
 {
-	(void)eddy;
 	if (argv[2] == NULL)
 		return maelstrom_doc_write() ? 0 : EXIT_CRASH;
 	fputs("maelstrom: doc takes no arguments\n", stderr);

@@ -2,8 +2,6 @@
 #ifndef MAELSTROM_COMMAND_H
 #define MAELSTROM_COMMAND_H
 
-#include <stdbool.h>
-
 /* Runs a command line as eddy does, and returns the exit status. argv[0] is the program. */
 typedef int eddy_main_fn(int argc, char *argv[]);
 

@@ -2,8 +2,6 @@
 #ifndef MAELSTROM_DOC_H
 #define MAELSTROM_DOC_H
 
-#include <stdbool.h>
-
 /*
  * Writes doc/protocol.md and doc/workloads.md below the current directory, and says so on stdout. A file that this
  * command did not write, such as Maelstrom's own, stays as it is. Returns false after a message on stderr.

@@ -3,7 +3,6 @@
 #define SERVE_ADDRESS_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 
 struct serve_address {

@@ -2,8 +2,6 @@
 #ifndef UNKNOWN_COMMAND_H
 #define UNKNOWN_COMMAND_H
 
-#include <stdbool.h>
-
 /*
  * Says on stderr that the first of these words is no command. They end with NULL. If it can tell what was meant, it
  * also says what to type, and returns true.

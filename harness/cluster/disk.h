@@ -5,10 +5,8 @@
 #ifndef DISK_H
 #define DISK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/runtime/storing.h"

@@ -2,7 +2,6 @@
 #ifndef ENDING_H
 #define ENDING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ENDING_ENDLESS_CALLS "it-made-system-calls-for-seconds-without-waiting" /* a signature */

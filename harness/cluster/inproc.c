@@ -56,11 +56,10 @@ host_random(void *arg)
 }
 
 static void
-host_log(void *arg, enum log_level level, const char *line)
+host_log(void *arg, enum log_level, const char *line)
 {
 	struct inproc *inproc = arg;
 
-	(void)level;
 	server_log(&inproc->server, line, strlen(line));
 	if (inproc->log != NULL)
 		fprintf(inproc->log, "%s\n", line);
@@ -82,12 +81,10 @@ host_claim(void *arg, const char *what, int64_t a, int64_t b, uint64_t value)
 
 /* Each node has one disk, so the name of the directory does not matter. */
 static bool
-host_load(void *arg, const char *dir, const char *id, struct buffer *bytes)
+host_load(void *arg, const char *, const char *, struct buffer *bytes)
 {
 	struct inproc *inproc = arg;
 
-	(void)dir;
-	(void)id;
 	disk_load(inproc->disk, bytes);
 	return true;
 }

@@ -43,11 +43,10 @@ on_signal(int number)
 }
 
 static void
-on_wake(void *arg, short revents)
+on_wake(void *arg, short)
 {
 	char byte;
 
-	(void)revents;
 	if (read(wake[0], &byte, 1) == 1)
 		loop_stop(arg);
 }

@@ -7,7 +7,6 @@
 #ifndef PROTOCOL_H
 #define PROTOCOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

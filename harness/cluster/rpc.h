@@ -5,7 +5,6 @@
 #ifndef RPC_H
 #define RPC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/value.h"

@@ -7,7 +7,6 @@
 #ifndef VERSIONED_MAP_H
 #define VERSIONED_MAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/tree.h>

@@ -168,11 +168,10 @@ end_for(enum watchdog_finding finding)
 /* ---- time that stands still ------------------------------------------------------------ */
 
 static void
-on_tick(int number)
+on_tick(int)
 {
 	int64_t time;
 
-	(void)number;
 	if (watched == NULL)
 		return;
 	interrupt_end_if_overdue();

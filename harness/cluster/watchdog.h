@@ -8,7 +8,6 @@
 #ifndef WATCHDOG_H
 #define WATCHDOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,8 +7,6 @@
 #ifndef WRITTEN_H
 #define WRITTEN_H
 
-#include <stdbool.h>
-
 #include "harness/value/number_map.h"
 #include "harness/value/value.h"
 

@@ -6,7 +6,6 @@
 #ifndef FOLDER_H
 #define FOLDER_H
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 #include "harness/value/listing.h"

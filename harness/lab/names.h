@@ -2,8 +2,6 @@
 #ifndef NAMES_H
 #define NAMES_H
 
-#include <stdbool.h>
-
 #include "harness/value/arena.h"
 
 #define NAME_GROUPS 8

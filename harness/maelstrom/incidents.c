@@ -323,9 +323,8 @@ find_late_reply(struct maelstrom_run *m)
 }
 
 static void
-keep_answer(void *arg, enum answer answer, const struct value *body)
+keep_answer(void *arg, enum answer, const struct value *body)
 {
-	(void)answer;
 	*(const struct value **)arg = body;
 }
 

@@ -6,7 +6,6 @@
 #ifndef ENVELOPE_H
 #define ENVELOPE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "buffer.h"

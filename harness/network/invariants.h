@@ -7,7 +7,6 @@
 #ifndef INVARIANTS_H
 #define INVARIANTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

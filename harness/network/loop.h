@@ -7,7 +7,6 @@
 #ifndef LOOP_H
 #define LOOP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -31,7 +31,6 @@
 #ifndef MESSAGE_LOG_H
 #define MESSAGE_LOG_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "buffer.h"

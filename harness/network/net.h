@@ -14,7 +14,6 @@
 #ifndef NET_H
 #define NET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -5,7 +5,6 @@
 #ifndef NORMAL_BODY_H
 #define NORMAL_BODY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

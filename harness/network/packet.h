@@ -5,7 +5,6 @@
 #ifndef PACKET_H
 #define PACKET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

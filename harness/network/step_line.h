@@ -2,7 +2,6 @@
 #ifndef STEP_LINE_H
 #define STEP_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef BARE_WORD_H
 #define BARE_WORD_H
 
-#include <stdbool.h>
-
 #include "harness/value/arena.h"
 
 /* How to run a program, in the terms of the flags --node and --bin. */

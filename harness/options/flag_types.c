@@ -331,9 +331,8 @@ parse_order(struct parsing *p, const struct flag *flag, const char *value)
 const struct flag_type flag_order = {.parse = parse_order};
 
 static bool
-parse_independent(struct parsing *p, const struct flag *flag, const char *value)
+parse_independent(struct parsing *p, const struct flag *, const char *value)
 {
-	(void)flag;
 	p->options->test.check.reading.pairs = value == NULL || strcmp(value, "false") != 0 ? PAIRS_KEYED : PAIRS_PLAIN;
 	return true;
 }
@@ -522,9 +521,8 @@ parse_model(struct parsing *p, const struct flag *flag, const char *value)
 const struct flag_type flag_model = {.parse = parse_model};
 
 static bool
-parse_answer(struct parsing *p, const struct flag *flag, const char *value)
+parse_answer(struct parsing *p, const struct flag *flag, const char *)
 {
-	(void)value;
 	p->options->answer = strcmp(flag->name, "edn") == 0 ? ANSWER_EDN : ANSWER_JSON;
 	return true;
 }

@@ -5,7 +5,6 @@
 #ifndef START_DATE_H
 #define START_DATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define START_DATE_VARIABLE "EDDY_DATE"

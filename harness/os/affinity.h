@@ -2,7 +2,6 @@
 #ifndef AFFINITY_H
 #define AFFINITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -9,7 +9,6 @@
 #include <sys/types.h>
 
 #include <signal.h>
-#include <stdbool.h>
 
 #define CHILD_GRACE_S 4   /* a command's time to clean up between SIGTERM and SIGKILL */
 #define CHILD_TICK_MS 100 /* the longest wait for which time limits are still exact */

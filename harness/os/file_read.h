@@ -2,7 +2,6 @@
 #ifndef FILE_READ_H
 #define FILE_READ_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -5,8 +5,6 @@
 #ifndef HOME_H
 #define HOME_H
 
-#include <stdbool.h>
-
 /* Each with its place under the prefix of an installation, and in a checkout. */
 enum home_part {
 	HOME_DATA,            /* share/eddy, the root: has README.md, docs/, examples/ and workloads/ */

@@ -2,7 +2,6 @@
 #include "safe_output.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -2,8 +2,6 @@
 #ifndef SHORTCUTS_H
 #define SHORTCUTS_H
 
-#include <stdbool.h>
-
 /* Returns whether eddy may take shortcuts. With EDDY_SHORTCUTS=off it takes none, so that a test can compare. */
 bool shortcuts_are_allowed(void);
 

@@ -1,7 +1,6 @@
 /* The set is fixed at its first use, so a worker that ignores these signals still knows them. */
 #include "signals.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 static const int candidates[] = {SIGINT, SIGTERM, SIGHUP, 0};

@@ -163,11 +163,10 @@ status_clear(enum status_level level)
 }
 
 static void
-on_tick(int number)
+on_tick(int)
 {
 	const int saved = errno;
 
-	(void)number;
 	status_tick();
 	errno = saved;
 }

@@ -9,8 +9,6 @@
 #ifndef STATUS_LINE_H
 #define STATUS_LINE_H
 
-#include <stdbool.h>
-
 /* If this variable is "off", no progress is shown. A number is set by status_before_exec(). */
 #define STATUS_VARIABLE "EDDY_PROGRESS"
 

@@ -10,7 +10,6 @@
 #ifndef TROUBLE_H
 #define TROUBLE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define TROUBLE_STATUS 253

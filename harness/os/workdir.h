@@ -6,7 +6,6 @@
 #define WORKDIR_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "buffer.h"
 

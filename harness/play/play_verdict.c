@@ -39,13 +39,12 @@ is_joint(const struct finding *finding)
 }
 
 static void
-add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *log)
+add_wrong_answers(void *arg, const struct explanation *e, const struct remarks *)
 {
 	struct play_request *r = arg;
 	struct arena *arena = &r->answer->arena;
 	struct value *answers = value_collection(arena, VALUE_VECTOR);
 
-	(void)log;
 	answer_value(r->answer, "isJoint", value_bool(is_joint(&e->finding)));
 	for (size_t i = 0; i < e->finding.op_count; i++)
 		if (finding_objects_to(&e->finding, e->finding.ops[i]))

@@ -15,17 +15,15 @@ outside_is_folder(const char *name)
 }
 
 const struct workload *
-outside_load(const char *folder, double limit_s, struct buffer *error)
+outside_load(const char *folder, double, struct buffer *error)
 {
-	(void)limit_s;
 	buffer_printf(error, "the workload %s is a program, but " ABSENT_REMEDY, folder);
 	return NULL;
 }
 
 struct server *
-vtime_traced(const struct simulated_node *node, struct buffer *error)
+vtime_traced(const struct simulated_node *, struct buffer *error)
 {
-	(void)node;
 	buffer_append_string(error, ABSENT_REMEDY);
 	return NULL;
 }
@@ -38,9 +36,8 @@ vtime_can_trace(struct buffer *why)
 }
 
 bool
-vtime_can_copy(const char *folder, struct buffer *error)
+vtime_can_copy(const char *, struct buffer *error)
 {
-	(void)folder;
 	buffer_append_string(error, ABSENT_REMEDY);
 	return false;
 }
@@ -52,9 +49,8 @@ vtime_shows_random(void)
 }
 
 void
-withheld_list(struct buffer *list)
+withheld_list(struct buffer *)
 {
-	(void)list;
 }
 
 void

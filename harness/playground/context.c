@@ -7,7 +7,6 @@
  * Variables whose address is taken are on a second stack in memory, which can be switched.
  */
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <ucontext.h>
@@ -60,9 +59,8 @@ stack_pointer_set(const char *pointer)
 }
 
 int
-getcontext(ucontext_t *context)
+getcontext(ucontext_t *)
 {
-	(void)context;
 	return 0;
 }
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -94,9 +93,8 @@ mmap(void *address, size_t length, int protection, int flags, int fd, off_t offs
 }
 
 int
-munmap(void *address, size_t length)
+munmap(void *address, size_t)
 {
-	(void)length;
 	free(address);
 	return 0;
 }

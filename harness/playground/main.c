@@ -140,9 +140,8 @@ check(const char *answer_path, int count, char *words[])
 
 /* The handler of trouble_open() asks who has raised the signal, which emscripten does not tell. */
 static void
-on_no_memory(int number)
+on_no_memory(int)
 {
-	(void)number;
 	trouble_errx("out of memory");
 }
 

@@ -11,20 +11,18 @@
 #include "memory.h"
 
 int
-in_child_run(child_fn *fn, void *arg, bool quiet)
+in_child_run(child_fn *fn, void *arg, bool)
 {
 	const int status = fn(arg);
 
-	(void)quiet;
 	watchdog_report_to(NULL);
 	return status;
 }
 
 /* A child would redirect only its own stderr, so eddy's stays as it is. */
 int
-dup2(int from, int to)
+dup2(int, int to)
 {
-	(void)from;
 	return to;
 }
 
@@ -47,9 +45,8 @@ in_child_memory(size_t size)
 }
 
 void
-in_child_free(void *memory, size_t size)
+in_child_free(void *memory, size_t)
 {
-	(void)size;
 	free(memory);
 }
 
@@ -61,9 +58,8 @@ workers_open(struct worker_pool *workers)
 }
 
 bool
-workers_close(struct worker_pool *workers, struct buffer *complaints)
+workers_close(struct worker_pool *workers, struct buffer *)
 {
-	(void)complaints;
 	buffer_free(&workers->all->task);
 	buffer_free(&workers->all->answer);
 	free(workers->all);
@@ -85,11 +81,10 @@ worker_give(struct worker *worker, const void *task, size_t length)
 }
 
 struct worker *
-workers_wait(struct worker_pool *workers, int timeout_ms)
+workers_wait(struct worker_pool *workers, int)
 {
 	struct worker *worker = workers->all;
 
-	(void)timeout_ms;
 	workers->run(worker->arg, &worker->task, &worker->answer);
 	worker->has_answered = true;
 	worker->is_busy = false;

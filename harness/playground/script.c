@@ -106,11 +106,10 @@ intercept(struct guest *guest, const char *line, size_t length)
 }
 
 static void *
-start(struct guest *guest, struct buffer *error)
+start(struct guest *guest, struct buffer *)
 {
 	struct script *script = memory_zero(sizeof(*script));
 
-	(void)error;
 	script->node = script_start(turn_protocol_seed(guest), senders.are_noted);
 	return script;
 }

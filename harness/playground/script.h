@@ -2,7 +2,6 @@
 #ifndef SCRIPT_H
 #define SCRIPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

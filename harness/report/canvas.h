@@ -2,7 +2,6 @@
 #ifndef CANVAS_H
 #define CANVAS_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "raster.h"

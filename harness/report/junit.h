@@ -2,8 +2,6 @@
 #ifndef JUNIT_H
 #define JUNIT_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 
 #define JUNIT_TEXT_MAX 16384 /* bytes of one text; the middle of a longer one is left out */

@@ -2,8 +2,6 @@
 #ifndef LABEL_H
 #define LABEL_H
 
-#include <stdbool.h>
-
 #include "harness/value/value.h"
 
 #define LABEL_LINE  16 /* from one baseline to the next */

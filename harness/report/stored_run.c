@@ -72,11 +72,10 @@ read_messages(struct stored_run *run, FILE *file, struct buffer *error)
 }
 
 static bool
-read_cause(struct stored_run *run, FILE *file, struct buffer *error)
+read_cause(struct stored_run *run, FILE *file, struct buffer *)
 {
 	struct buffer text = {0};
 
-	(void)error;
 	file_read_stream(&text, file, FILE_READ_ALL);
 	run->cause = arena_copy(&run->history.arena, text.bytes, text.length);
 	buffer_free(&text);

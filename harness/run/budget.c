@@ -55,11 +55,10 @@ budget_kill_time(void)
 /* ---- the guard --------------------------------------------------------------------- */
 
 static void
-on_overrun(int number)
+on_overrun(int)
 {
 	static const char text[] = "Unknown: --time-budget cut the run short " BUDGET_COMPUTING ".\n";
 
-	(void)number;
 	server_kill_all();
 	status_erase();
 	_exit(write(STDOUT_FILENO, text, sizeof(text) - 1) > 0 ? verdict_exit_status(VERDICT_UNKNOWN) : EXIT_CRASH);

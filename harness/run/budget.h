@@ -5,7 +5,6 @@
 #ifndef BUDGET_H
 #define BUDGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/run/generator/generator.h"

@@ -88,11 +88,10 @@ do_op(const struct world *world, const struct choice *choice)
 }
 
 static bool
-do_time(const struct world *world, const struct choice *choice)
+do_time(const struct world *world, const struct choice *)
 {
 	int64_t due = loop_due(world->loop);
 
-	(void)choice;
 	if (due == INT64_MAX)
 		return false;
 	loop_run_until(world->loop, due);
@@ -112,9 +111,8 @@ do_wait(const struct world *world, const struct choice *choice)
 }
 
 static void
-restarted(void *arg)
+restarted(void *)
 {
-	(void)arg;
 }
 
 static bool

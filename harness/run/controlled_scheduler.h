@@ -10,7 +10,6 @@
 #ifndef CONTROLLED_SCHEDULER_H
 #define CONTROLLED_SCHEDULER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "buffer.h"

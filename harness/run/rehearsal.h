@@ -2,8 +2,6 @@
 #ifndef REHEARSAL_H
 #define REHEARSAL_H
 
-#include <stdbool.h>
-
 /*
  * Calls a function in a copy of this process, in which all open files are /dev/null. Returns whether that copy ended
  * before the function returned. If there can be no copy, as in a browser, it returns false.

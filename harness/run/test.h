@@ -7,7 +7,6 @@
 #ifndef TEST_H
 #define TEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

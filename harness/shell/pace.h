@@ -6,8 +6,6 @@
 #ifndef PACE_H
 #define PACE_H
 
-#include <stdbool.h>
-
 #define PACE_TICK_MS 10 /* the timer whose lateness is measured */
 
 /* Zero-initialise it. */

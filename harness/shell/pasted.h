@@ -5,8 +5,6 @@
 #ifndef PASTED_H
 #define PASTED_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 
 /*

@@ -6,7 +6,6 @@
 #ifndef PROCESS_POOL_H
 #define PROCESS_POOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #include "harness/exit.h"
 
 #include <err.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "buffer.h"

@@ -1,7 +1,6 @@
 /* Finds the flag in any text, and skips its value by the rules of shell_words_quote(). */
 #include "variables.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "buffer.h"

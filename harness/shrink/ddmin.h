@@ -7,7 +7,6 @@
 #ifndef DDMIN_H
 #define DDMIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Some shorter lists. Each lacks another `size` of the kept items, from the kept item number `first` on. */

@@ -17,7 +17,7 @@ struct request {
 
 /* A text that is no scenario has no outcome. */
 static bool
-run_task(void *rerun, const struct buffer *task, struct buffer *answer)
+run_task(void *rerun, const struct buffer *task, struct buffer *)
 {
 	static double began; /* the parent never sets it */
 	struct scenario scenario = {0};
@@ -25,7 +25,6 @@ run_task(void *rerun, const struct buffer *task, struct buffer *answer)
 	struct request request;
 	bool goes_on = true;
 
-	(void)answer;
 	if (began <= 0)
 		began = stopwatch_seconds();
 	memcpy(&request, task->bytes, sizeof(request));

@@ -39,11 +39,10 @@ static volatile struct {
  * the run, so only a thread that keeps computing gets one.
  */
 static void
-on_input(int number)
+on_input(int)
 {
 	const int saved = errno;
 
-	(void)number;
 	if (running.tid != 0 && poll(&(struct pollfd){.fd = running.fd, .events = POLLIN}, 1, 0) == 1) {
 		poll(NULL, 0, HALT_DELAY_MS);
 		if (thread_kernel_state(running.tid) == 'R')

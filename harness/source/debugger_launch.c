@@ -53,9 +53,8 @@ debugger_failed(void)
 }
 
 static void
-on_interrupt(int number)
+on_interrupt(int)
 {
-	(void)number;
 	_exit(0);
 }
 

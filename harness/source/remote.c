@@ -63,11 +63,10 @@ handle_stop_reason(struct remote *r, const char *args)
 }
 
 static bool
-handle_threads(struct remote *r, const char *args)
+handle_threads(struct remote *r, const char *)
 {
 	const struct thread *t;
 
-	(void)args;
 	TAILQ_FOREACH (t, &r->stop.thread->machine->threads, link)
 		if (is_visible(r, t))
 			buffer_printf(&r->reply, "%s%x", r->reply.length == 0 ? "m" : ",", (unsigned)t->id);
@@ -101,11 +100,10 @@ handle_describe_register(struct remote *r, const char *args)
 }
 
 static bool
-handle_read_registers(struct remote *r, const char *args)
+handle_read_registers(struct remote *r, const char *)
 {
 	uint64_t number = 0;
 
-	(void)args;
 	while (remote_registers_read(r->selected->tid, number, &r->reply))
 		number++;
 	return number > 0;
@@ -215,17 +213,15 @@ handle_remove_breakpoint(struct remote *r, const char *args)
 /* ---- the connection ------------------------------------------------------ */
 
 static bool
-handle_process(struct remote *r, const char *args)
+handle_process(struct remote *r, const char *)
 {
-	(void)args;
 	buffer_printf(&r->reply, "pid:%x;", (unsigned)r->stop.thread->tracee->pid);
 	return true;
 }
 
 static bool
-handle_omit_acks(struct remote *r, const char *args)
+handle_omit_acks(struct remote *r, const char *)
 {
-	(void)args;
 	r->omits_acks = true;
 	return true;
 }
@@ -244,9 +240,8 @@ handle_resume(struct remote *r, const char *args)
 }
 
 static bool
-handle_leave(struct remote *r, const char *args)
+handle_leave(struct remote *r, const char *)
 {
-	(void)args;
 	r->state = REMOTE_CLOSED;
 	return true;
 }

@@ -2,7 +2,6 @@
 #ifndef REMOTE_PACKET_H
 #define REMOTE_PACKET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "buffer.h"

@@ -2,7 +2,6 @@
 #ifndef REMOTE_REGISTERS_H
 #define REMOTE_REGISTERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -6,7 +6,6 @@
 #ifndef STYLES_H
 #define STYLES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/run/faults/tactics.h"

@@ -5,7 +5,6 @@
 #ifndef DECIMAL_H
 #define DECIMAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -6,7 +6,6 @@
 #ifndef HISTORY_H
 #define HISTORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

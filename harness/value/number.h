@@ -5,7 +5,6 @@
 #ifndef NUMBER_H
 #define NUMBER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

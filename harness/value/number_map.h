@@ -6,7 +6,6 @@
 #ifndef NUMBER_MAP_H
 #define NUMBER_MAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef PATH_DIGEST_H
 #define PATH_DIGEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PATH_ABSENT 0 /* the stamp of a path that leads nowhere */

@@ -2,7 +2,6 @@
 #ifndef VALUE_TABLE_H
 #define VALUE_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -19,14 +19,11 @@ struct state {
 
 /* Of ten operations one is a snapshot, and three are reads. */
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	uint64_t kind = random_below(random, 10), from;
 	struct value *value;
 
-	(void)arg;
-	(void)options;
 	if (kind < 4) {
 		next->f = kind == 0 ? "snapshot" : "read";
 		return true;
@@ -107,9 +104,8 @@ has_read(struct call *call, const struct value *reply)
 }
 
 static void
-transferred(struct call *call, const struct value *reply)
+transferred(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

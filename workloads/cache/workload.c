@@ -45,14 +45,11 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct state *state = arg;
 	const struct value *written = value->items[1];
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (written->type == VALUE_INT && written->integer > state->value && written->integer < INT64_MAX / 2)
 		state->value = written->integer;
 }

@@ -19,13 +19,11 @@ struct memory {
 };
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	struct value *value;
 
-	(void)options;
 	if (random_below(random, 2) == 0) {
 		next->f = "read";
 		return true;
@@ -39,21 +37,18 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *f, const struct value *value)
 {
 	struct state *state = arg;
 
-	(void)arena;
-	(void)options;
 	if (strcmp(f, "post") == 0 && value->items[0]->type == VALUE_INT && value->items[0]->integer >= state->next &&
 	    value->items[0]->integer < INT64_MAX)
 		state->next = value->items[0]->integer + 1;
 }
 
 static void
-posted(struct call *call, const struct value *reply)
+posted(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

@@ -5,13 +5,8 @@
 static const struct rpc now = {"now", "now_ok", {{"earliest", SCHEMA_INT}, {"latest", SCHEMA_INT}}};
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *, struct random *, struct arena *, const struct test_options *, struct op_template *next)
 {
-	(void)arg;
-	(void)random;
-	(void)arena;
-	(void)options;
 	next->f = "now";
 	return true;
 }

@@ -61,12 +61,10 @@ fill(struct op_template *next, struct arena *arena, int64_t instance, int64_t va
  * answer is safe to guess, however long a node waits with it.
  */
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 
-	(void)options;
 	if (state->left == 0) {
 		state->instances++;
 		state->left = 1 + (int)random_below(random, PROPOSALS_MAX);
@@ -80,14 +78,11 @@ generate(
 
 /* New instances come after those of a scenario. */
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct state *state = arg;
 	const struct value *instance = value->items[CONSENSUS_INSTANCE];
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (instance->type == VALUE_INT && instance->integer < INT32_MAX)
 		state->instances = MAX(state->instances, instance->integer + 1);
 }
@@ -136,12 +131,11 @@ final_generate(void *arg, struct random *random, struct arena *arena, int worker
 
 /* A final proposal is repeated until it succeeds, or until the checker has seen enough of this node. */
 static void
-update(void *arg, struct arena *arena, int worker, const struct op *op)
+update(void *arg, struct arena *, int worker, const struct op *op)
 {
 	struct state *state = arg;
 	struct visit *visit;
 
-	(void)arena;
 	if (worker >= state->node_count || state->visits[worker].tries == 0)
 		return;
 	visit = &state->visits[worker];

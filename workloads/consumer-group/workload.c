@@ -94,14 +94,12 @@ make_fetch(struct arena *arena, int partition, int64_t offset, struct op_templat
 }
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	const int partition = (int)random_below(random, GROUP_PARTITIONS);
 	const int64_t length = state->partitions[partition].length;
 
-	(void)options;
 	if (random_below(random, 3) > 0)
 		make_produce(state, arena, partition, next);
 	else if (random_below(random, ASTRAY_EVERY) == 0)
@@ -112,14 +110,12 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *f, const struct value *value)
 {
 	struct state *state = arg;
 	struct group_op op;
 	int64_t number;
 
-	(void)arena;
-	(void)options;
 	if (!group_op_decode(&(struct op){.type = OP_INVOKE, .f = f, .value = value}, &op) || !op.is_produce)
 		return;
 	number = op.record->length > 0 ? strtoll(op.record->text + 1, NULL, 10) : 0;
@@ -265,12 +261,11 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	struct state *state = arg;
 	const struct reader *reader = &state->readers[worker];
 
-	(void)random;
 	if (reader->probes)
 		make_produce(state, arena, reader->partition, next);
 	else
@@ -280,9 +275,8 @@ final_generate(void *arg, struct random *random, struct arena *arena, int worker
 /* ---- the client --------------------------------------------------------------------- */
 
 static void
-has_produced(struct call *call, const struct value *reply)
+has_produced(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

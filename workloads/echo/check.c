@@ -39,13 +39,12 @@ error_of(struct arena *arena, const struct value *sent, const struct value *answ
 }
 
 const struct value *
-check_echo(struct arena *arena, const struct history *history, const struct check_options *options)
+check_echo(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct value *result = value_collection(arena, VALUE_MAP), *errors = value_collection(arena, VALUE_LIST);
 	const struct op *op, *answer;
 	size_t i;
 
-	(void)options;
 	if (history->fault != NULL)
 		return check_failed(arena, "%s", history->fault);
 	for (i = 0; i < history->count; i++) {

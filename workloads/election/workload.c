@@ -15,12 +15,10 @@ struct state {
 };
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *, struct arena *arena, const struct test_options *options, struct op_template *next)
 {
 	struct state *state = arg;
 
-	(void)random;
 	if (state->due == NULL)
 		state->due = arena_zero(arena, (size_t)options->concurrency * sizeof(*state->due));
 	next->f = "leader";
@@ -37,12 +35,10 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *, int worker, struct op_template *next)
 {
 	struct state *state = arg;
 
-	(void)random;
-	(void)arena;
 	if (state->end == 0)
 		state->end = next->now + WATCH_NS;
 	state->due[worker] = next->now + REPEAT_NS;

@@ -32,7 +32,7 @@ first_above(const struct subtotal *subtotals, size_t count, int64_t value)
 }
 
 static int64_t
-stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *run, const struct trace *)
 {
 	const struct op *ops = run->history.ops, *stalest = NULL;
 	struct subtotal *subtotals = arena_alloc(finding->arena, (run->history.count + 1) * sizeof(*subtotals));
@@ -40,7 +40,6 @@ stale_ms(struct finding *finding, const struct run *run, const struct trace *tra
 	int64_t sum = 0, longest = -1;
 	size_t count = 0;
 
-	(void)trace;
 	for (const struct op *op = ops; op < ops + run->history.count; op++) {
 		size_t i;
 
@@ -67,11 +66,10 @@ stale_ms(struct finding *finding, const struct run *run, const struct trace *tra
 }
 
 static int64_t
-excess_reads(struct finding *finding, const struct run *run, const struct trace *trace)
+excess_reads(struct finding *finding, const struct run *run, const struct trace *)
 {
 	int64_t asked = 0, count = 0;
 
-	(void)trace;
 	for (const struct op *op = run->history.ops; op < run->history.ops + run->history.count; op++) {
 		if (is(op, OP_INVOKE, "add"))
 			asked += op->value->integer;

@@ -14,34 +14,29 @@ struct state {
 };
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	bool adds = random_below(random, 2) == 0;
 
-	(void)options;
 	next->f = adds ? "add" : "read";
 	next->value = adds ? value_int(arena, state->next++) : NULL;
 	return true;
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *f, const struct value *value)
 {
 	struct state *state = arg;
 
-	(void)arena;
-	(void)options;
 	if (strcmp(f, "add") == 0 && value->type == VALUE_INT && value->integer >= state->next &&
 	    value->integer < INT64_MAX)
 		state->next = value->integer + 1;
 }
 
 static void
-added(struct call *call, const struct value *reply)
+added(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

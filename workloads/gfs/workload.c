@@ -89,14 +89,12 @@ draw_read(const struct state *state, struct random *random, struct arena *arena,
 }
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	const struct value *file = value_printf(arena, "f%" PRId64, state->file + (int64_t)random_below(random, FILES));
 	struct value *value;
 
-	(void)options;
 	if (random_below(random, 3) == 0) {
 		draw_read(state, random, arena, file, next);
 		return true;
@@ -111,15 +109,12 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct state *state = arg;
 	const struct value *record = chunks_text(value, "record");
 	int64_t number = record != NULL && record->length > 0 ? strtoll(record->text + 1, NULL, 10) : 0;
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (number > state->records && number < INT32_MAX)
 		state->records = number;
 }
@@ -195,13 +190,12 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	const struct state *state = arg;
 	size_t number = final_read_of(state, worker);
 	const struct value *chunk = state->finals->items[number / REPLICAS];
 
-	(void)random;
 	make_read(arena, chunk->items[0], chunk->items[1], (int64_t)(number % REPLICAS), next);
 }
 

@@ -66,8 +66,7 @@ draw_attribute(struct random *random, struct arena *arena, uint64_t oldest)
 }
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	static const char *const mix[] = {"put", "put", "find", "find", "get"};
 	struct state *state = arg;
@@ -75,7 +74,6 @@ generate(
 	const struct value *key, *attribute;
 	bool is_put;
 
-	(void)options;
 	next->f = mix[random_below(random, sizeof(mix) / sizeof(mix[0]))];
 	is_put = strcmp(next->f, "put") == 0;
 	if (!is_put && random_below(random, LOOK_BACK_EVERY) == 0)
@@ -147,12 +145,11 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	const struct state *state = arg;
 	const size_t done = state->readers[worker].done, finds = state->attributes->count;
 
-	(void)random;
 	next->f = done < finds ? "find" : "get";
 	next->value = value_pair(
 	    arena, done < finds ? state->attributes->items[done] : state->keys->items[done - finds], &value_nil);
@@ -161,9 +158,8 @@ final_generate(void *arg, struct random *random, struct arena *arena, int worker
 /* ---- the client --------------------------------------------------------------------- */
 
 static void
-has_put(struct call *call, const struct value *reply)
+has_put(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

@@ -261,12 +261,11 @@ analyse(struct kafka *kafka)
 }
 
 const struct value *
-check_kafka(struct arena *arena, const struct history *history, const struct check_options *options)
+check_kafka(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct kafka kafka = {.arena = arena, .history = history};
 	const struct value *result = analyse(&kafka);
 
-	(void)options;
 	if (kafka.error != NULL)
 		result = check_failed(arena, "%s", kafka.error);
 	kafka_free(&kafka);

@@ -95,12 +95,11 @@ is_wrong(const struct listing *l)
 }
 
 static int64_t
-wrong_commits(struct finding *finding, const struct run *run, const struct trace *trace)
+wrong_commits(struct finding *finding, const struct run *run, const struct trace *)
 {
 	struct known_logs logs = logs_of(&run->history);
 	int64_t count = 0;
 
-	(void)trace;
 	for (size_t i = 0; i < run->history.count; i++) {
 		for (size_t k = 0; k < commits_listed(&run->history.ops[i]); k++) {
 			const struct listing listing = commits_listing(&logs, &run->history.ops[i], k);
@@ -145,14 +144,13 @@ first_missed(const struct requests *sends, const struct exchange *poll)
 }
 
 static int64_t
-stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *, const struct trace *trace)
 {
 	struct requests sends = requests_of(finding->arena, trace, "send");
 	struct requests polls = requests_of(finding->arena, trace, "poll");
 	const struct exchange *stalest = NULL, *missed = NULL, *send;
 	int64_t longest = -1;
 
-	(void)run;
 	for (const struct exchange *poll = polls.items; poll < polls.items + polls.count; poll++) {
 		if (poll->reply == NULL || !is_empty(poll->reply) || (send = first_missed(&sends, poll)) == NULL)
 			continue;

@@ -126,13 +126,11 @@ kafka_generate(
 }
 
 void
-kafka_skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+kafka_skip(void *arg, struct arena *, const struct test_options *, const char *f, const struct value *value)
 {
 	struct kafka_state *state = arg;
 	int64_t key;
 
-	(void)arena;
-	(void)options;
 	if (strcmp(f, "send") != 0)
 		return;
 	for (size_t i = 0; i < value->count; i++)

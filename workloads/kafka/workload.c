@@ -147,13 +147,12 @@ kafka_poll_commits(const struct op *op)
 }
 
 static void
-committed(struct call *call, const struct value *reply)
+committed(struct call *call, const struct value *)
 {
 	struct arena *arena = call_arena(call);
 	struct value *operation = value_collection(arena, VALUE_VECTOR);
 	struct value *operations = value_collection(arena, VALUE_VECTOR);
 
-	(void)reply;
 	value_push(arena, operation, value_keyword(arena, "poll"));
 	value_push(arena, operation, consumer(call)->polled);
 	value_push(arena, operations, operation);

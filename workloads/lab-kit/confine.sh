@@ -51,11 +51,20 @@ else
 	rights=--unshare-user become=
 fi
 
+# A GCC may lie outside /usr. A build needs its folders, and a checked program its library for AddressSanitizer.
+compiler=
+if [ "$1" = build ] || [ "${folder%-checked}" != "$folder" ]; then
+	compiler=$(PATH=$programs cc -print-search-dirs 2>/dev/null | sed -n 's,/bin/\.\./,/,; s,^install: \(/.*\)/lib/gcc/.*,\1,p')
+fi
+
 # enter FLAG... COMMAND...: replaces this shell with a sandbox. The flags are further ones of bubblewrap.
 # shellcheck disable=SC2086 # $rights is several words
 enter() {
 	for path in /usr /bin /lib /lib64 /etc/alternatives /etc/ld.so.cache; do
 		set -- --ro-bind-try $path $path "$@"
+	done
+	[ "${compiler:-/usr}" = /usr ] || for path in "$compiler"/bin "$compiler"/lib* "$compiler"/*-linux-gnu; do
+		set -- --dir "$compiler" --ro-bind-try "$path" "$path" "$@"
 	done
 	exec bwrap --unshare-pid --unshare-net --unshare-ipc --unshare-uts --new-session --die-with-parent $rights \
 		--clearenv --setenv PATH $programs --setenv HOME /tmp \

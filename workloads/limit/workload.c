@@ -61,9 +61,8 @@ generate(
 }
 
 static void
-granted(struct call *call, const struct value *reply)
+granted(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

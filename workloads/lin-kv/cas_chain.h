@@ -6,7 +6,6 @@
 #ifndef CAS_CHAIN_H
 #define CAS_CHAIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/history.h"

@@ -225,10 +225,8 @@ draw_chained(struct cas_chain *chain, struct random *random, struct arena *arena
 }
 
 static void
-update(void *state, struct arena *arena, int worker, const struct op *op)
+update(void *state, struct arena *, int, const struct op *op)
 {
-	(void)arena;
-	(void)worker;
 	cas_chain_update(&((struct state *)state)->chain, op);
 }
 
@@ -313,9 +311,8 @@ has_read(struct call *call, const struct value *reply)
 }
 
 static void
-has_changed(struct call *call, const struct value *reply)
+has_changed(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

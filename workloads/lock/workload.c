@@ -36,13 +36,11 @@ static const char *const choices[][8] = {
 };
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	int worker = op_template_choose_worker(next, random);
 
-	(void)options;
 	if (state->pasts == NULL)
 		state->pasts = arena_zero(arena, (size_t)next->workers->count * sizeof(*state->pasts));
 	next->f = choices[state->pasts[worker]][random_below(random, 8)];
@@ -52,11 +50,10 @@ generate(
 }
 
 static void
-update(void *arg, struct arena *arena, int worker, const struct op *op)
+update(void *arg, struct arena *, int worker, const struct op *op)
 {
 	struct state *state = arg;
 
-	(void)arena;
 	if (state->pasts == NULL)
 		return;
 	if (op->type == OP_INFO) /* the worker gets a new client */
@@ -90,9 +87,8 @@ acquired(struct call *call, const struct value *reply)
 }
 
 static void
-done(struct call *call, const struct value *reply)
+done(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, value_int(call_arena(call), *token_of(call)));
 }
 

@@ -31,13 +31,12 @@ judge(struct arena *arena, struct named_error *error, const struct value *splits
 }
 
 const struct value *
-check_mapreduce(struct arena *arena, const struct history *history, const struct check_options *options)
+check_mapreduce(struct arena *arena, const struct history *history, const struct check_options *)
 {
 	struct named_error wrong = {.name = "wrong-count"};
 	struct value *result = value_collection(arena, VALUE_MAP);
 	int64_t jobs = 0;
 
-	(void)options;
 	if (history->fault != NULL)
 		return check_failed(arena, "%s", history->fault);
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {

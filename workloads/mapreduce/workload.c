@@ -38,12 +38,10 @@ draw_split(struct state *state, struct random *random, struct arena *arena)
 
 /* Now and then a split is empty, or has the same text as the one before. */
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct value *splits = value_collection(arena, VALUE_VECTOR);
 
-	(void)options;
 	for (uint64_t left = 1 + random_below(random, SPLITS_MAX); left > 0; left--) {
 		uint64_t oddity = random_below(random, 32);
 

@@ -5,13 +5,8 @@
 static const struct rpc members = {"members", "members_ok", {{"members", SCHEMA_ARRAY}}};
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *, struct random *, struct arena *, const struct test_options *, struct op_template *next)
 {
-	(void)arg;
-	(void)random;
-	(void)arena;
-	(void)options;
 	next->f = "members";
 	return true;
 }

@@ -23,9 +23,8 @@ describe(struct effects *e, const struct op *op)
 }
 
 static void
-enumerate(struct effects *e, int64_t number)
+enumerate(struct effects *e, int64_t)
 {
-	(void)number;
 	effects_key(e, &set, NULL);
 }
 

@@ -17,13 +17,11 @@ struct state {
 
 /* A quarter of the operations are reads; of the others, half are adds. */
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	static const char *const kinds[] = {"read", "read", "add", "add", "add", "remove", "remove", "remove"};
 	struct state *state = arg;
 
-	(void)options;
 	next->f = kinds[random_below(random, sizeof(kinds) / sizeof(kinds[0]))];
 	if (strcmp(next->f, "read") != 0)
 		next->value = value_int(arena, state->oldest + (int64_t)random_below(random, ELEMENTS));
@@ -32,21 +30,17 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct state *state = arg;
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (value->type == VALUE_INT && value->integer >= state->oldest && value->integer < INT64_MAX - ELEMENTS)
 		state->oldest = value->integer + 1;
 }
 
 static void
-changed(struct call *call, const struct value *reply)
+changed(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

@@ -18,9 +18,8 @@ counter_draw(struct random *random, struct arena *arena, struct op_template *nex
 }
 
 static void
-added(struct call *call, const struct value *reply)
+added(struct call *call, const struct value *)
 {
-	(void)reply;
 	call_ok(call, call_op(call)->value);
 }
 

@@ -73,12 +73,11 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *pair)
+skip(void *arg, struct arena *arena, const struct test_options *options, const char *, const struct value *pair)
 {
 	struct state *state = begin(arg, arena, options);
 	const struct value *value = pair->items[1];
 
-	(void)f;
 	if (value->type == VALUE_INT && value->integer >= state->next_value && value->integer < INT64_MAX / 2)
 		state->next_value = value->integer + 1;
 }
@@ -121,11 +120,10 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	struct state *state = arg;
 
-	(void)random;
 	next->f = "read";
 	next->value = keyed(arena, state->written->items[state->read[worker].done], &value_nil);
 }

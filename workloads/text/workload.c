@@ -64,15 +64,13 @@ move_cursor(struct state *state, struct random *random)
 }
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	static const char *const kinds[] = {"insert", "insert", "insert", "insert", "delete", "read"};
 	struct state *state = arg;
 	size_t run = (size_t)ONE_OF(random, 1, 1, 1, 2, RUN_MAX);
 	struct value *value;
 
-	(void)options;
 	if (state->typed + run >= sizeof(alphabet)) {
 		state->doc++;
 		state->typed = state->length = 0;
@@ -90,16 +88,13 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct state *state = arg;
 	const struct value *doc = value_get(value, "doc");
 	int64_t number =
 	    doc != NULL && doc->type == VALUE_STRING && doc->length > 0 ? strtoll(doc->text + 1, NULL, 10) : -1;
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (number >= state->doc && number < INT32_MAX)
 		state->doc = number + 1;
 }
@@ -147,11 +142,10 @@ final_due(const void *arg, int worker)
 }
 
 static void
-final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	const struct state *state = arg;
 
-	(void)random;
 	next->f = "read";
 	next->value = in_document(arena, state->docs->items[state->progress[worker].read]);
 }

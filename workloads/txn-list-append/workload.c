@@ -66,11 +66,10 @@ txn_generate(const struct txn_kind *kind, struct txn_state *state, struct random
 
 /* Reads have no value. */
 void
-txn_skip(void *state, struct arena *arena, const struct test_options *options, const char *f, const struct value *txn)
+txn_skip(void *state, struct arena *arena, const struct test_options *options, const char *, const struct value *txn)
 {
 	struct txn_state *s = state;
 
-	(void)f;
 	begin(s, arena, options);
 	for (size_t i = 0; i < txn->count; i++) {
 		const struct value *key = txn->items[i]->items[1], *value = txn->items[i]->items[2];

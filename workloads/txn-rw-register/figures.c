@@ -33,13 +33,12 @@ tell_old(struct finding *finding, const struct sighting *read, const struct sigh
 }
 
 static int64_t
-stale_ms(struct finding *finding, const struct run *run, const struct trace *trace)
+stale_ms(struct finding *finding, const struct run *run, const struct trace *)
 {
 	struct sightings all = sightings_of(finding->arena, &run->history);
 	const struct sighting *stalest = NULL, *missed = NULL, *newer;
 	int64_t longest = -1;
 
-	(void)trace;
 	for (const struct sighting *s = all.items; s < all.items + all.count; s++) {
 		int64_t asked = run->history.ops[s->txn->pair].time;
 
@@ -59,13 +58,12 @@ stale_ms(struct finding *finding, const struct run *run, const struct trace *tra
 }
 
 static int64_t
-reverted_reads(struct finding *finding, const struct run *run, const struct trace *trace)
+reverted_reads(struct finding *finding, const struct run *run, const struct trace *)
 {
 	struct sightings all = sightings_of(finding->arena, &run->history);
 	const struct sighting *newer;
 	int64_t count = 0;
 
-	(void)trace;
 	for (const struct sighting *s = all.items; s < all.items + all.count; s++) {
 		if (!s->is_read || (newer = sighting_that_replaces(s, s->txn->node, NULL)) == NULL ||
 		    !sighting_precedes(newer, s) || count++ > 0)
@@ -157,9 +155,8 @@ is_fractured(struct finding *finding, const struct sightings *reader)
 }
 
 static int64_t
-fractured_reads(struct finding *finding, const struct run *run, const struct trace *trace)
+fractured_reads(struct finding *finding, const struct run *run, const struct trace *)
 {
-	(void)trace;
 	return count_transactions(finding, &run->history, is_fractured);
 }
 
@@ -204,21 +201,19 @@ has_dirty_write(struct finding *finding, const struct sightings *writer)
 }
 
 static int64_t
-dirty_writes(struct finding *finding, const struct run *run, const struct trace *trace)
+dirty_writes(struct finding *finding, const struct run *run, const struct trace *)
 {
-	(void)trace;
 	return count_transactions(finding, &run->history, has_dirty_write);
 }
 
 /* ---- the end: these need --clients audit ------------------------------------------------------ */
 
 static int64_t
-diverged_keys(struct finding *finding, const struct run *run, const struct trace *trace)
+diverged_keys(struct finding *finding, const struct run *run, const struct trace *)
 {
 	struct sightings all = sightings_of(finding->arena, &run->history);
 	int64_t count = 0;
 
-	(void)trace;
 	for (const struct sighting *s = all.items; s < all.items + all.count; s++) {
 		const struct sighting *one = s, *other;
 		const char *first;
@@ -239,11 +234,10 @@ diverged_keys(struct finding *finding, const struct run *run, const struct trace
 }
 
 static int64_t
-failed_audits(struct finding *finding, const struct run *run, const struct trace *trace)
+failed_audits(struct finding *finding, const struct run *run, const struct trace *)
 {
 	int64_t count = 0;
 
-	(void)trace;
 	for (size_t i = run->final_from; i < run->history.count; i++) {
 		const struct op *op = &run->history.ops[i];
 

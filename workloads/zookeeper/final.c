@@ -63,13 +63,12 @@ zookeeper_final_due(const void *arg, int worker)
 }
 
 void
-zookeeper_final_generate(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+zookeeper_final_generate(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	const struct recipes *all = arg;
 	size_t done = all->readers[worker].done;
 	struct value *value;
 
-	(void)random;
 	if (done == 0) {
 		next->f = "children";
 		return;

@@ -222,7 +222,7 @@ choose_timeout(struct order *order, enum kind kind)
 
 bool
 recipes_generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+    void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct recipes *all = arg;
 	struct order order = {
@@ -230,7 +230,6 @@ recipes_generate(
 	bool is_first = all->cooks == NULL;
 	enum kind kind;
 
-	(void)options;
 	if (is_first)
 		all->cooks = arena_zero(arena, (size_t)next->workers->count * sizeof(*all->cooks));
 	order.cook = &all->cooks[op_template_choose_worker(next, random)];
@@ -247,15 +246,11 @@ recipes_generate(
 }
 
 void
-recipes_skip(
-    void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+recipes_skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *value)
 {
 	struct recipes *all = arg;
 	const struct value *data = value_get(value, "data");
 
-	(void)arena;
-	(void)options;
-	(void)f;
 	if (data != NULL && data->type == VALUE_INT && data->integer >= FIRST_DATA + all->next_data &&
 	    data->integer < INT64_MAX / 2)
 		all->next_data = data->integer - FIRST_DATA + 1;

@@ -13,7 +13,6 @@
 #ifndef CONSISTENCY_H
 #define CONSISTENCY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/value.h"

@@ -36,7 +36,6 @@
 #ifndef ELLE_H
 #define ELLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

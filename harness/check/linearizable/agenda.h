@@ -5,7 +5,6 @@
 #ifndef AGENDA_H
 #define AGENDA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@
 #ifndef CONFIGS_H
 #define CONFIGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -160,11 +160,10 @@ release(struct object *object)
 }
 
 struct object *
-object_multi_register(struct arena *arena, const struct check_options *options)
+object_multi_register(struct arena *arena, const struct check_options *)
 {
 	struct registers *registers = arena_zero(arena, sizeof(*registers));
 
-	(void)options;
 	registers->lists.model = (struct register_model){.step = step,
 	    .is_pure = is_pure,
 	    .forget = lists_forget,

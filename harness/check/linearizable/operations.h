@@ -5,7 +5,6 @@
 #ifndef OPERATIONS_H
 #define OPERATIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

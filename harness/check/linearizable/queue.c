@@ -63,11 +63,10 @@ find_order(const struct register_ops *all, struct linearization *order)
 }
 
 struct object *
-object_queue(struct arena *arena, const struct check_options *options)
+object_queue(struct arena *arena, const struct check_options *)
 {
 	struct queue *queue = arena_zero(arena, sizeof(*queue));
 
-	(void)options;
 	queue->lists.model =
 	    (struct register_model){.step = step, .is_pure = is_pure, .forget = lists_forget, .order = find_order};
 	queue->object = (struct object){.tag = "knossos.model.FIFOQueue",

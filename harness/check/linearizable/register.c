@@ -73,18 +73,16 @@ translate_mutex(struct object *object, const struct op *source, const struct val
 }
 
 static const struct value *
-show_mutex(struct object *object, struct arena *arena, uint32_t state)
+show_mutex(struct object *, struct arena *arena, uint32_t state)
 {
-	(void)object;
 	return value_keyword(arena, state == LOCK_HELD ? "held" : "free");
 }
 
 struct object *
-object_mutex(struct arena *arena, const struct check_options *options)
+object_mutex(struct arena *arena, const struct check_options *)
 {
 	struct object *object = arena_alloc(arena, sizeof(*object));
 
-	(void)options;
 	*object = (struct object){
 	    .tag = "knossos.model.Mutex", .held = "lock was", .translate = translate_mutex, .show = show_mutex};
 	return object;

@@ -6,7 +6,6 @@
 #ifndef SPENDING_H
 #define SPENDING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

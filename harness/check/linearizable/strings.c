@@ -122,9 +122,8 @@ step(struct register_model *model, uint32_t what, uint32_t state)
 }
 
 static bool
-is_pure(struct register_model *model, uint32_t what)
+is_pure(struct register_model *, uint32_t what)
 {
-	(void)model;
 	return what % ACTIONS == GET || what % ACTIONS == GET_ANY;
 }
 

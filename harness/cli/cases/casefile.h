@@ -16,7 +16,6 @@
 #ifndef CASEFILE_H
 #define CASEFILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/queue.h>
 

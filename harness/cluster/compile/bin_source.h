@@ -5,8 +5,6 @@
 #ifndef BIN_SOURCE_H
 #define BIN_SOURCE_H
 
-#include <stdbool.h>
-
 #include "harness/value/arena.h"
 
 #define BIN_SOURCE_SLOW_S        10                /* of processor time */

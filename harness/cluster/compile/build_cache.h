@@ -8,8 +8,6 @@
 
 #include <sys/types.h>
 
-#include <stdbool.h>
-
 #include "harness/value/arena.h"
 
 #define BUILD_CACHE_BYTES       ((off_t)1 << 30) /* of all builds; most of that may be Cargo's dependencies */

@@ -5,8 +5,6 @@
 #ifndef C_PROGRAM_H
 #define C_PROGRAM_H
 
-#include <stdbool.h>
-
 #include "harness/value/arena.h"
 
 /* A list of words in an arena. It is empty if it is zeroed. */

@@ -3,8 +3,6 @@
 #ifndef TOOL_H
 #define TOOL_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 #include "harness/value/arena.h"
 

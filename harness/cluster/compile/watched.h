@@ -7,7 +7,6 @@
 #define WATCHED_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

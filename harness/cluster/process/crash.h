@@ -2,7 +2,6 @@
 #ifndef CRASH_H
 #define CRASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "buffer.h"

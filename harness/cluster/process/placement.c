@@ -23,9 +23,8 @@ add_time(void *sum, pid_t pid)
 }
 
 static void
-place_node(void *arg, pid_t pid)
+place_node(void *, pid_t pid)
 {
-	(void)arg;
 	affinity_follow(pid);
 }
 

@@ -84,9 +84,8 @@ child_ended(struct process *process)
 }
 
 static void
-pidfd_ready(void *arg, short revents)
+pidfd_ready(void *arg, short)
 {
-	(void)revents;
 	child_ended(arg);
 }
 

@@ -60,11 +60,10 @@ flush_input(void *arg)
 }
 
 static void
-input_ready(void *arg, short revents)
+input_ready(void *arg, short)
 {
 	struct process *process = arg;
 
-	(void)revents;
 	if (!write_input(process))
 		return;
 	process->full = false;
@@ -186,20 +185,18 @@ read_output(struct process *process, enum reading reading, int reads)
 }
 
 static void
-output_ready(void *arg, short revents)
+output_ready(void *arg, short)
 {
 	struct process *process = arg;
 
-	(void)revents;
 	server_enter(&process->server);
 	read_output(process, READ_FULL_CHUNKS, READS_MAX);
 	server_leave(&process->server);
 }
 
 static void
-errors_ready(void *arg, short revents)
+errors_ready(void *arg, short)
 {
-	(void)revents;
 	log_read(arg, READ_FULL_CHUNKS, READS_MAX);
 }
 

@@ -6,8 +6,6 @@
 #ifndef PROGRAM_FILE_H
 #define PROGRAM_FILE_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 
 #define NODE_DIRECTORY "/tmp" /* where a program runs that has no directory of its own, as under Maelstrom */

@@ -5,7 +5,6 @@
 #ifndef SPAWN_H
 #define SPAWN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

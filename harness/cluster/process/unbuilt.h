@@ -2,8 +2,6 @@
 #ifndef UNBUILT_H
 #define UNBUILT_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 
 /* If a path is such a file, or a folder with a Makefile or its like, appends a sentence and returns true. */

@@ -5,7 +5,6 @@
 #ifndef ARCHIVE_H
 #define ARCHIVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -2,7 +2,6 @@
 #ifndef ROSTER_H
 #define ROSTER_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

@@ -247,9 +247,8 @@ mark(struct submission *s, const struct arguments *a)
 }
 
 static int
-list(struct submission *s, const struct arguments *a)
+list(struct submission *s, const struct arguments *)
 {
-	(void)a;
 	lab_list(s->arena);
 	return 0;
 }

@@ -2,7 +2,6 @@
 #include "harness/lab/memory_guard.h"
 
 void
-memory_guard_begin(size_t bytes)
+memory_guard_begin(size_t)
 {
-	(void)bytes;
 }

@@ -4,9 +4,7 @@
 #include <err.h>
 
 _Noreturn void
-sandbox_server_main(int count, char *arguments[])
+sandbox_server_main(int, char *[])
 {
-	(void)count;
-	(void)arguments;
 	errx(1, "this build has no server for the sandbox");
 }

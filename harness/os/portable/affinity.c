@@ -8,10 +8,8 @@ affinity_begin(void)
 }
 
 void
-affinity_assign(int job, int jobs)
+affinity_assign(int, int)
 {
-	(void)job;
-	(void)jobs;
 }
 
 void
@@ -25,14 +23,12 @@ affinity_release(void)
 }
 
 void
-affinity_follow(pid_t pid)
+affinity_follow(pid_t)
 {
-	(void)pid;
 }
 
 int64_t
-affinity_time_used(pid_t pid)
+affinity_time_used(pid_t)
 {
-	(void)pid;
 	return 0;
 }

@@ -10,15 +10,13 @@
 const bool os_has_death_signal = false;
 
 void
-os_set_death_signal(int signal)
+os_set_death_signal(int)
 {
-	(void)signal;
 }
 
 void
-os_set_name(const char *name)
+os_set_name(const char *)
 {
-	(void)name;
 }
 
 char *
@@ -56,9 +54,8 @@ os_close_range(int first, bool at_exec)
 }
 
 int
-os_child_descriptor(pid_t pid)
+os_child_descriptor(pid_t)
 {
-	(void)pid;
 	return -1;
 }
 

@@ -3,7 +3,6 @@
  * each node. The code in it has no way out but the two host functions below.
  */
 #include <quickjs.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -70,11 +69,10 @@ native_settle(JSContext *c, JSValue self, int count, JSValue *arguments)
 }
 
 static void
-track_rejection(JSContext *c, JSValue promise, JSValue reason, int is_handled, void *arg)
+track_rejection(JSContext *c, JSValue promise, JSValue reason, int is_handled, void *)
 {
 	const JSValue listener = JS_GetPropertyStr(c, native, is_handled ? "onHandled" : "onRejected");
 
-	(void)arg;
 	JS_FreeValue(c, JS_Call(c, listener, JS_UNDEFINED, 2, (JSValue[]){promise, reason}));
 	JS_FreeValue(c, listener);
 }

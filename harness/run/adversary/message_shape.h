@@ -2,7 +2,6 @@
 #ifndef MESSAGE_SHAPE_H
 #define MESSAGE_SHAPE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

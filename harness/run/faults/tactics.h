@@ -5,8 +5,6 @@
 #ifndef TACTICS_H
 #define TACTICS_H
 
-#include <stdbool.h>
-
 #include "harness/value/random.h"
 
 enum tactic {

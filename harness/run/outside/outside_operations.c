@@ -57,14 +57,12 @@ fill_template(
 }
 
 static bool
-generate(
-    void *arg, struct random *random, struct arena *arena, const struct test_options *options, struct op_template *next)
+generate(void *arg, struct random *random, struct arena *arena, const struct test_options *, struct op_template *next)
 {
 	struct state *state = arg;
 	const struct value *question = question_generate(arena, random, state->index++);
 	struct proposed_op op;
 
-	(void)options;
 	if (!take_operation(state->outside, arena, dialogue_ask(state->outside->dialogue, arena, question), &op))
 		return false;
 	fill_template(state->outside, arena, &op, next);
@@ -72,14 +70,10 @@ generate(
 }
 
 static void
-skip(void *arg, struct arena *arena, const struct test_options *options, const char *f, const struct value *value)
+skip(void *arg, struct arena *, const struct test_options *, const char *, const struct value *)
 {
 	struct state *state = arg;
 
-	(void)arena;
-	(void)options;
-	(void)f;
-	(void)value;
 	state->index = OUTSIDE_LATE_INDEX;
 }
 
@@ -123,11 +117,10 @@ final_due(const void *arg, int worker)
 }
 
 static void
-generate_final(void *arg, struct random *random, struct arena *arena, int worker, struct op_template *next)
+generate_final(void *arg, struct random *, struct arena *arena, int worker, struct op_template *next)
 {
 	const struct state *state = arg;
 
-	(void)random;
 	fill_template(state->outside, arena, &state->finals[worker], next);
 }
 

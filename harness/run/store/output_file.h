@@ -5,7 +5,6 @@
 #ifndef OUTPUT_FILE_H
 #define OUTPUT_FILE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "harness/value/value.h"

@@ -7,7 +7,6 @@
 #ifndef KEY_POOL_H
 #define KEY_POOL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/arena.h"

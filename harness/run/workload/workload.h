@@ -11,7 +11,6 @@
 #ifndef WORKLOAD_H
 #define WORKLOAD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "effects.h"

@@ -6,7 +6,6 @@
 #ifndef VISITED_H
 #define VISITED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/number_map.h"

@@ -6,12 +6,11 @@
 #define DW_LANG_RUST 0x1c
 
 static bool
-owns_file(const struct image *image, const char *path)
+owns_file(const struct image *, const char *path)
 {
 	static const char *const fetched[] = {
 	    "/rustc", "/rust/deps/", "/rustlib/", "/registry/", "/git/checkouts/", "/vendor/"};
 
-	(void)image;
 	for (size_t i = 0; i < sizeof(fetched) / sizeof(fetched[0]); i++)
 		if (strstr(path, fetched[i]) != NULL)
 			return false;

@@ -2,7 +2,6 @@
 #ifndef C_TYPE_H
 #define C_TYPE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "harness/value/arena.h"

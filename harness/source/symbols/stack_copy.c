@@ -40,9 +40,8 @@ read_word(Dwfl *dwfl, Dwarf_Addr address, Dwarf_Word *word, void *arg)
 }
 
 static bool
-set_registers(Dwfl_Thread *thread, void *arg)
+set_registers(Dwfl_Thread *thread, void *)
 {
-	(void)arg;
 	dwfl_thread_state_register_pc(thread, copy.pc);
 	return dwfl_thread_state_registers(thread, REGISTER_STACK, 1, &copy.stack) &&
 	       dwfl_thread_state_registers(thread, REGISTER_FRAME, 1, &copy.frame) &&

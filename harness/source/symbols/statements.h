@@ -3,7 +3,6 @@
 #define STATEMENTS_H
 
 #include <elfutils/libdw.h>
-#include <stdbool.h>
 
 /*
  * Returns how many statements of a line have ended before a column, where more code follows in that line. Returns 0 if

@@ -2,8 +2,6 @@
 #ifndef TEXT_ENCODING_H
 #define TEXT_ENCODING_H
 
-#include <stdbool.h>
-
 #include "buffer.h"
 
 /*

@@ -2,7 +2,6 @@
 #include "text_gzip.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <string.h>
 #include <zlib.h>
 

@@ -17,9 +17,8 @@
 
 /* For calls that only snapshot.c wants to see. */
 static bool
-sys_pass(struct thread *t)
+sys_pass(struct thread *)
 {
-	(void)t;
 	return true;
 }
 

@@ -178,13 +178,12 @@ write_loadavg(struct machine *m, struct buffer *text)
 }
 
 static void
-write_meminfo(struct machine *m, struct buffer *text)
+write_meminfo(struct machine *, struct buffer *text)
 {
 	static const char *const unused[] = {
 	    "Buffers", "Cached", "Active", "Inactive", "SwapTotal", "SwapFree", "Shmem", "SReclaimable"};
 	unsigned long long total = total_memory() / 1024;
 
-	(void)m;
 	buffer_printf(
 	    text, "MemTotal: %llu kB\nMemFree: %llu kB\nMemAvailable: %llu kB\n", total, total / 2, total / 2);
 	for (size_t i = 0; i < sizeof(unused) / sizeof(unused[0]); i++)

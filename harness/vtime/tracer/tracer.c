@@ -170,9 +170,8 @@ vtime_can_trace(struct buffer *error)
 }
 
 struct server *
-vtime_traced(const struct simulated_node *node, struct buffer *error)
+vtime_traced(const struct simulated_node *, struct buffer *error)
 {
-	(void)node;
 	vtime_can_trace(error);
 	return NULL;
 }

@@ -88,22 +88,24 @@ fake() {
 	chmod +x "$scratch/bin/$1"
 }
 
-bare() { PATH=$scratch/bin CC="${1:-cc}" ./run.sh --deps build; }
+bare() { PATH=$scratch/bin CC="${1:-}" ./run.sh --deps build; }
 
 fake apt-get "echo \"apt-get \$*\" >>'$scratch/apt.log'"
 fake id 'echo 1000'
 fake sudo 'exit 1'
-packages='gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev'
+packages='gcc libc6-dev clang-22 libclang-rt-22-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev'
 check 'says what to install' is 1 "  sudo apt-get install -y --no-install-recommends $packages\$" bare
 check 'for dnf' is 1 '  sudo dnf install -y gcc make pkgconf-pkg-config jansson-devel libbsd-devel zlib-devel$' bare
-check 'for brew' is 1 '  brew install gcc make pkg-config jansson libbsd zlib$' bare
+check 'for brew' is 1 '  brew install llvm make pkg-config jansson libbsd zlib$' bare
 fake uname 'echo Darwin'
-check 'no libbsd on a Mac' is 1 '  brew install gcc make pkg-config jansson zlib$' bare
+check 'no libbsd on a Mac' is 1 '  brew install llvm make pkg-config jansson zlib$' bare
 rm "$scratch/bin/uname"
 check 'another compiler' is 1 'install -y --no-install-recommends clang-14 libc6-dev make' bare clang-14
 check 'a compiler nobody knows' is 1 'the compiler of CC is not there: bogus' bare bogus
 fake alpine-cc 'echo x86_64-alpine-linux-musl'
 check 'musl is refused' is 1 'the runtime needs glibc' bare alpine-cc
+fake old-cc '[ "$1" != -std=c23 ]'
+check 'so is a compiler without C23' is 1 'old-cc is too old: the build needs GCC 16' bare old-cc
 check 'asks apt for nothing then' expect 1 test -e "$scratch/apt.log"
 
 fake id 'echo 0'

@@ -6,9 +6,8 @@
 
 /* Called first, and again after a kill. */
 static void
-start(struct node *n)
+start(struct node *)
 {
-	(void)n;
 }
 
 /* A read, a write or a cas: all take both phases. */

@@ -109,29 +109,25 @@ breakpoints_set(const struct thread *t, uint64_t address)
 }
 
 enum trap_cause
-breakpoints_cause(const struct thread *t)
+breakpoints_cause(const struct thread *)
 {
-	(void)t;
 	return CAUSE_PROGRAM;
 }
 
 struct instruction
-breakpoints_next_instruction(const struct thread *t)
+breakpoints_next_instruction(const struct thread *)
 {
-	(void)t;
 	return (struct instruction){0};
 }
 
 uint64_t
-breakpoints_return_address(const struct thread *t)
+breakpoints_return_address(const struct thread *)
 {
-	(void)t;
 	return 0;
 }
 
 void
-breakpoints_end_steps(const struct thread *t)
+breakpoints_end_steps(const struct thread *)
 {
-	(void)t;
 }
 #endif

@@ -6,7 +6,6 @@
 #ifndef BREAKPOINTS_H
 #define BREAKPOINTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct thread;

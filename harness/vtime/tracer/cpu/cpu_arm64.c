@@ -110,9 +110,8 @@ cpu_store(pid_t tid, const struct user_regs_struct *regs, long call)
 }
 
 void
-cpu_rewind_trap(struct user_regs_struct *regs)
+cpu_rewind_trap(struct user_regs_struct *)
 {
-	(void)regs;
 }
 
 struct cpu_instruction
@@ -160,16 +159,13 @@ cpu_shows_random(void)
 }
 
 bool
-cpu_emulate_features(struct user_regs_struct *regs, uint32_t code)
+cpu_emulate_features(struct user_regs_struct *, uint32_t)
 {
-	(void)regs;
-	(void)code;
 	return false;
 }
 
 void
-cpu_match_programs(bool on)
+cpu_match_programs(bool)
 {
-	(void)on;
 }
 #endif

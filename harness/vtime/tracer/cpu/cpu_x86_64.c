@@ -179,9 +179,8 @@ cpu_match_programs(bool on)
 
 /* Forks and threads inherit the setting, and each exec forgets it. */
 void
-cpu_hide_random(struct thread *t, struct start *start)
+cpu_hide_random(struct thread *t, struct start *)
 {
-	(void)start;
 	thread_inject(t, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, false});
 }
 

@@ -193,9 +193,8 @@ file_image_update(struct file_image *image, const struct file_view *view, const 
 }
 
 static void
-note_difference(void *are_equal, struct file_range part)
+note_difference(void *are_equal, struct file_range)
 {
-	(void)part;
 	*(bool *)are_equal = false;
 }
 

@@ -6,7 +6,6 @@
 #ifndef FILE_IMAGE_H
 #define FILE_IMAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "buffer.h"

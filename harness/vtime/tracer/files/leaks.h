@@ -6,7 +6,6 @@
 #ifndef LEAKS_H
 #define LEAKS_H
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Notes that a node reads a regular file. Returns its path if that is a leak, or else NULL. */

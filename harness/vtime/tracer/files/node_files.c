@@ -199,9 +199,8 @@ node_files_copy(const char *folder, const char *directory, struct buffer *error)
 #else
 
 bool
-vtime_can_copy(const char *folder, struct buffer *error)
+vtime_can_copy(const char *, struct buffer *error)
 {
-	(void)folder;
 	return vtime_can_trace(error);
 }
 

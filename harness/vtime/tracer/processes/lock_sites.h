@@ -12,8 +12,6 @@
 #ifndef LOCK_SITES_H
 #define LOCK_SITES_H
 
-#include <stdbool.h>
-
 #include "harness/value/random.h"
 
 struct thread;

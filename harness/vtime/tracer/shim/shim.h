@@ -16,7 +16,6 @@
 #ifndef SHIM_H
 #define SHIM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The pages that each process gets from eddy, as offsets. The shared memory begins a page on every system. */
