@@ -3,15 +3,20 @@
 #
 #	docker build -t eddy -f .devcontainer/Dockerfile .
 
-# Debian 12 or later.
-ARG BASE=docker.io/library/debian:13-slim
+# Debian 12 or later. If it has no GCC 16, make installs Clang to build eddy.
+ARG BASE=docker.io/library/gcc:16
+# An image with /usr/local/bin/node.
+ARG NODE=docker.io/library/node:26-slim
+
+FROM $NODE AS node
 
 FROM $BASE AS tools
+COPY --from=node /usr/local/bin/node /usr/local/bin/node
 # Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can, for as
 # long as the mirrors keep them.
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
-	apt-get install -qq -y --no-install-recommends ca-certificates git nodejs passwd python3 tini \
+	apt-get install -qq -y --no-install-recommends ca-certificates git libatomic1 passwd python3 tini \
 		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libdw-dev; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \
@@ -32,7 +37,7 @@ RUN go build bufio context encoding/json log math/rand os/signal && chmod -R a+r
 FROM tools AS build
 ARG CFLAGS=-O2
 COPY . /eddy
-RUN make -s -C /eddy install CFLAGS="$CFLAGS" DESTDIR=/installed
+RUN make -s -C /eddy install CFLAGS="$CFLAGS" NODE_CC=cc DESTDIR=/installed
 
 FROM tools
 COPY --from=build /installed/usr/local /usr/local

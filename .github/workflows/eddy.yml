@@ -51,9 +51,13 @@ jobs:
       options: --privileged --init
     timeout-minutes: 90
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - run: ln -s "$(command -v node)" /usr/local/bin/node
       - run: .ci/run ${{ matrix.group }}
 
   archives:

@@ -1,7 +1,8 @@
 #!/bin/sh
 #
 # Builds .devcontainer/Dockerfile with buildah, and uses the image as docs/reference/install.md says. The base is a
-# fresh Debian 13 (only root can make one), so nothing is pulled from a registry. To save time eddy is not optimised.
+# fresh Debian 13 (only root can make one) with this machine's Node.js, so nothing is pulled from a registry. To save
+# time eddy is not optimised.
 # IMAGES: a folder that keeps the images for the next time.
 
 set -u
@@ -26,13 +27,14 @@ own_buildah() {
 
 make_base() {
 	own_buildah inspect --type image localhost/base >/dev/null 2>&1 && return
-	new_root trixie "$scratch/base" && empty=$(own_buildah from scratch) &&
+	new_root trixie "$scratch/base" && cp "$(command -v node)" "$scratch/base/usr/local/bin" &&
+		empty=$(own_buildah from scratch) &&
 		own_buildah add -q "$empty" "$scratch/base" / && own_buildah commit -q --rm "$empty" localhost/base
 }
 
 make_image() {
 	own_buildah build --pull-never ${IMAGES:+--layers} --build-arg BASE=localhost/base --build-arg CFLAGS=-O0 \
-		-t localhost/eddy -f .devcontainer/Dockerfile .
+		--build-arg NODE=localhost/base -t localhost/eddy -f .devcontainer/Dockerfile .
 }
 
 # in_new_container STATUS REGEX ARGUMENT...: `docker run --rm -v "$PWD:/src" eddy ARGUMENT...` in the user's folder ends
