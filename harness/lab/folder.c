@@ -91,9 +91,9 @@ folder_is_litter(const char *name)
 	return strncmp(name, "._", 2) == 0; /* macOS keeps the attributes of a file under this prefix */
 }
 
-/* Virtual environments, caches and stored runs can have any name, but each has a file that marks it. */
-static bool
-is_generated(struct arena *arena, const char *folder)
+/* These can have any name, but each has a file that marks it. */
+bool
+folder_is_generated(struct arena *arena, const char *folder)
 {
 	return folder_has(arena, folder, "pyvenv.cfg") || folder_has(arena, folder, "CACHEDIR.TAG") ||
 	       folder_has(arena, folder, "node-logs");
@@ -128,7 +128,7 @@ walk(struct tree *tree, const char *below, int depth)
 			return arena_printf(arena, "there are more than %d files and folders", FOLDER_FILES_MAX);
 		if (folder_type(path) != S_IFDIR)
 			tree->paths[tree->count++] = name;
-		else if (!is_generated(arena, path) || folder_has(arena, path, "lab.json"))
+		else if (!folder_is_generated(arena, path) || folder_has(arena, path, "lab.json"))
 			why = walk(tree, name, depth + 1);
 	}
 	return why;

@@ -31,6 +31,8 @@ char **folder_names(struct arena *, const char *folder, mode_t type);
 
 /* Returns whether systems and tools leave files or folders of this name behind, as .git and __pycache__. */
 bool folder_is_litter(const char *name);
+/* Returns whether a folder is a virtual environment, a cache or a stored run. */
+bool folder_is_generated(struct arena *, const char *folder);
 /*
  * Returns the relative paths of all files and links in a folder and its subfolders, without litter, hidden names,
  * virtual environments and stored runs. The list ends with NULL. Past a limit it returns NULL, with a reason in *why.

@@ -44,6 +44,15 @@ text_of(struct arena *arena, const char *path, size_t max)
 	return copy;
 }
 
+/* The system takes a carriage return for a part of the interpreter's name. */
+static bool
+starts_by_itself(struct arena *arena, const char *script)
+{
+	const char *text = text_of(arena, script, READ_MAX);
+
+	return os_is_program(script) && strncmp(text, "#!", 2) == 0 && text[strcspn(text, "\r\n")] != '\r';
+}
+
 static const char *
 path_of_node(struct arena *arena, const char *name)
 {
@@ -72,8 +81,7 @@ bare_word_program(struct arena *arena, const char *word)
 	if (is_ours) /* PATH may have our node, too */
 		return (struct bare_program){.bin = arena_printf(arena, "./%s", word)};
 	for (const struct interpreter *i = interpreters; i->name != NULL; i++)
-		if (fnmatch(i->files, word, 0) == 0 && file_is_regular(word) &&
-		    (!os_is_program(word) || strcmp(text_of(arena, word, 2), "#!") != 0))
+		if (fnmatch(i->files, word, 0) == 0 && file_is_regular(word) && !starts_by_itself(arena, word))
 			return (struct bare_program){.bin = i->name, .arguments = i->arguments};
 	return (struct bare_program){.node = is_in_c ? files : NULL, .bin = files};
 }

@@ -93,7 +93,7 @@ void
 exercise_list(struct answer_writer *a)
 {
 	struct arena arena = {0};
-	const struct glomers *glomers = glomers_load(&arena);
+	const struct glomers *glomers = glomers_load(&arena, NULL);
 
 	for (int i = 0; i < glomers->count; i++) {
 		const struct challenge *challenge = &glomers->challenges[i];
@@ -350,7 +350,7 @@ search(struct answer_writer *a, const struct test_case *test)
 void
 exercise_test(struct answer_writer *a, int id)
 {
-	const struct challenge *challenge = &glomers_load(&a->arena)->challenges[id / TESTS_MAX];
+	const struct challenge *challenge = &glomers_load(&a->arena, NULL)->challenges[id / TESTS_MAX];
 	const int index = id % TESTS_MAX;
 	const struct challenge_test *test = test_of(challenge, index == SHORT_INDEX ? 0 : index);
 

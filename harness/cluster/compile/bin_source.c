@@ -23,6 +23,7 @@
 #include "harness/value/listing.h"
 #include "node_source.h"
 #include "recipe.h"
+#include "unbuilt.h"
 #include "watched.h"
 
 static const struct recipe *const recipes[] = {&recipe_cargo, &recipe_go, NULL}; /* c_program.h tells C */
@@ -94,10 +95,10 @@ why_not_built(const char *bin)
 {
 	char *in_path;
 
-	if (c_program_is_source(bin) && !c_program_is_script(bin)) /* some file systems make every file executable */
+	if (c_program_is_script(bin) && os_is_program(bin))
+		return "it is an executable script; chmod -x changes that";
+	if (c_program_is_source(bin) || os_is_program(bin)) /* some file systems make every file executable */
 		return NULL;
-	if (os_is_program(bin))
-		return "it is executable; chmod -x changes that";
 	if ((in_path = os_find_in_path(bin)) == NULL)
 		return NULL;
 	free(in_path);
@@ -133,7 +134,7 @@ bin_source_expand(struct arena *arena, const char *word)
 	char **paths;
 
 	if (!file_is_folder(word) || recipe_for(word) != NULL || why_not_built(word) != NULL ||
-	    *listing_paths(arena, word, "/Makefile") != NULL || *listing_paths(arena, word, "/CMakeLists.txt") != NULL)
+	    unbuilt_is_project(word))
 		return word;
 	paths = listing_paths(arena, word, matches("*/", word) ? "*" : "/*");
 	for (char **path = paths; *path != NULL; path++)

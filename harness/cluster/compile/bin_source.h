@@ -17,8 +17,8 @@ enum bin_variant {
 };
 
 /*
- * Builds `bin`, unless it is no source or this command has built it already. An executable file and a name in PATH are
- * no source. Returns an exit status: 0, or after a message EXIT_ARGUMENTS or EXIT_CRASH. With `quiet` it
+ * Builds `bin`, unless it is no source or this command has built it already. An executable script and a name in PATH
+ * are no source. Returns an exit status: 0, or after a message EXIT_ARGUMENTS or EXIT_CRASH. With `quiet` it
  * does not say why a compiler fails.
  */
 int bin_source_build(const char *bin, enum bin_variant, bool quiet);

@@ -173,6 +173,8 @@ build(struct recipe_job *job)
 		consider(job, package, &choice);
 	if (choice.count == 1)
 		return compile(job, text_of(project, "workspace_root"), choice.flags);
+	if (job->tool.quiet)
+		return EXIT_ARGUMENTS;
 	if (*choice.all == '\0')
 		return tool_fail(EXIT_ARGUMENTS, "%s is a library: add src/main.rs to its project", job->tool.source);
 	return tool_fail(EXIT_ARGUMENTS, "%s %s. Name the main file of one:%s", job->tool.source,

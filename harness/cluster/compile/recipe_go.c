@@ -35,6 +35,8 @@ choose_package(const struct recipe_job *job, const char **package)
 		choices = arena_printf(job->arena, "%s\n  %s", choices, *package);
 		count++;
 	}
+	if (count > 1 && job->tool.quiet)
+		return EXIT_ARGUMENTS;
 	if (count > 1)
 		return tool_fail(EXIT_ARGUMENTS, "%s has several programs. Name one:%s", job->tool.source, choices);
 	return status;

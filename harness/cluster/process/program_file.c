@@ -10,10 +10,10 @@
 #include <unistd.h>
 
 #include "common/runtime/storing.h"
+#include "harness/cluster/compile/unbuilt.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/shell/pasted.h"
-#include "unbuilt.h"
 
 #define HEAD 512 /* how many bytes of a file are examined */
 

@@ -72,12 +72,14 @@ static const char glomers_usage[] =
     "  $ eddy glomers 3c .                 the same from source: Go, a Cargo project, or files in C or C++\n"
     "  $ eddy glomers 3 python3 node.py    3a to 3e, a line for each\n"
     "  $ eddy glomers ./my-node            all challenges whose requests the program answers\n"
+    "  $ eddy glomers .                    all programs in a repository, as one table in Markdown\n"
     "Challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log), "
     "6a to 6c (transactions).\n"
     "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not go on.\n"
     "\n"
     "  -v, --verbose          all commands, and all details of a failure\n"
     "  --real                 runs the program in real time, even if it could be simulated\n"
+    "  --topology NAME        the neighbours in 3b to 3e: line, grid (the default), tree2, tree3, tree4 or total\n"
     "  --search SECONDS       real time for each further test (20); 0: there are none\n"
     "  --secret TEXT          draws the seed from this text, in place of 1\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
@@ -94,7 +96,7 @@ static const char glomers_usage[] =
 struct arguments {
 	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
 	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date, *message_limit;
-	const char *init_timeout, *turn_limit;
+	const char *init_timeout, *turn_limit, *topology;
 	struct shell_words variables; /* of --env */
 	bool pay, real, verbose;
 	const char *operand;
@@ -141,6 +143,7 @@ static const struct flag own_flags[] = {
     {FLAG_TEXT("run", AT(run)), .commands = MARK},
     {FLAG_TEXT("bin", AT(bin)), .commands = GLOMERS},
     {FLAG_SWITCH("real", AT(real)), .commands = GLOMERS},
+    {FLAG_TEXT("topology", AT(topology)), .commands = GLOMERS},
     {FLAG_TEXT("search", AT(search)), .commands = GLOMERS},
     {FLAG_TEXT("message-limit", AT(message_limit)), .commands = GLOMERS},
     {FLAG_TEXT("init-timeout", AT(init_timeout)), .commands = GLOMERS},
@@ -286,6 +289,55 @@ grade(struct submission *s, const struct arguments *a)
 	return grade_class(s);
 }
 
+/* Returns the value that a flag was given, or the name of a switch that is on; otherwise NULL. */
+static const char *
+value_of(const struct arguments *a, const struct flag *flag)
+{
+	const void *member = (const char *)a + flag->offset;
+
+	if (flag->type == &flag_switch)
+		return *(const bool *)member ? flag->name : NULL;
+	if (flag->type == &flag_text)
+		return *(const char *const *)member;
+	return flag->type->parse == take_variable ? a->variables.items[0] : NULL;
+}
+
+/* Returns the flags that a later command for one challenge needs for the same result. */
+static char *const *
+deciding_flags(struct arena *arena, const struct arguments *a)
+{
+	static const char *const names[] = {
+	    "real", "secret", "seeds", "date", "stage-limit", "message-limit", "init-timeout", "turn-limit", NULL};
+	struct shell_words *words = shell_words_new(arena);
+
+	for (const char *const *name = names; *name != NULL; name++) {
+		const struct flag *flag = flag_named_in(own_flags, GLOMERS, *name, strlen(*name));
+
+		if (value_of(a, flag) != NULL)
+			shell_words_add(words, arena_printf(arena, "--%s", *name));
+		if (value_of(a, flag) != NULL && flag->type != &flag_switch)
+			shell_words_add(words, value_of(a, flag));
+	}
+	for (char *const *variable = a->variables.items; *variable != NULL; variable++)
+		shell_words_add_flag(words, "--env", *variable);
+	return words->items;
+}
+
+/* It takes the values of `eddy sim`. */
+static const char *
+topology_of(const struct arguments *a)
+{
+	const struct flag *flag = flag_of_word("--topology", IN_SIM);
+	struct options options = {0};
+	struct buffer error = {0};
+
+	if (a->topology != NULL &&
+	    !flag->type->parse(
+		&(struct parsing){.target = &options, .options = &options, .text = &error}, flag, a->topology))
+		errx(EXIT_ARGUMENTS, "%s", buffer_string(&error));
+	return a->topology;
+}
+
 static int
 glomers(struct submission *s, const struct arguments *a)
 {
@@ -293,6 +345,8 @@ glomers(struct submission *s, const struct arguments *a)
 	    .bin = a->bin,
 	    .arguments = a->program,
 	    .variables = a->variables.items,
+	    .flags = deciding_flags(s->arena, a),
+	    .topology = topology_of(a),
 	    .real = a->real,
 	    .init_timeout_s = number_of("--init-timeout", a->init_timeout, SECONDS_MAX, 0),
 	    .turn_limit_s = number_of("--turn-limit", a->turn_limit, SECONDS_MAX, 0),
@@ -300,12 +354,15 @@ glomers(struct submission *s, const struct arguments *a)
 	    .search_s = a->search != NULL && strcmp(a->search, "0") == 0
 			    ? 0
 			    : number_of("--search", a->search, STAGE_LIMIT_S_MAX, SEARCH_S)};
+	struct repository repository;
 
 	if (entrant.bin == NULL)
 		errx(EXIT_ARGUMENTS, "this needs your program: " GLOMERS_USAGE);
-	launcher_prepare(&entrant, a->stage);
 	if (!home_is_maelstrom())
 		s->eddy = os_arguments[0]; /* the commands that runs print begin as the user's did */
+	if (launcher_names_repository(&entrant, a->stage, &repository))
+		return glomers_board(&entrant, &repository, a->stage);
+	launcher_prepare(&entrant, a->stage);
 	return glomers_mark(&entrant, a->stage);
 }
 
@@ -326,19 +383,6 @@ static const struct subcommand {
 static const struct subcommand glomers_command = {"", NULL, GLOMERS, glomers};
 
 /* ---- the command line --------------------------------------------------------------- */
-
-/* Returns the value that a flag was given, or the name of a switch that is on; otherwise NULL. */
-static const char *
-value_of(const struct arguments *a, const struct flag *flag)
-{
-	const void *member = (const char *)a + flag->offset;
-
-	if (flag->type == &flag_switch)
-		return *(const bool *)member ? flag->name : NULL;
-	if (flag->type == &flag_text)
-		return *(const char *const *)member;
-	return flag->type->parse == take_variable ? a->variables.items[0] : NULL;
-}
 
 static void
 check_flags(const struct arguments *a, const struct subcommand *c)

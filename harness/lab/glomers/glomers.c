@@ -12,6 +12,7 @@ struct reader {
 	struct arena *arena;
 	struct glomers *glomers;
 	const struct test_case *probe; /* of the last line `workload` */
+	const char *topology;
 	struct buffer error;
 };
 
@@ -25,6 +26,7 @@ mistake(struct reader *r, const char *what)
 static bool
 read_trial(struct reader *r, char **words, struct challenge_test *trials, int *count)
 {
+	struct shell_words *flags = shell_words_new(r->arena);
 	struct challenge_test *trial;
 
 	if (*count == GLOMERS_TESTS_MAX)
@@ -32,7 +34,10 @@ read_trial(struct reader *r, char **words, struct challenge_test *trials, int *c
 	trial = &trials[(*count)++];
 	trial->title = words[1];
 	trial->is_beyond = strcmp(words[0], "beyond") == 0;
-	trial->run = case_parse_flags(r->arena, r->probe->workload, words + 2, &r->error);
+	if (r->topology != NULL && r->glomers->challenges[r->glomers->count - 1].takes_topology)
+		shell_words_add_flag(flags, "--topology", r->topology);
+	shell_words_add_list(flags, words + 2);
+	trial->run = case_parse_flags(r->arena, r->probe->workload, flags->items, &r->error);
 	return trial->run != NULL;
 }
 
@@ -71,17 +76,20 @@ read_line(struct reader *r, const char *line)
 		last->glance_s = words[1];
 	else if (strcmp(words[0], "costs") == 0 && strcmp(words[1], "largest") == 0)
 		last->shows_costs = true;
+	else if (strcmp(words[0], "takes") == 0 && strcmp(words[1], "--topology") == 0)
+		last->takes_topology = true;
 	else if (strcmp(words[0], "note") == 0)
 		last->note = words[1];
 	else
-		return mistake(r, "expected workload, challenge, mark, glance, search, beyond, costs largest or note");
+		return mistake(
+		    r, "expected workload, challenge, takes, mark, glance, search, beyond, costs largest or note");
 	return true;
 }
 
 const struct glomers *
-glomers_load(struct arena *arena)
+glomers_load(struct arena *arena, const char *topology)
 {
-	struct reader r = {.arena = arena, .glomers = arena_zero(arena, sizeof(*r.glomers))};
+	struct reader r = {.arena = arena, .glomers = arena_zero(arena, sizeof(*r.glomers)), .topology = topology};
 	const char *path = kit_path(arena, GLOMERS_NAME), *why, *line;
 	char *text = folder_text(arena, ".", path, &why);
 
@@ -92,8 +100,11 @@ glomers_load(struct arena *arena)
 		if (*line != '\0' && *line != '#' && !read_line(&r, line))
 			errx(EXIT_CRASH, "%s:%d: %s", path, number, buffer_string(&r.error));
 	}
-	for (int i = 0; i < r.glomers->count; i++)
-		if (r.glomers->challenges[i].mark_count == 0)
-			errx(EXIT_CRASH, "%s: the challenge %s has no line mark", path, r.glomers->challenges[i].name);
+	for (struct challenge *c = r.glomers->challenges; c < r.glomers->challenges + r.glomers->count; c++) {
+		if (c->mark_count == 0)
+			errx(EXIT_CRASH, "%s: the challenge %s has no line mark", path, c->name);
+		if (c->takes_topology && topology != NULL)
+			c->title = arena_printf(arena, "%s, topology %s", c->title, topology);
+	}
 	return r.glomers;
 }

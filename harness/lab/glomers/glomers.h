@@ -4,6 +4,7 @@
  *
  *	workload NAME FLAGS BOUNDS            a program knows this workload if such a run keeps the bounds
  *	challenge NAME TITLE NODE ARGUMENTS   a challenge of the last workload, and our node for it
+ *		takes --topology              the user may give this flag to the lines that follow
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
  *		glance SECONDS                the first mark is tried for so long first; see glomers_run_glance()
  *		search TITLE FLAGS            a sweep or swarm behind the mark, which decides nothing
@@ -19,9 +20,11 @@
 
 #include "harness/cli/cases/case_judge.h"
 #include "harness/lab/student/submission.h"
+#include "harness/report/junit.h"
 #include "harness/report/record.h"
 #include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
+#include "repository.h"
 
 #define GLOMERS_PAGES "https://fly.io/dist-sys/"
 
@@ -31,6 +34,7 @@
 
 #define GLOMERS_CHALLENGES_MAX 32
 #define GLOMERS_TESTS_MAX      5 /* marks or searches of one challenge */
+#define GLOMERS_COSTS          3 /* figures on the scoreboard */
 
 /* A line `mark`, `search` or `beyond`. */
 struct challenge_test {
@@ -46,7 +50,7 @@ struct challenge {
 	struct challenge_test marks[GLOMERS_TESTS_MAX], searches[GLOMERS_TESTS_MAX];
 	int mark_count, search_count;
 	const char *glance_s; /* NULL: it has no glance */
-	bool shows_costs;
+	bool shows_costs, takes_topology;
 	const char *note; /* NULL: none */
 };
 
@@ -61,6 +65,9 @@ struct entrant {
 	const char *bin;
 	char *const *arguments;           /* the list ends with NULL */
 	char *const *variables;           /* for --env; likewise */
+	char *const *flags;               /* the user's that may change a result, without --topology; likewise */
+	const char *topology;             /* NULL: the default */
+	bool is_brief;                    /* nobody reads its screens, so no run is shrunk; glomers_score() sets this */
 	bool is_checked;                  /* it is in C, and has a checked build; glomers_mark() sets this */
 	bool real;                        /* it runs in real time, even if it could be simulated */
 	int search_s;                     /* real time for each search; 0: there are none */
@@ -70,8 +77,11 @@ struct entrant {
 
 /* ---- glomers.c ---- */
 
-/* Reads the challenges into the arena. Exits with a message if the file is missing or has a mistake. */
-const struct glomers *glomers_load(struct arena *);
+/*
+ * Reads the challenges into the arena. Those that take a topology get this one in their flags and their title, unless
+ * it is NULL. Exits with a message if the file is missing or has a mistake.
+ */
+const struct glomers *glomers_load(struct arena *, const char *topology);
 
 /* ---- glomers_run.c ---- */
 
@@ -112,6 +122,8 @@ struct glomers_run glomers_run_settle(const struct entrant *, const struct glome
 struct glomers_run glomers_run_ours(const struct entrant *, const struct challenge *, const char *folder);
 /* Returns the command of that simulation, quoted for a shell. */
 const char *glomers_command_of_ours(const struct submission *, const struct challenge *);
+/* Returns the user's command for this program on one challenge, or with NULL on all. It is quoted for a shell. */
+const char *glomers_command_for(const struct entrant *, const struct challenge *);
 /* Does c_review_run() for the whole of a test. Returns whether `folder` now has a run with an error in C. */
 bool glomers_run_review(const struct entrant *, const struct test_case *, const char *folder);
 /* Does a search, until a run fails or its time is up. With a `known` kind of finding, it looks only for graver ones. */
@@ -137,6 +149,8 @@ const char *glomers_verdict_words(struct arena *, const struct test_case *, cons
 
 /* Returns a map from the names of the figures that are shown to their numbers. The run must have results. */
 const struct value *glomers_figures_of(struct arena *, const struct glomers_run *);
+/* Sets the messages per operation, and the median and the maximum latency, as text. NULL: the results lack one. */
+void glomers_costs_of(struct arena *, const struct value *results, const char *costs[GLOMERS_COSTS]);
 /* Prints the figures of the program beside those of our node, and the bounds. */
 void glomers_figures(struct arena *, const struct challenge *, const struct value *theirs, const struct value *ours);
 /* Returns a line for each bound of the case, with the figure of the results unless they are NULL; NULL: it has none. */
@@ -183,5 +197,37 @@ void glomers_trim(struct arena *, const char *out, const char *prefix, const cha
  * knows. Prints the outcome, and returns an exit status.
  */
 int glomers_mark(struct entrant *, const char *stage);
+
+/* Fills a zeroed list with the challenges that `stage` names, or with all. Exits if the user's words fit none. */
+void glomers_choose(const struct entrant *, const struct glomers *, const char *stage, const struct challenge **chosen);
+/* Creates the folder for the results, and returns it. */
+const char *glomers_create_out(const struct submission *);
+
+/* What has come of a program. Its texts are in the submission's arena. */
+struct glomers_scores {
+	struct glomers_score {
+		const char *result; /* in a few words; NULL: the program does not know the workload */
+		enum junit_outcome outcome;
+		const char *finding;              /* why it has not passed, or has passed with a warning; or NULL */
+		const char *costs[GLOMERS_COSTS]; /* only if the challenge is about them */
+	} of[GLOMERS_CHALLENGES_MAX];             /* in the order of the challenges */
+	const char *why_none;                     /* why it has no result at all; NULL: it has one */
+	bool is_unbuilt;                          /* the reason is that it does not compile */
+	bool has_crashed;                         /* the reason is that it does not start, or does not answer init */
+};
+
+/*
+ * Marks the program on each challenge of `stage` whose workload it knows, and prints nothing on stdout. Each result is
+ * that of glomers_mark() for the challenge alone. Only summaries stay in the folder `out`, which must exist.
+ */
+struct glomers_scores glomers_score(struct entrant *, const struct glomers *, const char *stage, const char *out);
+
+/* ---- glomers_board.c ---- */
+
+/*
+ * Marks each program of a repository, which must have one, with the entrant's flags and arguments. Prints the
+ * scoreboard, and returns an exit status.
+ */
+int glomers_board(const struct entrant *, const struct repository *, const char *stage);
 
 #endif

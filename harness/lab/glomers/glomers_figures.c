@@ -10,7 +10,7 @@
 #include "harness/run/workload/workload.h"
 #include "harness/value/history.h"
 
-/* The figures of the results that are shown, if the workload has them. */
+/* The figures of the results that are shown, if the workload has them. The first ones are its costs. */
 static const struct {
 	const char *name, *words;
 } shown[] = {
@@ -82,6 +82,15 @@ static const char *
 cell(struct arena *arena, double number)
 {
 	return isnan(number) ? "-" : arena_printf(arena, number >= 1000 ? "%.0f" : "%.4g", number);
+}
+
+void
+glomers_costs_of(struct arena *arena, const struct value *results, const char *costs[GLOMERS_COSTS])
+{
+	double number;
+
+	for (int i = 0; i < GLOMERS_COSTS; i++)
+		costs[i] = results_number(results, shown[i].name, &number) ? cell(arena, number) : NULL;
 }
 
 /* Returns a bound without the name of its figure: "< 30". */

@@ -10,11 +10,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "glomers.h"
 #include "harness/check/check.h"
 #include "harness/cluster/compile/bin_source.h"
 #include "harness/cluster/compile/node_source.h"
+#include "harness/cluster/compile/tool.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/explain/finding.h"
@@ -36,7 +38,8 @@ struct marking {
 	const char *warnings;      /* of the checked build and of the compiler, after a failure */
 	struct junit junit;
 	const struct glomers *glomers;
-	bool locked[GLOMERS_CHALLENGES_MAX];
+	int locks[GLOMERS_CHALLENGES_MAX]; /* descriptors; 0: there is none yet */
+	const char *why_unknown;           /* why the program has not begun the last probe; NULL: it has */
 };
 
 /* What has come of a challenge. */
@@ -59,17 +62,16 @@ struct mark {
 static void
 lock(struct marking *m, const struct challenge *challenge)
 {
-	bool *locked = &m->locked[challenge - m->glomers->challenges];
-	int file;
+	int *file = &m->locks[challenge - m->glomers->challenges];
 
-	if (*locked)
+	if (*file != 0)
 		return;
-	*locked = true;
-	file = open(arena_printf(m->arena, "%s/.%s-lock", m->out, challenge->name), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-	if (file == -1 || flock(file, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)
+	*file =
+	    open(arena_printf(m->arena, "%s/.%s-lock", m->out, challenge->name), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+	if (*file == -1 || flock(*file, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)
 		return;
 	warnx("waiting for another eddy that tests challenge %s in %s; --out DIR avoids that", challenge->name, m->out);
-	(void)flock(file, LOCK_EX);
+	(void)flock(*file, LOCK_EX);
 }
 
 static const char *
@@ -519,6 +521,12 @@ print_verdict(const struct marking *m, const struct mark *mark)
 		printf("T%s.\n", mark->why + 1);
 	if (launcher_has_failed(m->entrant, &mark->last->record))
 		puts("The program may never have run. Nodes start in another directory, so name its built file.");
+	if (launcher_has_failed(m->entrant, &mark->last->record) && *m->entrant->arguments != NULL) {
+		struct buffer words = {0};
+
+		shell_words_quote_all(&words, (const char *const *)m->entrant->arguments);
+		printf("eddy passed these arguments on to %s:%s\n", m->entrant->bin, words_take(m->arena, &words));
+	}
 }
 
 /* `ours` are the figures of our node from an earlier marking, or NULL. */
@@ -548,15 +556,15 @@ print_figures(const struct marking *m, const struct mark *mark, const struct val
 }
 
 static void
-print_paths(const struct mark *mark)
+print_paths(struct arena *arena, const struct mark *mark)
 {
 	printf("\nDiagram  %s/latest/report.html", mark->runs[0].folder);
 	if (mark->why == NULL)
 		printf(" is written on request: %s", mark->runs[0].again);
 	putchar('\n');
 	if (mark->why == NULL && mark->challenge->shows_costs)
-		printf("Costs    after that command, all of them with their lines: eddy why %s/latest\n",
-		    mark->runs[0].folder);
+		printf("Costs    after that command, all of them with their lines: eddy why %s\n",
+		    tool_quote(arena, folder_path(arena, mark->runs[0].folder, "latest")));
 }
 
 /* Prints a screen of glomers_explain(), unless it is empty, and frees it. */
@@ -592,7 +600,7 @@ print_valid(const struct marking *m, const struct mark *mark, const struct value
 		glomers_costs(m->arena, mark->challenge, &mark->runs[0]);
 	print_figures(m, mark, ours);
 	if (!screen_has(&screen, SCREEN_NEXT)) /* that leads to the diagram, too */
-		print_paths(mark);
+		print_paths(m->arena, mark);
 	if (mark->why == NULL && m->entrant->search_s > 0)
 		further = search(m, mark, explained != NULL);
 	print_explanation(&screen);
@@ -683,81 +691,114 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 		close_mark(m, shown, C_REVIEW_BUT);
 		print_screen(m, shown);
 	}
-	closing_printf(
-	    "\n%d of %d challenges passed. For the figures and further tests of one, name it alone: eddy " GLOMERS_NAME
-	    " %s ...\n",
-	    passed, count, (failed != NULL ? failed->challenge : chosen[count - 1])->name);
+	closing_printf("\n%d of %d challenges passed. For the figures and further tests of one, name it alone: %s\n",
+	    passed, count, glomers_command_for(m->entrant, failed != NULL ? failed->challenge : chosen[count - 1]));
 	return passed == count;
 }
 
 /* ---- choosing challenges ------------------------------------------------------------------ */
 
 /* "3" stands for 3a, 3b, ... */
-static void
-choose_named(struct arena *arena, const struct glomers *glomers, const char *stage, const struct challenge **chosen)
+void
+glomers_choose(
+    const struct entrant *e, const struct glomers *glomers, const char *stage, const struct challenge **chosen)
 {
-	const char *names = "";
+	const char *names = "", *with_topology = "";
+	bool takes_topology = false;
 	int count = 0;
 
 	for (const struct challenge *c = glomers->challenges; c < glomers->challenges + glomers->count; c++) {
 		size_t digits = strspn(c->name, "0123456789");
 
-		if (strcasecmp(c->name, stage) == 0 ||
-		    (strlen(stage) == digits && strncmp(c->name, stage, digits) == 0))
+		if (stage == NULL || strcasecmp(c->name, stage) == 0 ||
+		    (strlen(stage) == digits && strncmp(c->name, stage, digits) == 0)) {
 			chosen[count++] = c;
-		names = arena_printf(arena, "%s %s", names, c->name);
+			takes_topology |= c->takes_topology;
+		}
+		names = arena_printf(e->submission->arena, "%s %s", names, c->name);
+		if (c->takes_topology)
+			with_topology = arena_printf(e->submission->arena, "%s %s", with_topology, c->name);
 	}
 	if (count == 0)
 		errx(EXIT_ARGUMENTS, "there is no challenge '%s': name one of%s", stage, names);
+	if (e->topology != NULL && !takes_topology)
+		errx(EXIT_ARGUMENTS, "--topology is only for the challenges%s", with_topology);
 }
 
-/* Tries a second of each workload. Returns whether the program knows any. */
-static bool
-choose_known(
-    struct marking *m, const struct glomers *glomers, const char *not_simulated, const struct challenge **chosen)
+/* Returns the finding of a run that is not valid in one line, or else `otherwise`. */
+static const char *
+finding_words(const struct marking *m, const struct glomers_run *run, const char *otherwise)
 {
-	bool known = false;
+	const char *title = submission_screen_title(m->entrant->submission, run->folder);
+
+	if (record_crash_is(&run->record, "not-started"))
+		return evidence_text(run->record.crash, "how");
+	return title != NULL && !glomers_has_too_many_messages(&run->record) ? title : otherwise;
+}
+
+/* Tries a second of a challenge's workload. The first workload has no set-up but init, which is the same for all. */
+static bool
+knows_workload(struct marking *m, const struct challenge *c, const char *not_simulated)
+{
+	struct glomers_run run;
+
+	lock(m, c);
+	run = glomers_run_once(m->entrant, c->probe, not_simulated == NULL ? "--minimise=false" : NULL,
+	    folder_for(m, c, not_simulated != NULL ? "probe-real" : "probe", 0), not_simulated);
+	if (c == m->glomers->challenges && run.record.crash != NULL &&
+	    evidence_number(run.record.crash, "operations") == 0)
+		m->why_unknown = finding_words(m, &run, evidence_text(run.record.crash, "how"));
+	return run.record.results != NULL && case_first_missed(c->probe, run.record.results) == NULL;
+}
+
+/* Adds those of the challenges to `known` whose workloads the program knows. Returns whether there are any. */
+static bool
+find_known(
+    struct marking *m, const struct challenge *const *all, const char *not_simulated, const struct challenge **known)
+{
+	bool knows = false;
 	int count = 0;
 
-	for (const struct challenge *c = glomers->challenges; c < glomers->challenges + glomers->count; c++) {
-		if (c == glomers->challenges || c->probe != c[-1].probe) {
-			const char *folder = folder_for(m, c, not_simulated != NULL ? "probe-real" : "probe", 0);
-			struct glomers_run run;
-
-			lock(m, c);
-			run = glomers_run_once(m->entrant, c->probe, not_simulated == NULL ? "--minimise=false" : NULL,
-			    folder, not_simulated);
-			known = run.record.results != NULL && case_first_missed(c->probe, run.record.results) == NULL;
-			if (known)
-				printf("No challenge was named. %s answers the requests of %s.\n", m->entrant->bin,
-				    c->probe->workload);
-		}
-		if (known)
-			chosen[count++] = c;
+	m->why_unknown = NULL;
+	for (int i = 0; all[i] != NULL && m->why_unknown == NULL; i++) {
+		if (i == 0 || all[i]->probe != all[i - 1]->probe)
+			knows = knows_workload(m, all[i], not_simulated);
+		if (knows)
+			known[count++] = all[i];
 	}
 	return count > 0;
 }
 
+/* Leaves only those in the list. */
+static void
+keep_known(struct marking *m, const struct challenge **chosen)
+{
+	const struct challenge *known[GLOMERS_CHALLENGES_MAX + 1] = {0};
+
+	if (!find_known(m, chosen, m->not_simulated, known) && m->not_simulated == NULL)
+		find_known(m, chosen, "the simulation found no workload", known);
+	memcpy(chosen, known, sizeof(known));
+}
+
 /* ---- the command -------------------------------------------------------------------------- */
 
-/* Exits unless the program is there. Returns why it cannot be simulated at all, or NULL. */
+/* Returns why a built program is not there, or NULL. Sets why it cannot be simulated at all. */
 static const char *
-check_program(const struct entrant *e)
+check_program(struct marking *m)
 {
+	const char *built = bin_source_program(m->entrant->bin, BIN_PLAIN);
 	struct buffer error = {0};
-	const char *built = bin_source_program(e->bin, BIN_PLAIN);
-	char *path = program_find(built != NULL ? built : e->bin, &error);
-	const char *why = NULL;
+	char *path = program_find(built != NULL ? built : m->entrant->bin, &error);
 
 	if (path == NULL)
-		errx(EXIT_ARGUMENTS, "%s", buffer_string(&error));
-	if (e->real)
-		why = "--real was given";
+		return words_take(m->arena, &error);
+	if (m->entrant->real)
+		m->not_simulated = "--real was given";
 	else if (!vtime_can_trace(&error))
-		why = arena_copy(e->submission->arena, buffer_string(&error), strcspn(buffer_string(&error), "\n"));
+		m->not_simulated = arena_copy(m->arena, buffer_string(&error), strcspn(buffer_string(&error), "\n"));
 	free(path);
 	buffer_free(&error);
-	return why;
+	return NULL;
 }
 
 /*
@@ -778,8 +819,8 @@ build_checked(const struct entrant *e)
 }
 
 /* Each run replaces only its own folder. The results of other challenges and labs stay. */
-static const char *
-create_out(const struct submission *s)
+const char *
+glomers_create_out(const struct submission *s)
 {
 	const char *out = s->out != NULL ? s->out : SUBMISSION_RESULTS "/" GLOMERS_NAME;
 
@@ -800,22 +841,26 @@ glomers_mark(struct entrant *e, const char *stage)
 {
 	struct marking m = {.entrant = e, .arena = e->submission->arena, .warnings = ""};
 	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
-	const struct glomers *glomers = glomers_load(m.arena);
-	const char *advice;
+	const struct glomers *glomers = glomers_load(m.arena, e->topology);
+	const char *advice, *missing;
 	bool passed = false;
 	int status;
 
 	m.glomers = glomers;
-	if (stage != NULL)
-		choose_named(m.arena, glomers, stage, chosen);
+	glomers_choose(e, glomers, stage, chosen);
 	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
 		return status;
 	advice = checked_options_advice(m.arena, e->bin);
 	e->is_checked = build_checked(e);
-	m.not_simulated = check_program(e);
-	m.out = create_out(e->submission);
-	if (stage == NULL && !choose_known(&m, glomers, m.not_simulated, chosen) && m.not_simulated == NULL)
-		choose_known(&m, glomers, "the simulation found no workload", chosen);
+	if ((missing = check_program(&m)) != NULL)
+		errx(EXIT_ARGUMENTS, "%s", missing);
+	m.out = glomers_create_out(e->submission);
+	if (stage == NULL)
+		keep_known(&m, chosen);
+	for (int i = 0; stage == NULL && chosen[i] != NULL; i++)
+		if (i == 0 || chosen[i]->probe != chosen[i - 1]->probe)
+			printf("No challenge was named. %s answers the requests of %s.\n", e->bin,
+			    chosen[i]->probe->workload);
 	if (chosen[0] == NULL) {
 		printf(
 		    "%s answers the requests of no challenge. To see why, name the one that it is for: " GLOMERS_USAGE
@@ -832,10 +877,69 @@ glomers_mark(struct entrant *e, const char *stage)
 	if (advice != NULL)
 		warnx(CHECKED_OPTIONS_UNCHECKED "%s", advice);
 	for (int i = 0; passed && stage == NULL && i < glomers->count; i++)
-		if (m.locked[i])
+		if (m.locks[i] != 0)
 			glomers_trim(
 			    m.arena, m.out, arena_printf(m.arena, "%s-probe", glomers->challenges[i].name), NULL);
 	if (!junit_save(&m.junit, "eddy lab", e->submission->junit))
 		return EXIT_CRASH;
 	return passed ? 0 : 1;
+}
+
+/* ---- for the scoreboard ---------------------------------------------------------------------- */
+
+static struct glomers_score
+score_of(const struct marking *m, const struct mark *mark)
+{
+	struct glomers_score score = {.result = "passed", .outcome = JUNIT_PASSED};
+
+	if (mark->why != NULL) {
+		score.result = mark->lacks_verdict ? "NO VERDICT" : "FAILED";
+		score.outcome = mark->lacks_verdict ? JUNIT_ERROR : JUNIT_FAILED;
+		score.finding = mark->valid ? mark->why : finding_words(m, mark->last, mark->why);
+	} else if (mark->error_in_c != NULL || objection_to(mark) != NULL) {
+		score.result = "passed with a warning";
+		score.finding = mark->error_in_c != NULL
+				    ? submission_screen_title(m->entrant->submission, mark->error_in_c)
+				    : objection_to(mark)->title;
+	}
+	if (mark->last->not_simulated != NULL)
+		score.result = arena_printf(m->arena, "%s in real time", score.result);
+	if (mark->challenge->shows_costs && mark->runs[0].record.results != NULL && mark->runs[0].record.status == 0)
+		glomers_costs_of(m->arena, mark->runs[0].record.results, score.costs);
+	return score;
+}
+
+/* It tries every challenge, since a program that fails one may pass the next. */
+struct glomers_scores
+glomers_score(struct entrant *e, const struct glomers *glomers, const char *stage, const char *out)
+{
+	struct marking m = {.entrant = e, .arena = e->submission->arena, .glomers = glomers, .out = out};
+	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
+	const int status = bin_source_build(e->bin, BIN_PLAIN, false);
+	const bool is_checked = node_source_is_checked();
+	struct glomers_scores scores = {.is_unbuilt = status == EXIT_CRASH, .has_crashed = true};
+
+	scores.why_none = scores.is_unbuilt ? "it does not build"
+			  : status != 0     ? "it is no program"
+					    : check_program(&m);
+	if (scores.why_none != NULL)
+		return scores;
+	e->is_brief = true;
+	glomers_choose(e, glomers, stage, chosen);
+	e->is_checked = build_checked(e);
+	keep_known(&m, chosen);
+	if (chosen[0] == NULL)
+		scores.why_none = m.why_unknown != NULL ? m.why_unknown : "it answers the requests of no challenge";
+	scores.has_crashed = m.why_unknown != NULL;
+	for (const struct challenge **c = chosen; *c != NULL; c++)
+		scores.of[*c - glomers->challenges] = score_of(&m, mark_challenge(&m, *c, false));
+
+	glomers_trim(m.arena, out, "", NULL);
+	for (int i = 0; i < glomers->count; i++)
+		if (m.locks[i] > 0)
+			close(m.locks[i]);
+	junit_save(&m.junit, "", NULL);
+	if (is_checked) /* for the next program */
+		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
+	return scores;
 }

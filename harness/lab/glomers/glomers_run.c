@@ -17,6 +17,7 @@
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/run/judge/proof.h"
+#include "harness/shell/variables.h"
 #include "harness/value/history_reader.h"
 #include "harness/value/random.h"
 #include "harness/vtime/vtime.h"
@@ -129,6 +130,25 @@ glomers_command_of_ours(const struct submission *s, const struct challenge *chal
 	return quoted(words_of_ours(s, challenge));
 }
 
+const char *
+glomers_command_for(const struct entrant *e, const struct challenge *challenge)
+{
+	struct shell_words *words = shell_words_new(e->submission->arena);
+	struct buffer line = {0};
+
+	shell_words_add(words, GLOMERS_NAME);
+	shell_words_add_all(words, challenge != NULL ? challenge->name : NULL);
+	shell_words_add(words, e->bin);
+	if (e->topology != NULL && (challenge == NULL || challenge->takes_topology))
+		shell_words_add_flag(words, "--topology", e->topology);
+	shell_words_add_list(words, e->flags);
+	shell_words_add_all(words, *e->arguments != NULL ? "--" : NULL);
+	shell_words_add_list(words, e->arguments);
+	shell_words_quote(&line, e->submission->eddy);
+	shell_words_quote_all(&line, (const char *const *)words->items);
+	return variables_hide(words->arena, words_take(words->arena, &line));
+}
+
 /* Makes a command ready to run. `own` are quoted flags, or NULL, that are no part of the command that is shown. */
 static struct glomers_run
 prepare(const struct submission *s, const struct shell_words *words, const char *own, const char *folder, int more_s)
@@ -155,8 +175,8 @@ static struct glomers_run
 prepare_test(
     const struct entrant *e, const struct test_case *c, const char *own, const char *folder, const char *not_simulated)
 {
-	struct glomers_run run = prepare(e->submission, words_of_test(e, c, not_simulated == NULL, NULL), own, folder,
-	    not_simulated != NULL ? REAL_TEST_S : 0);
+	struct glomers_run run = prepare(e->submission, words_of_test(e, c, not_simulated == NULL, NULL),
+	    e->is_brief && not_simulated == NULL ? UNSEEN : own, folder, not_simulated != NULL ? REAL_TEST_S : 0);
 
 	run.test = c;
 	run.not_simulated = not_simulated;
@@ -332,7 +352,8 @@ glomers_run_glance(struct glomers_run *run, const struct entrant *e, const struc
 	*run = glomers_run_once(e, c, UNSEEN, folder, NULL);
 	if (!fails_early(e, run))
 		return false;
-	*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth minimising */
+	if (!e->is_brief)
+		*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth minimising */
 	return fails_early(e, run);
 }
 

@@ -4,9 +4,8 @@
 #include <err.h>
 
 #include "harness/cluster/compile/bin_source.h"
-#include "harness/cluster/compile/c_program.h"
+#include "harness/cluster/compile/unbuilt.h"
 #include "harness/cluster/process/program_file.h"
-#include "harness/cluster/process/unbuilt.h"
 #include "harness/exit.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/words.h"
@@ -15,51 +14,17 @@
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
 
-#define LEVELS_MAX    3 /* of folders in which programs are looked for */
-#define PROPOSALS_MAX 20
-
 /* ---- proposals ------------------------------------------------------------------------------ */
 
-static void
-propose(struct buffer *text, const char *stage, const char *program)
-{
-	buffer_append_string(text, "\n ");
-	shell_words_quote_all(text, (const char *const[]){os_arguments[0], GLOMERS_NAME, stage, NULL});
-	shell_words_quote_all(text, (const char *const[]){program, NULL});
-}
-
-static bool
-is_program(const char *path)
-{
-	if (c_program_is_source(path))
-		return c_program_has_entry(path);
-	return bin_source_is(path) || os_is_program(path) || bare_word_script_pattern(path) != NULL;
-}
-
-/* Proposes the programs on the highest level below the folder that has any. */
 static _Noreturn void
-refuse_folder(struct arena *arena, const char *stage, const char *folder)
+refuse_folder(struct arena *arena, const char *folder)
 {
-	const char *pattern = folder[strlen(folder) - 1] == '/' ? "*" : "/*";
-	struct buffer text = {0}, advice = {0};
-	size_t count = 0;
-	const bool is_project = unbuilt_advise(folder, &advice);
+	struct buffer advice = {0};
 
-	for (int level = 0; level < LEVELS_MAX && count == 0; level++) {
-		for (char **path = listing_paths(arena, folder, pattern); *path != NULL; path++) {
-			const char *word = bin_source_expand(arena, *path);
-
-			if (is_program(word) && !(is_project && c_program_is_source(word)) && count++ < PROPOSALS_MAX)
-				propose(&text, stage, *path);
-		}
-		pattern = arena_printf(arena, "%s/*", pattern);
-	}
-	if (count > PROPOSALS_MAX)
-		buffer_printf(&text, "\n  and %zu more", count - PROPOSALS_MAX);
-	if (!is_project)
+	if (!unbuilt_advise(folder, &advice))
 		buffer_append_string(&advice, "Name a script, or build the program and name its file");
-	errx(EXIT_ARGUMENTS, "%s is a folder, but no Go package or Cargo project. %s.%s%s", folder,
-	    words_take(arena, &advice), count > 0 ? " Perhaps:" : "", words_take(arena, &text));
+	errx(EXIT_ARGUMENTS, "%s is a folder, but no Go package or Cargo project. %s.", folder,
+	    words_take(arena, &advice));
 }
 
 /* `go run` and `cargo run` look for the project in the node's directory, unless they get a whole path. */
@@ -82,9 +47,11 @@ refuse_run(const struct entrant *e, const char *stage)
 		if (bin_source_is(path))
 			source = count++ == 0 ? path : ".";
 	}
-	propose(&text, stage, source);
-	errx(EXIT_ARGUMENTS, "nodes start in another directory, so let eddy build the source in place of `%s run`:%s",
-	    e->bin, words_take(arena, &text));
+	shell_words_quote_all(&text, (const char *const[]){os_arguments[0], GLOMERS_NAME, stage, NULL});
+	shell_words_quote_all(&text, (const char *const[]){source, NULL});
+	errx(EXIT_ARGUMENTS,
+	    "nodes start in another directory, so let eddy build the source in place of `%s run`:\n %s", e->bin,
+	    words_take(arena, &text));
 }
 
 /* ---- the command ------------------------------------------------------------------------------ */
@@ -111,6 +78,20 @@ whole_paths(struct arena *arena, const char *value)
 	return words_take(arena, &list);
 }
 
+/* A folder with several entry points may still be one program: its own package, or Cargo's default. */
+bool
+launcher_names_repository(const struct entrant *e, const char *stage, struct repository *r)
+{
+	const char *source;
+
+	if (program_is_in_path(e->bin) || !file_is_folder(e->bin))
+		return false;
+	*r = repository_read(e->submission->arena, e->bin);
+	source = bin_source_expand(r->arena, e->bin);
+	return r->programs.count > 0 && (stage == NULL || !bin_source_is(source) ||
+					    (r->source_count > 1 && bin_source_build(source, BIN_PLAIN, true) != 0));
+}
+
 void
 launcher_prepare(struct entrant *e, const char *stage)
 {
@@ -121,7 +102,7 @@ launcher_prepare(struct entrant *e, const char *stage)
 
 	e->bin = bin_source_expand(arena, e->bin);
 	if (!program_is_in_path(e->bin) && file_is_folder(e->bin) && !bin_source_is(e->bin))
-		refuse_folder(arena, stage, e->bin);
+		refuse_folder(arena, e->bin);
 	refuse_run(e, stage);
 
 	if (program.arguments != NULL) {

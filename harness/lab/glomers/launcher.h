@@ -8,6 +8,12 @@
 #include "glomers.h"
 
 /*
+ * Returns whether the entrant is a folder that gets a scoreboard, and then sets its programs. With a stage, a folder
+ * that builds as one program is that program.
+ */
+bool launcher_names_repository(const struct entrant *, const char *stage, struct repository *);
+
+/*
  * Makes the entrant's command fit to run: a script or a jar gets its interpreter, and a launcher gets the whole paths
  * of folders. Exits, and says what to type, if the command can only work in this directory or names no program.
  */

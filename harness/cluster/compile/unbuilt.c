@@ -4,10 +4,13 @@
 #include <fnmatch.h>
 #include <libgen.h>
 
+#include "c_program.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
 #include "harness/shell/shell_words.h"
-#include "harness/value/arena.h"
+#include "harness/value/listing.h"
+
+#define AFTER_MAKE "name the program. With -g among its compiler's flags, eddy can show the lines"
 
 struct builder {
 	const char *files;
@@ -28,7 +31,8 @@ static const struct builder sources[] = {
 };
 
 static const struct builder projects[] = {
-    {"Makefile", "make -C", "name the program. With -g among its compiler's flags, eddy can show the lines"},
+    {"[Mm]akefile", "make -C", AFTER_MAKE},
+    {"GNUmakefile", "make -C", AFTER_MAKE},
     {"CMakeLists.txt", "cmake -DCMAKE_BUILD_TYPE=Debug -B build -S", "run `cmake --build build`, and name the program"},
     {0},
 };
@@ -47,7 +51,7 @@ unbuilt_advise(const char *path, struct buffer *text)
 {
 	struct arena arena = {0};
 	const char *name = basename(arena_printf(&arena, "%s", path));
-	const bool is_text = file_is_regular(path) && !os_is_program(path);
+	const bool is_text = file_is_regular(path) && !(os_is_program(path) && c_program_is_script(path));
 	bool is_known = false;
 
 	for (const struct builder *b = sources; is_text && !is_known && b->files != NULL; b++)
@@ -55,9 +59,19 @@ unbuilt_advise(const char *path, struct buffer *text)
 	for (const struct builder *b = projects; !is_known && b->files != NULL; b++) {
 		if (is_text && fnmatch(b->files, name, 0) == 0)
 			is_known = advise(b, dirname(arena_printf(&arena, "%s", path)), text);
-		else if (file_is_regular(arena_printf(&arena, "%s/%s", path, b->files)))
+		else if (*listing_paths(&arena, path, arena_printf(&arena, "/%s", b->files)) != NULL)
 			is_known = advise(b, path, text);
 	}
 	arena_free(&arena);
 	return is_known;
+}
+
+bool
+unbuilt_is_project(const char *folder)
+{
+	struct buffer ignored = {0};
+	const bool is_project = unbuilt_advise(folder, &ignored);
+
+	buffer_free(&ignored);
+	return is_project;
 }
