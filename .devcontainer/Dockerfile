@@ -1,4 +1,4 @@
-# eddy with Go, Python, Node.js and a C compiler, for x86-64 and arm64. docs/reference/install.md says how to use it.
+# eddy with Go, Python, Node.js, a C compiler and gdb, for x86-64 and arm64. docs/start.md says how to use it.
 # In the checkout:
 #
 #	docker build -t eddy -f .devcontainer/Dockerfile .
@@ -16,7 +16,7 @@ COPY --from=node /usr/local/bin/node /usr/local/bin/node
 # long as the mirrors keep them.
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
-	apt-get install -qq -y --no-install-recommends ca-certificates git libatomic1 passwd python3 tini \
+	apt-get install -qq -y --no-install-recommends ca-certificates gdb git libatomic1 passwd python3 tini \
 		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libdw-dev; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \

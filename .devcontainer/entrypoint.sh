@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # What the image runs: eddy with these arguments, as the owner of the current folder, so that the results are the
-# user's own files.
+# user's own files. The argument bash starts a shell in place of eddy.
 
 set -eu
 
@@ -30,4 +30,6 @@ for word; do
 done
 
 export XDG_CACHE_HOME="${XDG_CACHE_HOME:-${TMPDIR:-/tmp}}" # eddy builds there, and the user may have no home
+export EDDY_LAST_FAILURE=.eddy-last-failure              # only the current folder outlasts the container
+[ "${1:-}" != bash ] || exec "$@"
 exec eddy "$@"

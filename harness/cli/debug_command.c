@@ -11,6 +11,7 @@
 #include "harness/os/os.h"
 #include "harness/report/stored_run.h"
 #include "harness/scenario/stored_test.h"
+#include "harness/screen/next_command.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
 
@@ -26,6 +27,7 @@ static const char usage[] =
     "  --port N      wait for an editor on this port of 127.0.0.1\n";
 
 struct request {
+	const char *all_rows; /* the command that lists the run's rows */
 	struct arena arena;
 	const char *store, *run, *row, *port;
 	struct source_target target;
@@ -61,6 +63,7 @@ take_arguments(struct request *r, char *const words[])
 	if (r->target.at_sender && r->target.at_timer)
 		return REFUSE("--timer is about the receiver. For a row that a timer has sent, --sender is enough");
 	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_meant(&r->arena, r->store);
+	r->all_rows = next_command(&r->arena, "why --transcript", r->run, NULL);
 	return 0;
 }
 
@@ -72,7 +75,7 @@ check_row(const struct request *r, const struct transcript *t)
 	if (t->trace->message_count == 0)
 		return REFUSE("%s has no messages: simulate it again with --store", r->run);
 	if (row > t->count)
-		return REFUSE("the run has only %zu rows: `eddy why --transcript` lists them", t->count);
+		return REFUSE("the run has only %zu rows: `%s` lists them", t->count, r->all_rows);
 	if (row != 0 && t->rows[row].message == NULL)
 		return REFUSE("row %zu is no message, so no node handles it: name another", row);
 	if (r->target.at_reply && transcript_entry(t, t->rows[row].message)->reply == NULL)
@@ -92,8 +95,7 @@ debug(const struct request *r, const struct stored_run *run, const struct test_o
 	if ((status = check_row(r, &e.transcript)) == 0) {
 		if (r->target.row == 0 && value_get(run->source, "deciding") == NULL &&
 		    !finding_of_run(&e.finding, &evidence)) {
-			status =
-			    REFUSE("this run has no deciding step. Name a row: `eddy why --transcript` lists them");
+			status = REFUSE("this run has no deciding step. Name a row: `%s` lists them", r->all_rows);
 		} else {
 			explanation_finish(&e);
 			status = source_debug(&e, test, run->source, r->target);

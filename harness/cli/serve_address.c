@@ -4,12 +4,29 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
 
 #define NAME_SIZE 256
 #define BACKLOG   16
+
+const char *
+serve_address_default(void)
+{
+	const char *host = getenv(SERVE_ADDRESS_VARIABLE);
+
+	return host != NULL && *host != '\0' ? host : "127.0.0.1";
+}
+
+/* Browsers refuse the address that stands for all interfaces. */
+void
+serve_address_write_url(struct buffer *url, const char *host, int port)
+{
+	buffer_printf(url, strchr(host, ':') != NULL ? "http://[%s]:%d" : "http://%s:%d",
+	    strcmp(host, "0.0.0.0") == 0 ? "127.0.0.1" : host, port);
+}
 
 bool
 serve_address_parse(struct serve_address *address, const char *host, int port)

@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include "common/buffer.h"
+
 struct serve_address {
 	union {
 		struct sockaddr any;
@@ -14,6 +16,12 @@ struct serve_address {
 	bool is_loopback;
 };
 
+#define SERVE_ADDRESS_VARIABLE "EDDY_HOST"
+
+/* Returns where servers listen unless a flag says it: the value of that variable, or else 127.0.0.1. */
+const char *serve_address_default(void);
+/* Appends "http://HOST:PORT" for a browser on this machine, or on the one that has published the port. */
+void serve_address_write_url(struct buffer *, const char *host, int port);
 /* Takes "localhost", or an address of IPv4 or IPv6 in numbers. A static program cannot look up other names. */
 bool serve_address_parse(struct serve_address *, const char *host, int port);
 /* Returns a socket that listens there, and sets the port that it has got. Returns -1 and sets errno if that fails. */

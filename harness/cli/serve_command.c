@@ -17,6 +17,7 @@
 
 #include "harness/exit.h"
 #include "harness/explain/explanation.h"
+#include "harness/explain/words.h"
 #include "harness/options/flag_parser.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/markup.h"
@@ -254,6 +255,7 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 {
 	const char *latest = stored_test_latest(arena, directory), *url;
 	struct serve_address address;
+	struct buffer text = {0};
 	char store[PATH_MAX];
 	int listener;
 
@@ -272,7 +274,8 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 								    : "--port 0 takes a free one");
 		return EXIT_ARGUMENTS;
 	}
-	url = arena_printf(arena, strchr(host, ':') != NULL ? "http://[%s]:%d" : "http://%s:%d", host, port);
+	serve_address_write_url(&text, host, port);
+	url = words_take(arena, &text);
 	printf("%s is at %s/ until you press Ctrl-C\n", directory, url);
 	if (access(arena_printf(arena, "%s/" EXPLANATION_FILE, latest), F_OK) == 0)
 		printf("The last failure: %s%s/report.html\n", url, latest + strlen(directory));
@@ -290,7 +293,7 @@ int
 serve_main(int argc, char *argv[])
 {
 	const struct command_syntax syntax = {.usage = usage, .flags = own_flags};
-	struct arguments a = {.port = PORT, .host = "127.0.0.1"};
+	struct arguments a = {.port = PORT, .host = serve_address_default()};
 	struct arena arena = {0};
 	int status;
 	char **words = command_flags_parse(&syntax, &a, argc, argv, &status), *end;

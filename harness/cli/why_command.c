@@ -205,10 +205,12 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 
 		fputs(screen_has(&screen, SCREEN_COST) ? "\n" : "", stdout);
 		results_print_warnings(run->results, "warning: ", "\n", stdout);
-		printf("%s: %s\n", directory,
-		    is_valid         ? "the run is valid. Name a value or a key to see what became of it: eddy why 17"
-		    : *crash != '\0' ? crash
-				     : "results.edn names nothing that could be explained");
+		if (is_valid)
+			printf("%s: the run is valid. Name a value or a key to see what became of it: %s VALUE\n",
+			    directory, next_command(&e.arena, "why", directory, NULL));
+		else
+			printf("%s: %s\n", directory,
+			    *crash != '\0' ? crash : "results.edn names nothing that could be explained");
 	}
 	screen_free(&screen);
 	explanation_free(&e);

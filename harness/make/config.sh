@@ -36,9 +36,13 @@ links "$fast_linker $static_libs" "$@" && "$file.new" 2>/dev/null || fast_linker
 lld='-fuse-ld=lld -Wl,--threads=1,-O0'
 ! links "$lld" "$@" || test_linker=$lld
 
+# These may have the version of a library in their names, as Homebrew's do.
+header_folders=$(for flag in $(pkg-config --cflags-only-I $libraries); do [ ! -d "${flag#-I}" ] || printf ' %s' "${flag#-I}"; done)
+
 # make must never read half of the file.
 cat >"$file.new" <<END && mv "$file.new" "$file"
 pkg_cflags := $(pkg-config --cflags $libraries)
+header_folders :=$header_folders
 pkg_libs := $(pkg-config --libs $libraries) -lm
 program_libs := $program_libs
 test_linker := $test_linker

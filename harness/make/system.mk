@@ -28,6 +28,8 @@ ifneq ($(filter-out clean uninstall dist help,$(or $(MAKECMDGOALS),all)),)
 include $(BUILD)/config.mk
 endif
 
+# An upgrade of a library may have moved it.
+$(BUILD)/config.mk: $(if $(filter-out $(wildcard $(header_folders)),$(header_folders)),FORCE)
 # New rules may come with sources that were moved: dependencies that were noted before could name what is gone.
 # Builds in subfolders lose theirs, too, so they must also begin anew.
 $(BUILD)/config.mk: $(building_makefiles) harness/make/deps.sh harness/make/config.sh

@@ -43,6 +43,13 @@ for node in "$handout"/lib/eddy/bin/*; do # these were names of the other eddy
 	ln -f "$handout/bin/eddy" "$node"
 done
 
+# The project's image, with this installation in place of the stage that builds one from the sources.
+cp .devcontainer/entrypoint.sh "$handout/lib/eddy"
+{
+	echo "# eddy for a class, with the tools for its labs. README.md says how to use it."
+	sed -e '1,/^$/d' -e '/^FROM tools AS build/,/^$/d' -e 's,\.devcontainer/,lib/eddy/,' \
+		-e 's,^COPY --from=build .*,COPY . /usr/local,' .devcontainer/Dockerfile
+} >"$handout/Dockerfile"
 cp LICENSE "$handout"
 cp workloads/lab-kit/handout.md "$handout/README.md"
 tar -czf "$handout.tar.gz" -C "$build" eddy-handout

@@ -14,7 +14,7 @@
 #	NODE_LIBS	the libraries that a node needs
 #	SANITIZERS	the flags of the sanitizers that the build has
 #	COMPILE, AR	the commands, with their flags
-#	OBJCOPY		the command that renames symbols; empty if the system has none
+#	OBJCOPY		the command that renames symbols; empty without GNU's binutils, as on macOS
 #	STRIP		the command that takes symbols out of programs
 #	HOST_EDDY	an eddy that runs on this machine, which is asked for the flags in the manual
 #
@@ -75,7 +75,7 @@ install_libraries() {
 	strip_files -S "$to/lib/libeddy-common.a" "$to/lib/libeddy.a"
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
-	strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
+	[ -z "$OBJCOPY" ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 }
 
 # eddy itself compiles with the folders of a checkout. For pkg-config, one folder has a link to each public header.
@@ -123,6 +123,7 @@ install_pkg_config() {
 		Name: eddy-node
 		Version: $VERSION
 		Description: runtime for nodes that speak the protocol of Maelstrom
+		Requires: jansson
 		Cflags: -isystem\${home} -I\${home} $NODE_CFLAGS -DNODE_LIBRARY_MAIN
 		Libs: $SANITIZERS $EXPORTING -L\${prefix}/lib -leddy-node $NODE_LIBS
 	END

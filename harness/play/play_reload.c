@@ -116,7 +116,11 @@ play_reload_await_edit(void)
 static void
 print_address(const struct test_options *test)
 {
-	printf("%s is at http://127.0.0.1:%d/ until you press Ctrl-C\n", test->program_name, site->port);
+	struct buffer url = {0};
+
+	serve_address_write_url(&url, serve_address_default(), site->port);
+	printf("%s is at %s/ until you press Ctrl-C\n", test->program_name, buffer_string(&url));
+	buffer_free(&url);
 	if (test->latency.mean_ms == 0)
 		printf("Messages arrive at once. To see them travel, add --latency 50.\n");
 	fflush(stdout);
@@ -274,7 +278,12 @@ play_reload_run(play_work_fn *work, struct scenario *scenario, int port)
 	if (site != NULL)
 		return is_published() ? work_again(work) : work(scenario);
 	make_site();
-	serve_address_parse(&site->address, "127.0.0.1", port);
+	if (!serve_address_parse(&site->address, serve_address_default(), port)) {
+		fprintf(stderr,
+		    "eddy play: " SERVE_ADDRESS_VARIABLE " takes localhost, or numbers like 0.0.0.0, not '%s'\n",
+		    serve_address_default());
+		return EXIT_ARGUMENTS;
+	}
 	if ((site->listener = serve_address_listen(&site->address, &site->port)) == -1) {
 		fprintf(stderr, "eddy play: port %d: %s (--port 0 takes a free one)\n", port, strerror(errno));
 		return EXIT_ARGUMENTS;

@@ -42,6 +42,7 @@ struct shown_run {
 	const struct scenario *scenario;   /* the scenario that is replayed */
 	const char *replay;                /* the command that shows all rows of that scenario */
 	const struct choice_list *choices; /* the path of a search */
+	bool is_empty;                     /* the run is known to crash before its first message */
 	bool ends_process;                 /* the run is known to end the process that does it */
 
 	bool has_run; /* `run` has the outcome; otherwise another process has done the run, and it has failed */

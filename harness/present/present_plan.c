@@ -51,6 +51,8 @@ present_may_shrink(const struct shown_run *shown)
 {
 	const struct options *o = shown->given;
 
+	if (shown->is_empty || (shown->has_run && shown->run.mishap.ending.kind == ENDING_NOT_STARTED))
+		return false;
 	if (wants_scenario(o) || shown->origin == SHOWN_FOUND)
 		return true;
 	if (shown->origin == SHOWN_REPLAY || o->test.quiet || o->test.transcript || options_forbid_minimising(o))

@@ -20,8 +20,11 @@
 static const char *
 link_path(struct arena *arena)
 {
+	const char *chosen = getenv(LAST_FAILURE_VARIABLE);
 	char here[PATH_MAX];
 
+	if (chosen != NULL && *chosen != '\0')
+		return chosen;
 	return getcwd(here, sizeof(here)) != NULL ? build_cache_path(arena, "shown", here) : "/";
 }
 

@@ -7,6 +7,9 @@
 
 #include "harness/screen/screen.h"
 
+/* The path of the link that remembers it, in place of one in eddy's cache. A container loses its cache. */
+#define LAST_FAILURE_VARIABLE "EDDY_LAST_FAILURE"
+
 /* Remembers the folder of a run. NULL: the failure was not stored. Returns whether it can be found again. */
 bool last_failure_note(const char *folder);
 /* Returns the absolute path of that folder, or NULL if there is none, or it is gone. */

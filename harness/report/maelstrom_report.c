@@ -1,6 +1,9 @@
 /* Maelstrom notices a crash only at the end. So this shows where the node fell silent, and blames no message. */
 #include "maelstrom_report.h"
 
+#include <errno.h>
+#include <stdlib.h>
+
 #include "finding_crash.h"
 #include "harness/cluster/bad_line.h"
 #include "harness/explain/finding_run.h"
@@ -190,6 +193,36 @@ has_error(const struct op *op)
 	return op->error != NULL;
 }
 
+static bool
+has_not_started(const struct maelstrom_run *m)
+{
+	return m->flags.bin != NULL && m->log.crash != NULL && strstr(m->log.crash, "Cannot run program") != NULL;
+}
+
+/* Java's exception has the error of execve(2), as in "error=2, No such file or directory". Returns whether it tells. */
+static bool
+tell_not_started(struct finding *finding, const struct maelstrom_run *m)
+{
+	const char *error = has_not_started(m) ? strstr(m->log.crash, "error=") : NULL;
+	const long number = error != NULL ? strtol(error + strlen("error="), NULL, 10) : 0;
+
+	if (number == ENOENT && strchr(m->flags.bin, ' ') != NULL)
+		finding->seen = SENTENCE("bin-is-no-command",
+		    "That file does not exist. --bin takes the path of one file, and no command line. Put arguments "
+		    "at the end of Maelstrom's command, after --, or name a script that starts your program.");
+	else if (number == ENOENT)
+		finding->seen = SENTENCE("bin-is-missing", "That file does not exist, or its interpreter is missing.");
+	else if (number == EACCES)
+		finding->seen =
+		    SENTENCE("bin-is-not-executable", "It is no executable file. chmod +x makes a file executable.");
+	else
+		return false;
+	finding_printf(finding, title,
+	    SENTENCE("maelstrom-not-started bin", "There is no verdict, since Maelstrom could not start '%s'"),
+	    m->flags.bin);
+	return true;
+}
+
 static void
 tell_end(struct finding *finding, const struct maelstrom_run *m, const struct evidence *evidence)
 {
@@ -231,7 +264,8 @@ maelstrom_report_find(struct finding *finding, const struct maelstrom_run *m)
 	if (m->run.crashed) {
 		find_crash(finding, &m->run, &evidence);
 	} else if (has_only_ended(m)) {
-		tell_end(finding, m, &evidence);
+		if (!tell_not_started(finding, m))
+			tell_end(finding, m, &evidence);
 	} else if (m->run.verdict == VERDICT_UNKNOWN && m->run.history.unfinished != NULL && first != NULL
 		       ? finding_of_rule(finding, &evidence, first->rule, first->node)
 		       : finding_of_run(finding, &evidence)) {
@@ -287,11 +321,12 @@ maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *
 void
 maelstrom_report_add_next(struct screen *screen, const struct maelstrom_run *m)
 {
-	const bool has_not_started = m->log.crash != NULL && strstr(m->log.crash, "Cannot run program") != NULL;
 	const bool is_only_late = m->late_reply != NULL && m->run.verdict != VERDICT_INVALID;
 	struct arena arena = {0};
 
-	if (m->flags.bin != NULL && !has_not_started && !is_only_late)
+	if (has_not_started(m))
+		screen_remove(screen, SCREEN_MISTAKES);
+	else if (m->flags.bin != NULL && !is_only_late)
 		screen_add(screen, SCREEN_NEXT, next_command_simulate(&arena, m->folder, m->flags.bin));
 	arena_free(&arena);
 }

@@ -29,7 +29,8 @@ next_command(struct arena *arena, const char *command, const char *run, const ch
 	shell_words_quote(&line, os_arguments[0]);
 	buffer_printf(&line, " %s ", command);
 	shell_words_quote(&line, next_command_folder(arena, run));
-	buffer_printf(&line, " (%s)", purpose);
+	if (purpose != NULL)
+		buffer_printf(&line, " (%s)", purpose);
 	return words_take(arena, &line);
 }
 

@@ -303,6 +303,12 @@ start_delve(struct arena *arena, const struct thread *t, int port)
 
 /* ---- both ---------------------------------------------------------------- */
 
+bool
+debugger_launch_is_possible(enum debugger_kind kind)
+{
+	return is_installed(kind == DEBUGGER_DELVE ? "dlv" : "gdb");
+}
+
 struct debugger_launch
 debugger_launch(enum debugger_kind kind, const struct thread *t, int port)
 {

@@ -12,6 +12,8 @@ struct debugger_launch {
 	int helper; /* Delve's helper script runs until this is closed; -1: there is none */
 };
 
+/* Returns whether PATH has this debugger. */
+bool debugger_launch_is_possible(enum debugger_kind);
 /* Returns when the debugger has connected. */
 struct debugger_launch debugger_launch(enum debugger_kind, const struct thread *, int port);
 /* Closes the connection, waits for the user to quit the debugger, and exits. */

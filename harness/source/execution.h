@@ -145,7 +145,7 @@ struct execution {
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
 	bool is_stand_in;                    /* the program is the checked build of the one that has run */
 	bool needs_lines;                    /* the step that matters may send nothing, so stacks alone would miss it */
-	bool lacks_debugger;                 /* for the program's language */
+	bool lacks_debugger;                 /* none for the program's language is installed */
 	size_t epoch;                        /* counts turns and messages: see EXECUTION_REPEATS */
 	int64_t waits_ns;                    /* when eddy has looked where strands wait */
 	const struct trace_message *awaited; /* the request that was open then; NULL: it has not looked */

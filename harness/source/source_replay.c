@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "common/checked/checked_journal.h"
+#include "debugger_launch.h"
 #include "harness/cluster/claims.h"
 #include "harness/exit.h"
 #include "harness/run/child/in_child.h"
@@ -92,6 +93,8 @@ static _Noreturn void
 finish(void)
 {
 	if (debugged == NULL) {
+		if (replay->image != NULL && replay->image->language != NULL)
+			x->lacks_debugger |= !debugger_launch_is_possible(replay->image->language->debugger);
 		note_waits(replay->waits_ns);
 		for (size_t node = 0; node < x->trace->endpoint_count; node++)
 			end_step((int)node);

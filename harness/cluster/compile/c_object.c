@@ -174,38 +174,6 @@ find_program(struct c_object *o)
 	return 0;
 }
 
-/* Returns whether the command has worked. Not every system has objcopy(1). */
-static bool
-change_quietly(const struct c_object *o, const char *command)
-{
-	return tool_run(&(struct tool){.source = o->tool.source, .quiet = true}, command, NULL) == 0;
-}
-
-void
-c_object_hide(struct c_object *o)
-{
-	const char *entry = o->has_main ? o->entry : HIDDEN_ENTRY;
-	const char *command = arena_printf(o->program->arena,
-	    "objcopy --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s -G " SYMBOL_PREFIX "%s %s", o->entry, entry,
-	    entry, quoted(o, o->path));
-
-	if (change_quietly(o, command))
-		o->entry = entry;
-}
-
-void
-c_object_redirect(const struct c_object *o, const char *const *functions, const char *prefix)
-{
-	struct arena *arena = o->program->arena;
-	const char *command = "objcopy";
-
-	for (; *functions != NULL; functions++)
-		if (c_list_has(&o->imports, *functions))
-			command = arena_printf(arena, "%s --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s%s",
-			    command, *functions, prefix, *functions);
-	change_quietly(o, arena_printf(arena, "%s %s", command, quoted(o, o->path)));
-}
-
 /* ---- compiling ------------------------------------------------------------- */
 
 /*
@@ -216,9 +184,9 @@ const char *
 c_object_compiler(const struct c_program *p)
 {
 	if (!p->uses_runtime)
-		return "$CC " DEBUG " -pthread $CFLAGS -fno-lto";
+		return "$CC " DEBUG " -pthread $CFLAGS " TOOL_CC_JANSSON_HEADERS " -fno-lto";
 	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu2x " DEBUG
-	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOLCHAIN_CFLAGS " -fno-lto";
+	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOL_CC_JANSSON_HEADERS " " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
 static int
@@ -228,6 +196,8 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 	const char *parts = "", *rules = arena_printf(p->arena, "%s/headers", o->folder);
 	int status = 0;
 
+	o->flags = flags;
+	o->macro = macro;
 	o->path = arena_printf(p->arena, "%s/0.o", o->folder);
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
@@ -262,6 +232,67 @@ c_object_compile(struct c_object *o, const char *flags)
 		status = compile_sources(o, flags, arena_printf(o->program->arena, "-w -DPROGRAM=%s", o->entry));
 	o->entry = "main";
 	return status;
+}
+
+/* ---- renaming -------------------------------------------------------------- */
+
+/* Returns whether the command has worked. Not every system has objcopy(1). */
+static bool
+change_quietly(const struct c_object *o, const char *command)
+{
+	return tool_run(&(struct tool){.source = o->tool.source, .quiet = true}, command, NULL) == 0;
+}
+
+/*
+ * Compiles again, and lets the compiler put a prefix before the symbol of each export but the entry. The names in the
+ * source and in its debug information stay. gcc only does that for a function that has a prototype, so it is left out.
+ */
+static void
+compile_with_prefix(struct c_object *o)
+{
+	struct arena *arena = o->program->arena;
+	const char *header = quoted(o, arena_printf(arena, "%s/prefix.h", o->folder));
+	struct c_list names = {0};
+
+	for (size_t i = 0; i < o->exports.count; i++) {
+		const char *name = o->exports.items[i];
+
+		if (isalpha((unsigned char)*name) && strpbrk(name, ".$") == NULL && strcmp(name, o->entry) != 0)
+			c_list_add(
+			    arena, &names, arena_printf(arena, "'%s " SYMBOL_PREFIX "of_the_user_%s'", name, name));
+	}
+	if (names.count > 0 && *o->program->objects == '\0' &&
+	    change_quietly(
+		o, arena_printf(arena, "printf '#ifdef __clang__\\n#pragma redefine_extname %%s\\n#endif\\n'%s >%s",
+		       c_list_join(arena, &names, " "), header)))
+		compile_sources(o, o->flags, arena_printf(arena, "%s -w -include %s", o->macro, header));
+}
+
+void
+c_object_hide(struct c_object *o)
+{
+	const char *entry = o->has_main ? o->entry : HIDDEN_ENTRY;
+	const char *command = arena_printf(o->program->arena,
+	    "objcopy --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s -G " SYMBOL_PREFIX "%s %s", o->entry, entry,
+	    entry, quoted(o, o->path));
+
+	if (change_quietly(o, command))
+		o->entry = entry;
+	else
+		compile_with_prefix(o);
+}
+
+void
+c_object_redirect(const struct c_object *o, const char *const *functions, const char *prefix)
+{
+	struct arena *arena = o->program->arena;
+	const char *command = "objcopy";
+
+	for (; *functions != NULL; functions++)
+		if (c_list_has(&o->imports, *functions))
+			command = arena_printf(arena, "%s --redefine-sym " SYMBOL_PREFIX "%s=" SYMBOL_PREFIX "%s%s",
+			    command, *functions, prefix, *functions);
+	change_quietly(o, arena_printf(arena, "%s %s", command, quoted(o, o->path)));
 }
 
 /* ---- linking --------------------------------------------------------------- */
@@ -311,10 +342,12 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
 	if (output[0] != '/')
 		output = arena_printf(p->arena, "%s/%s", c_program_real_name(p->arena, "."), output);
-	command = arena_printf(p->arena, "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s %s <%s", c_object_compiler(p),
+	command = arena_printf(p->arena,
+	    "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s " TOOL_CC_JANSSON_FOLDERS " %s <%s", c_object_compiler(p),
 	    l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries, quoted(o, glue));
 	if (l->is_temporary)
 		command = tool_link_quickly(p->arena, command, l->has_harness);
 	return tool_run(&o->tool, c_program_command(p, "%s", command),
-	    "does not link. " TOOL_CC_MORE_FILES ". Libraries go into LDFLAGS");
+	    "does not link. " TOOL_CC_MORE_FILES
+	    ". Libraries go into LDFLAGS. If a name is defined twice, make yours static");
 }

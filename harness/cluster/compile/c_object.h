@@ -12,6 +12,7 @@ struct c_object {
 
 	/* c_object_compile() sets the rest. */
 	const char *path;
+	const char *flags, *macro; /* the further flags with which it was compiled */
 	struct c_list exports, imports;
 	bool has_main;
 	const char *entry; /* "main", or the name of its struct program */

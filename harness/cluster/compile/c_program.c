@@ -379,8 +379,9 @@ foresee_headers(struct c_program *p, const char *source)
 	char *rules;
 
 	tool_ask(&(struct tool){.source = p->name, .quiet = true},
-	    c_program_command(p, "$CC -MM -MG -w $CFLAGS %s %s", TOOLCHAIN_CFLAGS, c_program_input(p, source)), NULL,
-	    p->arena, &rules);
+	    c_program_command(p, "$CC -MM -MG -w $CFLAGS " TOOL_CC_JANSSON_HEADERS " %s %s", TOOLCHAIN_CFLAGS,
+		c_program_input(p, source)),
+	    NULL, p->arena, &rules);
 	visit_rules(p, rules, foresee_header);
 }
 

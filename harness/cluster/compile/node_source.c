@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <inttypes.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -55,11 +54,8 @@ node_source_is_checked(void)
 void
 node_source_begin(void)
 {
-	char *self = node_source_maker != NULL ? os_self() : NULL;
-
-	if (self != NULL && fnmatch("*/" TOOL_FOLDER "*/eddy", self, 0) == 0)
-		workdir_remove(dirname(self));
-	free(self);
+	if (node_source_folder != NULL)
+		workdir_remove(node_source_folder);
 	home_set_program(node_source_maker);
 }
 
@@ -198,6 +194,7 @@ link_simulator(struct build *b)
 	c_linking_define(&linking, "version_of_eddy", version_of_eddy);
 	c_linking_define(&linking, "node_source_path", b->word);
 	c_linking_define(&linking, "node_source_maker", is_temporary ? path_of_self(b) : NULL);
+	c_linking_define(&linking, "node_source_folder", is_temporary ? b->object.folder : NULL);
 	c_linking_define(&linking, "node_source_digest", digest_of(b));
 	if ((status = c_object_link(&b->object, &linking)) != 0 || !is_temporary)
 		return status;

@@ -41,6 +41,7 @@ void node_source_begin(void);
 extern const char *const node_source_path;
 extern const struct program *const node_source_program;
 extern const char *const node_source_maker;  /* the path of the eddy that has made a temporary one */
+extern const char *const node_source_folder; /* the folder in which it has made that */
 extern const char *const node_source_digest; /* of the compiled node and of eddy's libraries */
 
 #endif

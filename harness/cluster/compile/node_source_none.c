@@ -5,3 +5,4 @@ const char *const node_source_path = NULL;
 const struct program *const node_source_program = NULL;
 const char *const node_source_digest = NULL;
 const char *const node_source_maker = NULL;
+const char *const node_source_folder = NULL;

@@ -70,7 +70,7 @@ tool_begin(void)
 	if (build.depth++ > 0)
 		return build.folder;
 	children_take_signals(&build.shells, true);
-	snprintf(pattern, sizeof(pattern), "%s/" TOOL_FOLDER "XXXXXX", workdir_parent());
+	snprintf(pattern, sizeof(pattern), "%s/eddy-build.XXXXXX", workdir_parent());
 	if (mkdtemp(pattern) != NULL && realpath(pattern, build.folder) != NULL)
 		return build.folder;
 	tool_fail(EXIT_CRASH, "%s: %s; set TMPDIR to another folder", workdir_parent(), strerror(errno));

@@ -9,6 +9,12 @@
 /* For C. */
 #define TOOL_CC_MISSING    "needs a C compiler: install gcc or clang, or set CC"
 #define TOOL_CC_MORE_FILES "If the program has more files, name them all, as in node.c,other.c"
+/*
+ * The flags that find jansson now, for the shell. An upgrade may have moved it since eddy was built. Its headers count
+ * as the system's, so that no error is blamed on their lines.
+ */
+#define TOOL_CC_JANSSON_HEADERS "$(pkg-config --cflags-only-I jansson 2>/dev/null | sed -E 's/(^| )-I/ -isystem /g')"
+#define TOOL_CC_JANSSON_FOLDERS "$(pkg-config --libs-only-L jansson 2>/dev/null)"
 /* Older sanitizers crash at random in a program that Linux may put anywhere (vm.mmap_rnd_bits = 32). */
 #ifdef __linux__
 #define TOOL_CC_FIXED_ADDRESS "-no-pie"
@@ -21,8 +27,6 @@ struct tool {
 	const char *missing; /* how a message goes on if the shell does not find the tool */
 	bool quiet;          /* a command that fails prints nothing */
 };
-
-#define TOOL_FOLDER "eddy-build." /* the name of a build's temporary folder begins with this */
 
 /*
  * Begins a build, and returns its temporary folder, which is absolute. Calls can be nested, and then share the folder.

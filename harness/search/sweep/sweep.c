@@ -213,6 +213,7 @@ present_first(const struct sweep *sweep, struct record *again)
 	    !series_open(&sweep->series, totals->failed.first, SHOWN_SWEEP, &one))
 		return PRESENTED_NOTHING;
 	one.shown.ends_process = totals->first_failure.status == RECORD_DIED;
+	one.shown.is_empty = totals->first_failure.status == EXIT_CRASH && totals->first_failure.messages == 0;
 	if (!totals->first_failure.is_plain)
 		shown_run_check(&one.shown, CHECK_ALL);
 	presented = present_run(&one.shown, again);

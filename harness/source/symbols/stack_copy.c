@@ -39,9 +39,30 @@ read_word(Dwfl *dwfl, Dwarf_Addr address, Dwarf_Word *word, void *arg)
 	return true;
 }
 
+#ifdef __aarch64__
+/*
+ * A signed return address has the signature in its upper bits. xpaclri clears these in x30, and does nothing on older
+ * processors. libdw takes their mask as the register -2, which its older versions refuse.
+ */
+static void
+set_signature_mask(Dwfl_Thread *thread)
+{
+	const Dwarf_Word all = (UINT64_C(1) << 55) - 1; /* bit 55 is set only in the kernel's addresses */
+	register Dwarf_Word address __asm__("x30") = all;
+	Dwarf_Word mask;
+
+	__asm__("hint #7" : "+r"(address));
+	mask = all ^ address;
+	dwfl_thread_state_registers(thread, -2, 1, &mask);
+}
+#else
+#define set_signature_mask(thread) (void)(thread)
+#endif
+
 static bool
 set_registers(Dwfl_Thread *thread, void *)
 {
+	set_signature_mask(thread);
 	dwfl_thread_state_register_pc(thread, copy.pc);
 	return dwfl_thread_state_registers(thread, REGISTER_STACK, 1, &copy.stack) &&
 	       dwfl_thread_state_registers(thread, REGISTER_FRAME, 1, &copy.frame) &&

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -159,7 +160,8 @@ node_random(struct node *n, uint64_t bound)
 	uint64_t bits;
 
 	(void)n;
-	arc4random_buf(&bits, sizeof(bits));
+	if (getentropy(&bits, sizeof(bits)) == -1)
+		err(1, "getentropy");
 	return bound > 0 ? bits % bound : bits;
 }
 

@@ -17,7 +17,7 @@ builds() {
 	shift 2
 	# shellcheck disable=SC2046 # a list of flags
 	"${CC:-cc}" -std=c11 -g -Wall -Wextra -Werror "$@" -I"$runtime" \
-		-DPROGRAM="$(basename "$source" .c | tr - _)_program" "$source" -o "$program" $(pkg-config --cflags --libs jansson libbsd-overlay)
+		-DPROGRAM="$(basename "$source" .c | tr - _)_program" "$source" -o "$program" $(pkg-config --cflags --libs jansson)
 }
 
 for node in echo unique-ids broadcast-plain g-counter-plain kafka-plain txn-rw-register-plain; do
