@@ -21,6 +21,9 @@ jobs:
       - if: runner.os == 'macOS'
         run: brew install jansson pkgconf
       - run: ./run.sh
+      - if: runner.os == 'macOS'
+        name: A newcomer's first hour
+        run: tests/scripts/more/laptops/like-a-mac.sh
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -5,7 +5,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "common/buffer.h"
+#include "buffer.h"
 
 struct serve_address {
 	union {

@@ -71,6 +71,8 @@ look_fuzz() {
 	fi
 }
 
+look_clang() { have clang-22 || need 'Clang 22' 'clang-22 libclang-rt-22-dev' clang llvm; }
+
 # Tests link faster with it, if it is there before the build begins (config.sh).
 look_linker() { have ld.lld || need 'lld, which is optional' lld lld lld; }
 
@@ -253,6 +255,7 @@ look_ci() {
 	look_languages
 	look_pages
 	look_firefox
+	look_clang
 	! suits_playground || look_playground
 }
 

@@ -249,6 +249,14 @@ class Reader:
             sys.exit(f"Nothing would check this block:\n{part.string[part.start() :][:200]}")
         return part[0]
 
+    def run_only(self, part: re.Match[str]) -> None:
+        """Does what a part of the page says, and compares nothing but exit statuses."""
+        if part["quoted"] and not any(command in part["quoted"] for command in self.skipped):
+            self.last_quoted = part["quoted"]
+            self.run(self.last_quoted, int(part["status"]))
+        elif not part["picture"]:
+            self.follow(part)
+
     def is_continued(self) -> bool:
         parts = (part for page in self.page.parent.glob("*.md") for part in PARTS.finditer(page.read_text()))
         return any(part["earlier"] and (self.page.parent / part["earlier"]).resolve() == self.file for part in parts)
@@ -294,9 +302,14 @@ def main() -> None:
     parser.add_argument("folder", type=Path)
     parser.add_argument("--rewrite", action="store_true")
     parser.add_argument("--skip", action="append", default=[], metavar="COMMAND")
+    parser.add_argument("--statuses-only", action="store_true")
     args = parser.parse_args()
 
     reader = Reader(args.page, args.folder, args.skip)
+    if args.statuses_only:
+        for part in PARTS.finditer(args.page.read_text()):
+            reader.run_only(part)
+        return
     true = PARTS.sub(reader.follow, args.page.read_text())
     reader.check_files()
     check_exercises(true)

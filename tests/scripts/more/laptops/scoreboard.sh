@@ -1,0 +1,53 @@
+#!/bin/sh
+#
+# `eddy glomers FOLDER` finds a repository's programs by asking them, and agrees with the command for each of them.
+
+set -u
+cd "$(dirname "$0")/../../../.." || exit 1
+. tests/scripts/lib.sh
+about='scoreboard: '
+eddy=$(cd "$build/bin" && pwd)/eddy
+repository="$scratch/my solutions"
+needs_tracing
+
+# No name says what its program is for.
+mkdir -p "$repository/kafka" "$repository/b|c" "$repository/node_modules/x" "$repository/scripts"
+cp nodes/unique-ids.c "$repository/kafka/echo.c"
+cp tests/programs/first-hour/first.py "$repository/wrong.py"
+sed 's/reply\["echo"\] = body\["type"\]/reply["echo"] = body["echo"]/' "$repository/wrong.py" >"$repository/b|c/ids.py"
+cp "$repository/wrong.py" "$repository/node_modules/x"
+printf '#!/bin/sh\ntouch "%s/started"\n' "$scratch" >"$repository/scripts/clean" && chmod +x "$repository/scripts/clean"
+cd "$repository" || exit 1
+
+is_markdown() { awk -F '[^\\\\][|]' '/^[|]/ { counts[NF] } END { for (n in counts) kinds++; exit kinds != 1 }' "$said"; }
+
+check 'a repository passes' says 0 '^2 of 2 challenges passed' "$eddy" glomers . --jobs 1 --junit report.xml
+check 'echo has the program that answers it rightly' has_line '^\| 1 .*\| `b\\\|c/ids.py` +\| passed +\|'
+check 'unique ids has its program, whatever its name' has_line '^\| 2 .*\| `kafka` +\| passed'
+check 'a challenge without a program says so' has_line '^\| 3a .*\| no program'
+check 'each row has the same columns' is_markdown
+check 'the other program for echo has its finding' has_line '^    1, wrong.py: <<echo-changed>>'
+command=$(sed -n 's/^ *\(.* glomers 1 .*wrong.py.*\)/\1/p' "$said")
+check 'the code of others is left out' lacks node_modules
+check 'a shell script is not started' test ! -e "$scratch/started"
+check 'the report has each challenge' test "$(grep -c '<testcase' report.xml)" -eq 14
+check 'the command of a failure explains it' says 1 '<<echo-changed>>' sh -c "$command"
+
+rm -r 'b|c'
+check 'a challenge that no program passes fails the command' says 1 '^\| 1 .*`wrong.py` +\| FAILED' \
+	"$eddy" glomers . --jobs 1 --junit report.xml
+check 'and its report' has_line '<failure' report.xml
+rm wrong.py
+echo 'int main(void) { return }' >unfinished.c
+check 'so does a program that does not build' says 1 '1 program did not build' "$eddy" glomers . --jobs 1
+
+mkdir "$scratch/star" "$scratch/star/a" && cd "$scratch/star" || exit 1
+cp "$project_root/nodes/broadcast-plain.c" a && echo 'print()' >notes.py
+check 'the figures of 3d' says 0 '^\| 3d .*topology tree4 .*\| passed +\| +[0-9.]+ \| +[0-9]+ \| +[0-9]+ \|$' \
+	"$eddy" glomers 3d . --topology tree4 --jobs 1
+messages=$(awk -F '|' '/^\| 3d/ { print $5 + 0 }' "$said")
+check 'are those of the single command' says 0 "messages between servers per operation +$messages " \
+	"$eddy" glomers 3d a --topology tree4 --search 0 --jobs 1
+check 'whose headline names the topology' has_line '^Challenge 3d \(.*topology tree4\): PASSED'
+check 'a challenge without neighbours takes none' says 254 'only for the challenges 3b' "$eddy" glomers 1 a --topology line
+finish
