@@ -172,16 +172,21 @@ accept_gdb(int listener, pid_t pid)
 	return launch;
 }
 
-/* rust-gdb is gdb with printers for Rust's strings and collections. A program that wants them names their script. */
+/*
+ * rust-gdb is gdb with printers for Rust's strings and collections. A program that wants them names their script. That
+ * name is put together here, or it would be found in each node that is linked with eddy.
+ */
 static const char *
 gdb_for(const char *program)
 {
-	static const char script[] = "\1gdb_load_rust_pretty_printers";
-	struct buffer file = {0};
-	const bool rust = is_installed("rust-gdb") && file_read(&file, program, FILE_READ_ALL) &&
-			  memmem(file.bytes, file.length, script, strlen(script)) != NULL;
+	struct buffer file = {0}, script = {0};
+	bool rust;
 
+	buffer_printf(&script, "%cgdb_load_rust_pretty_printers", 1);
+	rust = is_installed("rust-gdb") && file_read(&file, program, FILE_READ_ALL) &&
+	       memmem(file.bytes, file.length, script.bytes, script.length) != NULL;
 	buffer_free(&file);
+	buffer_free(&script);
 	return rust ? "rust-gdb" : "gdb";
 }
 

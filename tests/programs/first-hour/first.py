@@ -9,4 +9,6 @@ for line in sys.stdin:
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
     if body["type"] == "echo":
         reply["echo"] = body["type"]
+    elif body["type"] != "init":
+        continue
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)

@@ -28,6 +28,7 @@ imitate() {
 	stand_in strip 'for flag; do [ "$flag" != -R ] || exit 1; done'
 	brew_jansson 2.14
 	export PATH="$scratch/tools:$PATH" PKG_CONFIG_PATH="$scratch/pkgconfig" PORTABLE=yes CFLAGS='-O0 -g' STATIC=no
+	export OBJCOPY=no-objcopy
 	build=$scratch/build
 }
 
@@ -37,7 +38,8 @@ if [ "$(uname)" = Linux ]; then
 fi
 check './run.sh' env BUILD="$build" ./run.sh echo --time-limit 1 --store "$scratch/store"
 check 'make install' install_eddy
-unset CFLAGS PORTABLE STATIC
+[ $failed -eq 0 ] || { finish; exit; }
+unset CFLAGS PORTABLE STATIC OBJCOPY
 [ "$(uname)" != Linux ] || { brew_jansson 2.15 && export PKG_CONFIG_LIBDIR="$scratch/pkgconfig"; }
 mkdir "$scratch/tmp"
 export PATH="$prefix/bin:$PATH" TMPDIR="$scratch/tmp" XDG_CACHE_HOME="$scratch/cache"

@@ -24,8 +24,8 @@ partitions='--node-count 3 --time-limit 3 --rate 10 --nemesis partition --nemesi
 	follow 1 eddy sim broadcast broken:broadcast-once $partitions --seeds 1..3 --jobs 1
 	follow 1 eddy sim broadcast broken:broadcast-once --swarm --nemesis partition --seeds 1..20 --jobs 1
 }
-follow 255 eddy sim echo broken:echo-crashes --time-limit 2
-follow 2 eddy sim lin-kv --time-limit 0.1 --rate 10
+follow 255 eddy sim echo broken:echo-crashes --time-limit 2 --node-count 1 --rate 20 -- --mistake exit
+follow 2 eddy sim lin-kv --time-limit 1 --rate 2
 follow 1 eddy test echo first.py --node-count 1 --time-limit 1
 follow 1 eddy glomers 3c broadcast-once.c --jobs 1
 

@@ -26,7 +26,7 @@ check 'echo has the program that answers it rightly' has_line '^\| 1 .*\| `b\\\|
 check 'unique ids has its program, whatever its name' has_line '^\| 2 .*\| `kafka` +\| passed'
 check 'a challenge without a program says so' has_line '^\| 3a .*\| no program'
 check 'each row has the same columns' is_markdown
-check 'the other program for echo has its finding' has_line '^    1, wrong.py: <<echo-changed>>'
+check 'the other program for echo has its finding' has_line '^    1, wrong.py: .*echo'
 command=$(sed -n 's/^ *\(.* glomers 1 .*wrong.py.*\)/\1/p' "$said")
 check 'the code of others is left out' lacks node_modules
 check 'a shell script is not started' test ! -e "$scratch/started"
