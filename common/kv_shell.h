@@ -31,55 +31,55 @@
 	{                                                                                                         \
 		return ((struct store *)node_state(n))->engine;                                                   \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	static void                                                                                               \
 	handle_peer(struct node *n, const struct message *m)                                                      \
 	{                                                                                                         \
 		engine##_receive(engine_of(n), m);                                                                \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	static json_t *                                                                                           \
 	describe(struct node *n)                                                                                  \
 	{                                                                                                         \
 		return engine##_describe(engine_of(n));                                                           \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	static void                                                                                               \
 	stop(struct node *n)                                                                                      \
 	{                                                                                                         \
 		engine##_free(engine_of(n));                                                                      \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	struct store
 
 /* The same and handle_client(), for an engine that orders the commands of one state machine (kv_machine.h). */
 #define KV_SHELL_FOR_MACHINE(engine)                                                                              \
 	KV_SHELL(engine);                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	static void                                                                                               \
 	handle_client(struct node *n, const struct message *m)                                                    \
 	{                                                                                                         \
 		json_t *command = kv_machine_command(n, m);                                                       \
-                                                                                                                  \
+	                                                                                                          \
 		if (command != NULL)                                                                              \
 			engine##_submit(engine_of(n), node_defer(n, m), command);                                 \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	struct store
 
 /* The same, for an engine that orders the commands of each register by themselves (kv_register.h). */
 #define KV_SHELL_FOR_REGISTERS(engine)                                                                            \
 	KV_SHELL(engine);                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	static void                                                                                               \
 	handle_client(struct node *n, const struct message *m)                                                    \
 	{                                                                                                         \
 		json_t *key, *command = register_command(n, m, &key);                                             \
-                                                                                                                  \
+	                                                                                                          \
 		if (command != NULL)                                                                              \
 			engine##_submit(engine_of(n), node_defer(n, m), key, command, register_reads(command));   \
 	}                                                                                                         \
-                                                                                                                  \
+	                                                                                                          \
 	struct store
 
 /* clang-format on */

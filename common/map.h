@@ -55,37 +55,37 @@
 /* clang-format off */
 #define MAP_DEFINE(name, type, key, key_type, KIND)                                                  \
 	RB_HEAD(name, type);                                                                         \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC int                                                                               \
 	name##_compare(const struct type *a, const struct type *b)                                   \
 	{                                                                                            \
 		return KIND##_ORDER(a->key, b->key);                                                 \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	RB_GENERATE_INTERNAL(name, type, map_link, name##_compare, MAP_STATIC)                       \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC struct type *                                                                     \
 	name##_get(const struct name *map, key_type wanted)                                          \
 	{                                                                                            \
 		struct type *item = RB_ROOT(map);                                                    \
 		int order;                                                                           \
-                                                                                                     \
+	                                                                                             \
 		while (item != NULL && (order = KIND##_ORDER(wanted, item->key)) != 0)               \
 			item = order < 0 ? RB_LEFT(item, map_link) : RB_RIGHT(item, map_link);       \
 		return item;                                                                         \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC struct type *                                                                     \
 	name##_add(struct name *map, key_type new_key)                                               \
 	{                                                                                            \
 		struct type *item = memory_zero(sizeof(*item));                                      \
-                                                                                                     \
+	                                                                                             \
 		assert(name##_get(map, new_key) == NULL && "the key must be new");                   \
 		item->key = KIND##_COPY(new_key);                                                    \
 		RB_INSERT(name, map, item);                                                          \
 		return item;                                                                         \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC void                                                                              \
 	name##_remove(struct name *map, struct type *item)                                           \
 	{                                                                                            \
@@ -93,26 +93,26 @@
 		KIND##_FREE(item->key);                                                              \
 		free(item);                                                                          \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC void                                                                              \
 	name##_clear(struct name *map, void (*drop)(struct type *))                                  \
 	{                                                                                            \
 		struct type *item, *next;                                                            \
-                                                                                                     \
+	                                                                                             \
 		RB_FOREACH_SAFE (item, name, map, next) {                                            \
 			if (drop != NULL)                                                            \
 				drop(item);                                                          \
 			name##_remove(map, item);                                                    \
 		}                                                                                    \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	MAP_STATIC json_t *                                                                          \
 	name##_describe(struct name *map, json_t *(*row)(const struct type *))                       \
 	{                                                                                            \
 		json_t *rows = json_array();                                                         \
 		size_t total = 0, seen = 0;                                                          \
 		struct type *item;                                                                   \
-                                                                                                     \
+	                                                                                             \
 		RB_FOREACH (item, name, map)                                                         \
 			total++;                                                                     \
 		RB_FOREACH (item, name, map)                                                         \
@@ -120,7 +120,7 @@
 				json_array_append_new(rows, row(item));                              \
 		return shape_add_some(json_object(), #name, rows, total);                            \
 	}                                                                                            \
-                                                                                                     \
+	                                                                                             \
 	struct name
 /* clang-format on */
 

@@ -372,6 +372,7 @@ withdraw(struct node *n, const struct send *send)
 	for (size_t i = 0; i < json_array_size(k->held); i++) {
 		struct entry entry = entry_unpack(json_array_get(k->held, i));
 
+		assert(entry.origin.sender != NULL); /* only valid forwards are held */
 		if (find_send(n, send->owner, &entry.origin) == send)
 			return json_array_remove(k->held, i) == 0;
 	}

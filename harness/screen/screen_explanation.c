@@ -154,9 +154,12 @@ screen_cause_text(struct arena *arena, const struct screen *screen)
 {
 	const char *text =
 	    words_join(arena, screen_text(arena, screen, SCREEN_NEED), "\n", screen_text(arena, screen, SCREEN_CAUSE));
-	char *plain = text != NULL ? arena_printf(arena, "%s", text) : NULL;
+	char *plain;
 
-	for (char *tab = plain; tab != NULL && (tab = strchr(tab, '\t')) != NULL;)
+	if (text == NULL)
+		return NULL;
+	plain = arena_printf(arena, "%s", text);
+	for (char *tab = strchr(plain, '\t'); tab != NULL; tab = strchr(tab, '\t'))
 		*tab = ' ';
 	return plain;
 }

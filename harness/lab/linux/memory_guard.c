@@ -77,7 +77,9 @@ memory_guard_begin(size_t bytes)
 	fflush(NULL);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) == -1 || (guard = os_fork(SIGKILL)) == -1)
 		trouble_err("cannot guard the memory of a submission");
-	while (guard == 0) {
+	if (guard != 0)
+		return;
+	for (;;) {
 		struct arena arena = {0};
 		const struct process *all = list_processes(&arena);
 

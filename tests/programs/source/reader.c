@@ -1,6 +1,6 @@
 /*
- * Writes its JSON by hand. One thread reads stdin, and another one answers. With the argument `ends`, the reader returns
- * at its third line. Otherwise the third line gets a wrong answer.
+ * Writes its JSON by hand. One thread reads stdin, and another one answers. With the argument `ends`, the reader
+ * returns at its third line. Otherwise the third line gets a wrong answer.
  */
 #include <jansson.h>
 #include <pthread.h>

@@ -104,6 +104,7 @@ check 'another compiler' is 1 'install -y --no-install-recommends clang-14 libc6
 check 'a compiler nobody knows' is 1 'the compiler of CC is not there: bogus' bare bogus
 fake alpine-cc 'echo x86_64-alpine-linux-musl'
 check 'musl is refused' is 1 'the runtime needs glibc' bare alpine-cc
+# shellcheck disable=SC2016 # the dollar is for another program
 fake old-cc '[ "$1" != -std=c23 ]'
 check 'so is a compiler without C23' is 1 'old-cc is too old: the build needs GCC 16' bare old-cc
 check 'asks apt for nothing then' expect 1 test -e "$scratch/apt.log"

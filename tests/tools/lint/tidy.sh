@@ -168,10 +168,10 @@ layer_symbol_rules() {
 }
 
 # The folders of common/, the lowest first, as its README lists them. Each may use only the folders before it, by a
-# header or by a symbol. A public header belongs to the folder of its C file. The files with a main() are above all.
+# header or by a symbol. A public header belongs to the folder of its C file. The files of a main() are above all.
 common_layer_rules() {
 	order=$(sed -n '/^## The layers$/,/^#/s,^| \[\([a-z]*\)/\].*,common/\1,p' common/README.md | xargs)
-	files=$(printf '%s\n' common/*/*.[ch] | grep -v -e 'main\.c$' -e '^common/glibc/' -e '^common/portable/')
+	files=$(printf '%s\n' common/*/*.[ch] | grep -v -e 'main\.[ch]$' -e '^common/glibc/' -e '^common/portable/')
 	{
 		printf '%s\n' $files | sed 's/^/file /'
 		grep -n '^#include "' $files | awk -F '[:"]' '{ print "include", $1, $2, $4 }'

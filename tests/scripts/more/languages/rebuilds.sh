@@ -78,6 +78,7 @@ check 'leaves it out of the cache' expect 1 grep -r -l very-secret "$XDG_CACHE_H
 # ---- without a cache, and without checks
 
 setting first 1 1
+# shellcheck disable=SC2016 # the dollar is for another program
 check 'a program is built without a cache' eval 'XDG_CACHE_HOME=$scratch/node.c TMPDIR=$scratch/tmp exits'
 check 'a cache that cannot be written hides no memory error' ends 255 EDDY_CHECKED=on XDG_CACHE_HOME="$scratch/node.c" TMPDIR="$scratch/tmp"
 check 'and nothing stays in TMPDIR' rmdir tmp

@@ -25,6 +25,7 @@ play 'run -w echo --node echo --node-count 1 --as-maelstrom' 'op 0.1 0 echo "a"'
 	'end 3' >/dev/null
 # In a real run the node reads the request, and is paused before it has answered.
 edit own/latest/messages.jsonl '/echo_ok/s/"time":[0-9]*/"time":2001000000/; s/,"cause":[^,}]*//'
+# shellcheck disable=SC2016 # the dollar is for another program
 edit own/latest/history.edn '/:type :ok/{s/:time [0-9]*/:time 2002000000/; h; d;}; ${p; x;}'
 disguise -w echo --node-count 1 --bin node
 check 'a pause explains a wait' says 0 'waited while n0 was paused' "$eddy" why run

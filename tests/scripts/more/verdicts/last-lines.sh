@@ -87,7 +87,7 @@ for window in 120x10 120x50 70x60; do
 	check 'has all rows' has_all_rows
 	check 'and all code' has_all_code
 	check 'in order' says 0 '^ *The functions that ran.* This is the whole run: .* It needs: .* <<missing-value-seen>>.* Next: ' \
-		unwrapped sed -n '/^The functions/,$p' shown
+		unwrapped sed -n "/^The functions/,\$p" shown
 done
 check 'eddy why' shows 0 120x10 why
 check 'has all code, too' has_all_code
