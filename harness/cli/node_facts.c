@@ -23,7 +23,8 @@ node_facts_add_play(struct shell_words *words, const char *node)
 	shell_words_add_flag(words, "-w", about->workload);
 	shell_words_add_all(words, about->play);
 	promise_add_checks(words, about, 0);
-	shell_words_add_all(words, "-- --data-dir disk");
+	if (promise_in_program(node)->durable_sibling == NULL)
+		shell_words_add_all(words, "-- --data-dir disk");
 }
 
 /* Returns the words as a shell takes them, or NULL if there are none. */

@@ -7,7 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/time.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "memory.h"
@@ -133,5 +135,13 @@ refuse_timer(int which, const struct itimerval *timer, struct itimerval *before)
 {
 	(void)which, (void)timer, (void)before;
 	errno = ENOSYS;
+	return -1;
+}
+
+/* emscripten declares it, but lacks it. A page has no child processes. */
+pid_t
+wait4(pid_t, int *, int, struct rusage *)
+{
+	errno = ECHILD;
 	return -1;
 }

@@ -211,7 +211,7 @@ struct glomers_scores {
 		const char *finding;              /* why it has not passed, or has passed with a warning; or NULL */
 		const char *costs[GLOMERS_COSTS]; /* only if the challenge is about them */
 	} of[GLOMERS_CHALLENGES_MAX];             /* in the order of the challenges */
-	const char *why_none;                     /* why it has no result at all; NULL: it has one */
+	const char *no_result;                    /* why it has no result at all; NULL: it has one */
 	bool is_unbuilt;                          /* the reason is that it does not compile */
 	bool has_crashed;                         /* the reason is that it does not start, or does not answer init */
 };

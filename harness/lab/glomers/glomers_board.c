@@ -193,16 +193,16 @@ try_program(struct board *b, struct program_row *p, const char *stage, const cha
 	if (p->scores.is_unbuilt) {
 		const char *command = glomers_command_for(&p->entrant, NULL);
 
-		add_line(&b->failures, arena_printf(b->arena, "%s: %s", p->name, p->scores.why_none));
+		add_line(&b->failures, arena_printf(b->arena, "%s: %s", p->name, p->scores.no_result));
 		add_line(&b->failures, arena_printf(b->arena, "  %s", command));
 		junit_add(&b->junit, &(struct junit_case){.group = GLOMERS_NAME,
 					 .name = p->name,
 					 .outcome = JUNIT_ERROR,
-					 .message = p->scores.why_none,
+					 .message = p->scores.no_result,
 					 .details = command});
 		b->unbuilt++;
-	} else if (p->scores.why_none != NULL && (stage == NULL || p->scores.has_crashed)) {
-		add_line(&b->idle, arena_printf(b->arena, "%s: %s", p->name, p->scores.why_none));
+	} else if (p->scores.no_result != NULL && (stage == NULL || p->scores.has_crashed)) {
+		add_line(&b->idle, arena_printf(b->arena, "%s: %s", p->name, p->scores.no_result));
 	}
 }
 

@@ -39,7 +39,7 @@ struct marking {
 	struct junit junit;
 	const struct glomers *glomers;
 	int locks[GLOMERS_CHALLENGES_MAX]; /* descriptors; 0: there is none yet */
-	const char *why_unknown;           /* why the program has not begun the last probe; NULL: it has */
+	const char *not_begun;             /* why the program has not begun the last probe; NULL: it has */
 };
 
 /* What has come of a challenge. */
@@ -747,7 +747,7 @@ knows_workload(struct marking *m, const struct challenge *c, const char *not_sim
 	    folder_for(m, c, not_simulated != NULL ? "probe-real" : "probe", 0), not_simulated);
 	if (c == m->glomers->challenges && run.record.crash != NULL &&
 	    evidence_number(run.record.crash, "operations") == 0)
-		m->why_unknown = finding_words(m, &run, evidence_text(run.record.crash, "how"));
+		m->not_begun = finding_words(m, &run, evidence_text(run.record.crash, "how"));
 	return run.record.results != NULL && case_first_missed(c->probe, run.record.results) == NULL;
 }
 
@@ -759,8 +759,8 @@ find_known(
 	bool knows = false;
 	int count = 0;
 
-	m->why_unknown = NULL;
-	for (int i = 0; all[i] != NULL && m->why_unknown == NULL; i++) {
+	m->not_begun = NULL;
+	for (int i = 0; all[i] != NULL && m->not_begun == NULL; i++) {
 		if (i == 0 || all[i]->probe != all[i - 1]->probe)
 			knows = knows_workload(m, all[i], not_simulated);
 		if (knows)
@@ -919,18 +919,18 @@ glomers_score(struct entrant *e, const struct glomers *glomers, const char *stag
 	const bool is_checked = node_source_is_checked();
 	struct glomers_scores scores = {.is_unbuilt = status == EXIT_CRASH, .has_crashed = true};
 
-	scores.why_none = scores.is_unbuilt ? "it does not build"
-			  : status != 0     ? "it is no program"
-					    : check_program(&m);
-	if (scores.why_none != NULL)
+	scores.no_result = scores.is_unbuilt ? "it does not build"
+			   : status != 0     ? "it is no program"
+					     : check_program(&m);
+	if (scores.no_result != NULL)
 		return scores;
 	e->is_brief = true;
 	glomers_choose(e, glomers, stage, chosen);
 	e->is_checked = build_checked(e);
 	keep_known(&m, chosen);
 	if (chosen[0] == NULL)
-		scores.why_none = m.why_unknown != NULL ? m.why_unknown : "it answers the requests of no challenge";
-	scores.has_crashed = m.why_unknown != NULL;
+		scores.no_result = m.not_begun != NULL ? m.not_begun : "it answers the requests of no challenge";
+	scores.has_crashed = m.not_begun != NULL;
 	for (const struct challenge **c = chosen; *c != NULL; c++)
 		scores.of[*c - glomers->challenges] = score_of(&m, mark_challenge(&m, *c, false));
 

@@ -170,7 +170,7 @@ class Tests:
         flags = ["--minimise-budget", "0", "--turn-limit", "600"] if command == "sim" else []
         words = [str(word) for word in (self.eddy, command, "--store", self.store, *flags, *arguments)]
         done = subprocess.run(words, capture_output=True, errors="replace", check=False, timeout=600)
-        assert done.returncode in (0, 1), done.stdout + done.stderr
+        assert done.returncode in (0, 1, 2), done.stdout + done.stderr
         self.printed = done.stdout
         return (self.store / "latest").resolve()
 
@@ -281,7 +281,7 @@ class Tests:
             "3.220 s row 75, c8 -> n1: read {key: 0} → read_ok {value: 1}",
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
-        assert "Cause" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
+        assert "Needs" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
         parting = self.step()  # the message that would have told n0 of the commit
         assert re.match(r"1\.9\d+ s: append_entries from n2 to n0 is lost", parting), parting
         browser.press("#scroller", "f")

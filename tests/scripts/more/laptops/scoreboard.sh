@@ -1,6 +1,7 @@
 #!/bin/sh
 #
 # `eddy glomers FOLDER` finds a repository's programs by asking them, and agrees with the command for each of them.
+# shellcheck disable=SC2016 # backticks are Markdown
 
 set -u
 cd "$(dirname "$0")/../../../.." || exit 1
