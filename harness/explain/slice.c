@@ -221,7 +221,8 @@ narrow_down(struct choosing *c, const struct finding *finding, const struct trai
 	return SLICE_TRAIL_ROWS;
 }
 
-static void
+/* Returns how many different rows the run has. */
+static size_t
 choose(struct choosing *c, const struct finding *finding, const struct trail *trail, bool whole)
 {
 	size_t different = 0, enough, row;
@@ -248,6 +249,7 @@ choose(struct choosing *c, const struct finding *finding, const struct trail *tr
 	for (row = 1; whole && different > SLICE_WHOLE_ROWS && row <= c->t->count; row++)
 		if (!is_mere_repeat(&c->folds[row]))
 			show(c, row);
+	return different;
 }
 
 /* Rows that repeat each other have the same fields. */
@@ -336,6 +338,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	    .is_shown = arena_zero(arena, t->count + 1),
 	    .end_ns = whole || finding_end(finding) < 0 ? INT64_MAX : finding_end(finding)};
 	struct slice slice;
+	size_t different;
 
 	for (size_t i = 0; i < finding->op_count; i++)
 		show(&c, finding_row(finding, t, finding->ops[i]));
@@ -359,7 +362,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
-	choose(&c, finding, trail, whole);
+	different = choose(&c, finding, trail, whole);
 	for (size_t row = 1; row < t->count; row++)
 		if (c.is_shown[row] && t->rows[row + 1].kind == TRANSCRIPT_AFTERMATH)
 			show(&c, row + 1);
@@ -368,6 +371,9 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	for (size_t i = 0; i < needs->count; i++)
 		if (needs->items[i].message != NULL)
 			show(&c, transcript_entry(t, needs->items[i].message)->row);
+	if (different > SLICE_WHOLE_ROWS && 2 * c.count >= different) /* gaps would save little */
+		for (size_t row = 1; row <= t->count && t->rows[row].time_ns <= c.end_ns; row++)
+			show(&c, c.folds[row].repeats == 0 ? row : 0);
 	number_map_free(&c.kinds);
 	number_map_free(&c.all_kinds);
 	slice = collect(arena, &c);

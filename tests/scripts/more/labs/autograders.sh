@@ -43,6 +43,7 @@ root=$scratch/gradescope results=$scratch/gradescope/autograder/results/results.
 
 # container COMMAND...: only the mock's own folders can be written to in there, and bubblewrap is refused.
 container() {
+	set -- --tmpfs /usr/local "$@" # it has only its distribution's tools
 	for path in /usr /bin /lib /lib64 /etc/alternatives /etc/ld.so.cache; do
 		set -- --ro-bind-try $path $path "$@"
 	done

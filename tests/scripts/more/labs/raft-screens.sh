@@ -32,8 +32,9 @@ shows 11-1 '^> .* write ' 'store\["0"\] = 1'
 shows 11-2 'n1: log\[2\] = \{term: 1, command: \{.*key: 1.*value: 3'
 shows 11-3 '^> .* n0 +write \{key: 0, value: 2\} +write_ok'
 shows 11-4 '^> .* n1 +write \{key: 0, value: 2\}' '^> .* n0 +read '
-shows 11-5 'n2 -> n1 +request_vote \{term: 2\}.*vote_granted: true' 'n1: log\[2\]\.command\.value = NULL, was 2'
-shows 11-6 'n0 at the reply: store\["0"\] = 1' 'n2 -> n1 +request_vote \{term: 4' 'n1: log\[1\]\.command\.key = 1, was 0'
-shows 11-7 'n1.*: log\[2\] is gone, was '
+shows 11-5 'n2 -> n1 +request_vote \{term: 2\}.*vote_granted: true' 'n1: log\[2\]\.term = 2, was 1' \
+	'log\[2\]\.command\.value = NULL, was 2'
+shows 11-6 ' store\["0"\] = 1' 'n2 -> n1 +request_vote \{term: 4' 'log\[1\]\.command\.key = 1, was 0'
+shows 11-7 'n1 restarts in row' ' log\[2\] is gone, was '
 shows 11-8 'n1: .*voted_for = -1, was 0' 'n2 -> n1 +request_vote \{term: 1'
 finish

@@ -62,7 +62,7 @@ use_release() {
 			'export PATH=$HOME/eddy/bin:$PATH PKG_CONFIG_PATH=$HOME/eddy/lib/pkgconfig' "$builds"
 }
 
-# The fresh system has this machine's compiler, so only headers and libraries can be missing there. It preprocesses all
+# Other tests build everything with Clang, so only headers and libraries can be missing there. It preprocesses all
 # sources as one file, compiles some, takes the other objects from this build, and links all programs.
 use_clone() {
 	mkdir "$root/tmp/built" && cp -R "$build/obj" "$build/main" "$root/tmp/built" && (
@@ -105,7 +105,7 @@ can_chroot || skip_rest 'fresh Debian systems: only root can chroot and mount'
 grep -qx VERSION_CODENAME=bookworm /etc/os-release || skip_rest 'fresh Debian systems: their packages must be built on Debian 12'
 check 'make archive' make_it ARCHIVES="$scratch" archive
 case ${1:-12} in
-12) try bookworm 'make git' 'a clone installs in a home' use_clone ;;
+12) try bookworm 'make git clang-22 libclang-rt-22-dev' 'a clone installs in a home' use_clone ;;
 13) try trixie make 'the tarball installs without git' use_tarball ;;
 *) fail "not 12 or 13: $1" ;;
 esac
