@@ -34,7 +34,7 @@ RUNS = {
         ("2 times", "3 times"), (r"(a partition [a-z ]*)n\d", r"\1n7"), ("the partition heals", "the losses end"),
         (FINDING, with_fact("node", "n7")), (FINDING, with_fact("value", "7{}")), (r"(?<=loses row )\d+", "4"), (r"(?<=loses row \d \()n\d", "n7"),
         (r"attempt\s+to\s+send\s+", r"\g<0>7"), (r"(send\s+\d+\s+to\s+)n\d", r"\1n7"),
-        (FINDING, with_fact("row", "77")), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes"[^}]*\},', "")],
+        (FINDING, with_fact("row", "77")), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes".*?(?=\{"row":\d)', "")],
     "-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 1 --latency 20 "
     "--minimise-budget 0": [
         (r"\d+ of \d+ are left", r"1\g<0>"), (r"\d+ rows left out", r"1\g<0>"), ("These are the nearest rows.*", "This is the whole run:"),

@@ -115,7 +115,7 @@ with_part() {
 }
 check 'a part that lacks a seed' says 2 '^missing seeds 2\.\.2$' with_part '/^{"seed":"2"/d'
 check 'a part that is not valid, without a failing seed' says 1 '^no echo succeeded in any seed' \
-	with_part '/^{"seed"/s/,[0-9]*]]/,0]]/'
+	with_part '/^{"seed"/s/,[0-9]*,0]]/,0,5]]/'
 check 'a part whose workload has failed' says 2 '^the workload failed$' \
 	with_part 's/"3","status":0/"3","status":255,"workload_failed":true/'
 

@@ -67,7 +67,7 @@ if may_change_user; then
 	check 'another user under the tracer' traced another_user --seeds 1..3 --jobs 1
 	check 'another user as in Docker' in_docker traced another_user
 	check 'two other users' traced two_users
-	check 'a missing capability is named' says 255 'cap-add SYS_PTRACE' with_capabilities $of_docker
+	check 'a missing capability is named' says 2 'cap-add SYS_PTRACE' with_capabilities $of_docker
 	check 'that one is enough' with_capabilities $of_docker,+sys_ptrace
 	chmod 700 "$TMPDIR"
 	check 'so is a folder that the user cannot enter' says 255 'set TMPDIR to another place' traced another_user

@@ -28,5 +28,5 @@ check 'the explanation shows a command' grep -q 'tcp :6379 ".*SMEMBERS' "$said"
 check 'PySyncObj passes without faults' serve $syncobj --concurrency 2n --rate 30 --time-limit 8
 check 'its runs repeat' same_hash 2 $syncobj $faults --concurrency 2n
 check 'it forgets its term' says 1 '<<register-should-hold before=<<register-read value=1>> value=2...>>' serve \
-	--replay examples/servers/forgotten-term
+	--replay examples/servers/forgotten-term --minimise=false
 finish

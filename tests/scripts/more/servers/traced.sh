@@ -45,15 +45,15 @@ if has python3; then
 	power='--nemesis kill,disk --nemesis-interval 1 --time-limit 30 --minimise=false --seeds 1..2'
 	check 'a file is made longer at once' calls long_files $power
 	check 'also without writeback' calls long_files $power --writeback never
-	check 'raw sockets' says 255 'it uses sockets' calls raw_socket
+	check 'raw sockets' says 2 'it uses sockets' calls raw_socket
 	check 'the program and the call are named' has_line 'python.* called socket\(\)$'
-	check 'semaphores of System V' says 255 'python.* called semget\(\)$' calls semaphores
+	check 'semaphores of System V' says 2 'python.* called semget\(\)$' calls semaphores
 	check 'a program that needs what is absent' says 255 'python.* called io_uring_setup\(\), got' calls needs_ring
 	check 'one that has done without it' says 255 'exited with status 1' calls needs_no_ring
 	check 'is told nothing of that' lacks '^[^|]*io_uring'
 	check 'only its listing may have the word' expect 1 sh -c "grep -v -E '^ +[0-9]+ [* ] [|]' '$said' | grep io_uring"
-	check 'spinning' says 255 'computed for 1 s without waiting' calls spinning --turn-limit 1
-	check 'a call that waits in the kernel' says 255 'in a system call that cannot' calls file_lock --turn-limit 5
+	check 'spinning' says 2 'computed for 1 s without waiting' calls spinning --turn-limit 1
+	check 'a call that waits in the kernel' says 2 'in a system call that cannot' calls file_lock --turn-limit 5
 	check 'it is named' has_line 'python.* called flock\(\)$'
 	check 'a crash in a thread' says 255 'killed by signal 11' calls crash
 	check 'a kill from outside' says 255 'killed by signal 9' calls killed
