@@ -37,7 +37,8 @@ RUNS = {
         (FINDING, with_fact("row", "77")), (r'(?m)^ +1 +set-up.*\n|\{"row":1,.*?all nodes".*?(?=\{"row":\d)', "")],
     "-w lin-kv --node broken:lin-kv-torn --node-count 3 --concurrency 4n --rate 200 --time-limit 1 --latency 20 "
     "--minimise-budget 0": [
-        (r"\d+ of \d+ are left", r"1\g<0>"), (r"\d+ rows left out", r"1\g<0>"), ("These are the nearest rows.*", "This is the whole run:"),
+        (r"\d+ of \d+ are left", r"1\g<0>"), (r'\d+ rows left out|(?<="gap":)\d+', r"1\g<0>"),
+        ("These are the nearest rows.*", "This is the whole run:"),
         ("replaces ", r"\g<0>7"), (r"which n\d", "which n7"), (r"caused by row \d+", "timer"),
         ("reply after row", "caused by row"), ("reply after row", "arrives after row")],
     "-w unique-ids --node-count 2 --rate 10 --time-limit 2 --latency 5 --nemesis loss --nemesis-interval 0.5 --liveness 6 "

@@ -207,7 +207,7 @@ class Explanation:
             notes.update({f"answered by {reply.src}": reply.src != m.dest, "from an old state": reply.why == "old",
                           "without in_reply_to": "msg_id" in m.body and "in_reply_to" not in reply.body,
                           "reply forged": reply.why == "lie", f"reply lost ({reply.dropped})": reply.dropped,
-                          "reply still in flight": not reply.dropped and not reply.arrivals})
+                          "reply still in flight": not reply.dropped and not reply.arrivals and not self.run.has_gap})
         return [note for note, is_due in notes.items() if is_due]
 
     def is_true_note(self, note, group, end):
@@ -299,12 +299,12 @@ class Explanation:
         folded = sorted(run.messages[i].time for row in rows for i in row.get("repeats", []))
         gaps = [row.get("gap", 0) for row in rows]
         last = self.data["left-out"] - self.data["later"] - sum(gaps)
-        assert self.screen.gaps == [gap for gap in gaps + [last] if gap], "the gaps are not as in JSON"
         for before, row in zip([{"row": 0, "time": starts[0][0]}] + rows, rows):
             between = row["row"] - before["row"] - 1
             least = sum(before["time"] < time < row["time"] for time in folded)
             most = sum(before["time"] <= time <= row["time"] for time in folded)
             assert between - most <= row.get("gap", 0) <= between - least, f"the gap before row {row['row']} is wrong"
+        assert self.screen.gaps == [gap for gap in gaps + [last] if gap], "the gaps are not as in JSON"
 
     def check_needs(self):
         lines = self.data.get("needs", [])

@@ -99,6 +99,7 @@ class Run:
         self.folder = Path(folder)
         self.messages = {}  # by id
         self.times = []  # by place
+        self.has_gap = False  # the log of a flood ends early
         self.groups = {}  # the requests of each row, by the id of the first
         self.ends = {}  # by the index of an invocation or a fault: its completion or its stop
         self.starts = {}  # by the index of a completion: its invocation
@@ -123,6 +124,8 @@ class Run:
                 m = self.messages[event["id"]] = Message(event["id"], **event["message"], place=place, time=event["time"],
                                                          why=event.get("why"), cause=self.messages.get(cause, cause))
                 m.answer(calls.get(call(m.dest, m.src, m.body.get("in_reply_to"))))
+            elif event["type"] == "gap":
+                self.has_gap = True
             elif event["type"] == "drop":
                 m.dropped_at = m.dropped_at if m.dropped else event["time"]
                 m.dropped = None if m.arrivals else m.dropped or event["why"]
