@@ -107,11 +107,13 @@ image_source_of(struct image *image, const char *function)
 
 /* ---- the user's lines --------------------------------------------------------------- */
 
+/* A compiler with its headers may be installed anywhere. */
 static bool
 is_installed(const char *path)
 {
 	return image_begins(path, "/usr/bin/") || image_begins(path, "/bin/") || image_begins(path, "/usr/lib") ||
-	       image_begins(path, "/usr/include/") || image_begins(path, "/usr/share/");
+	       image_begins(path, "/usr/include/") || image_begins(path, "/usr/share/") ||
+	       strstr(path, "/lib/gcc/") != NULL || strstr(path, "/include/c++/") != NULL;
 }
 
 static bool

@@ -1,6 +1,6 @@
 /*
  * Writes its JSON by hand. One thread reads stdin, and another one answers. With the argument `ends`, the reader
- * returns at its third line. Otherwise the third line gets a wrong answer.
+ * returns after its second line. Otherwise the third line gets a wrong answer.
  */
 #include <jansson.h>
 #include <pthread.h>
@@ -35,10 +35,11 @@ static void *
 read_all(void *mistake)
 {
 	while ((request = json_loadf(stdin, JSON_DISABLE_EOF_CHECK, NULL)) != NULL) {
-		if (++count == 3 && strcmp(mistake, "ends") == 0)
-			return NULL; /* ENDS */
+		count++;
 		sem_post(&has_request);
 		sem_wait(&is_done);
+		if (count == 2 && strcmp(mistake, "ends") == 0)
+			return NULL; /* ENDS */
 	}
 	return NULL;
 }

@@ -25,7 +25,7 @@ check 'a Makefile' says 254 'make -C .* -g ' "$eddy" glomers 1 'my project'
 check 'the advice builds it' follow
 check 'and the program passes' passes 'my project/node'
 mkdir -p above/sources && cp other.c deep.c above/sources && cp other.c above
-check 'a folder of C files is proposed whole' says 254 'glomers 1 above/sources$' "$eddy" glomers 1 above
+check 'a folder of C files is tested whole' says 0 '^\| 1 echo +\| .above/sources. \| passed' "$eddy" glomers 1 above
 check 'a file that is no program is not' lacks other.c
 
 echo 'const a = 1;' | tee node.ts node.zig >node.lisp

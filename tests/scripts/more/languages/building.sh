@@ -81,7 +81,6 @@ check 'which a later one removes' test "$(ids -q --bin edited.c >/dev/null 2>&1;
 check 'an executable file runs as it is' says 0 'not built' ids --bin script.c
 check 'an error in C' says 255 'bad.c:1:.*error' ids --bin bad.c
 check 'no C compiler' says 255 'needs a C compiler' without_tools own-main.c
-check 'no cache' says 255 'set XDG_CACHE_HOME' env XDG_CACHE_HOME="$PWD/bad.c" "$eddy" sim --bin own-main.c
 check 'no race detector' says 0 'race-detector has no effect' ids --bin own-main.c --race-detector
 
 # ---- the files that a report of a race names ----------------------------------

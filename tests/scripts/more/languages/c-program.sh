@@ -121,9 +121,10 @@ cat >dies.h <<'END'
 #include <signal.h>
 __attribute__((constructor)) static void die(void) { if (MEMORY_WATCHED) raise(SIGKILL); }
 END
-for command in sim 'sim --seeds 2' test; do
+for command_status in sim:2 'sim --seeds 2:2' test:0; do
+	command=${command_status%:*}
 	# shellcheck disable=SC2086 # words
-	check "$command: a checked build that cannot run" says 0 'checked build died at its start' \
+	check "$command: a checked build that cannot run" says ${command_status#*:} 'checked build died at its start' \
 		env CFLAGS='-include dies.h' "$eddy" $command echo echo.c --node-count 1 --time-limit 1 --rate 50
 done
 check 'with --checked that leaves no verdict' says 2 'UNKNOWN.*no fault of the program' \

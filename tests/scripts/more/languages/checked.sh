@@ -81,7 +81,7 @@ fi
 as_in_class() (ulimit -v 2097152 && "$@")
 
 if as_in_class "$eddy" --version >/dev/null 2>&1; then
-	check 'a build under the limit of a class' as_in_class with_code 0 'without AddressSanitizer' \
+	check 'a build under the limit of a class' as_in_class builds_with \
 		'__attribute__((constructor)) static void begin(void) { fopen("has-run", "w"); }'
 	check 'runs no code of the node' test ! -e has-run
 fi

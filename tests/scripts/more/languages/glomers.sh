@@ -185,7 +185,7 @@ check 'a kill does not excuse it' says 1 'unreplicated-write' "$eddy" sim --repl
 check 'a run without faults names the lag as untried' says 0 '^Not tried: a request to a service .* --nemesis lag .* --key-count 1 ' \
 	simulate log.py skips -w kafka --time-limit 1 --rate 50 --graver-than missing-commit
 check 'a poll may stop at a gap' in_log stops
-check 'but not read on' says 1 '<<kafka-skipped>> .* write_ok .arrives at .* after row .* error .code: 20' \
+check 'but not read on' says 1 'write_ok .arrives at .* after row .* error .code: 20.* <<kafka-skipped>>' \
 	unwrapped in_log skips
 
 hangs() { simulate txn.py hangs -w txn-rw-register --consistency-models read-committed --time-limit 20 --rate 20 "$@"; }

@@ -94,7 +94,7 @@ if has go; then
 
 	about='marks: '
 	check 'a callback' says 1 . "$eddy" sim -w echo --node-count 2 --rate 10 --time-limit 1 --bin later.go -- wrong
-	check 'has run in another step' has_line "^ +$(line_of later.go CALLED) ~ \\|"
+	check 'has run in another step' has_line "^ +$(line_of later.go CALLED) \\* \\|"
 	check 'but not all of it' has_line "^ +$(line_of later.go NEVER)   \\|"
 fi
 

@@ -87,9 +87,7 @@ long() {
 	chmod +x long.py && echoes_badly 255 ./long.py -
 }
 if has_python 10; then
-	check 'a function that is cut' long ''
-	check 'gets no legend for a dot that is not shown' lacks 'with a dot' shown
-	check 'but if one is shown' long '    global other'
-	check 'it is explained' has_line 'with a dot' shown
+	check 'a long function is shown whole' long ''
+	check 'and its dot is explained' has_line 'with a dot' shown
 fi
 finish

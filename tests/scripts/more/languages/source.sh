@@ -61,7 +61,7 @@ printf '#!/bin/sh\nPYTHONPATH=%s exec python3 -m echo wrong\n' "$PWD" >wrapper &
 shows_lines echo.py --bin ./wrapper
 shows_waits echo.py threads ./echo.py
 shows_end echo.py ./echo.py 1 returns RETURNS 'gets as far as here'
-shows_end echo.py ./echo.py 255 spins SPINS 'runs again and again' --turn-limit 3
+shows_end echo.py ./echo.py 2 spins SPINS 'runs again and again' --turn-limit 3
 check 'that is right when watched' refuses 'did not repeat the run .*"Please echo' --bin ./echo.py -- shy
 check 'that is wrong with another value when watched' echoes 1 --bin ./echo.py -- differs
 check 'has lines, and says so' has_line '^These lines are from a replay .* other values'
@@ -116,7 +116,7 @@ if has go; then
 	names_sender echo.go --races locks --bin ./optimised -- wrong
 	shows_waits echo.go goroutines ./optimised
 	shows_end echo.go echo.go 1 returns RETURNS 'gets as far as here'
-	shows_end echo.go echo.go 255 spins SPINS 'runs again and again' --turn-limit 3
+	shows_end echo.go echo.go 2 spins SPINS 'runs again and again' --turn-limit 3
 fi
 if has rustc; then
 	check 'Rust builds' rustc -g -o in-rust echo.rs

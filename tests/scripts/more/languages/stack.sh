@@ -40,7 +40,7 @@ check 'a program that writes its JSON by hand builds' cc -g -o reader reader.c -
 check 'its wrong message' echoes 1 --bin ./reader -- wrong
 check 'is sent by the handler, not by the helper' points_at reader.c SENDS 'sends the reply in row 2'
 check 'a thread that reads stdin, and returns' echoes 1 --bin ./reader -- ends
-check 'is named' has_line '^No thread of n0 reads stdin since row 2\.$'
+check 'is named' has_line '^No thread of n0 reads stdin since row 1\.$'
 check 'with its last line' has_line '^ +[0-9]+ \* \|.* ENDS'
 
 # in_library PATH: the first two functions are in that file.

@@ -56,6 +56,7 @@ check 'a state of an unknown type' says 1 '^eddy shows nothing of node_state' \
 check 'still changes' has_line 'n0: node_state\(\) changed'
 
 cat >cached.c <<'END'
+#include <string.h>
 #include "lru.h"
 #include "node.h"
 static void handle(struct node *n, const struct message *m) {
@@ -131,7 +132,7 @@ for checks in on off; do
 	[ $checks = on ] || export EDDY_CHECKED=off
 	check 'a message arrives before init' fails restarted
 	has_change 'the restart is compared with the last incarnation' 'n1: sum = 0, was 7'
-	has_change 'the message has its own change' 'pass {delta: 1}|n1: sum = 1, was 0'
+	has_change 'the message has its own change' 'n1 restarts|n1 for row 4 at 0.550 s: sum = 1, was 0'
 	check 'what start() sets is no change' lacks limit changes
 	check 'two answers come at the instant of a claim' fails claimed
 	check 'its row has the key' has_line 'n1 claims crown = n1' store/latest/screen.tsv
@@ -146,7 +147,7 @@ printf 'format 2\nrun -w echo --node-count 1 --concurrency 3\n' >flags
 { cat flags && printf 'op %s 0 echo "a"\n' 0.05 0.1 0.25; } >ticking
 check 'a node with a thread fails' fails ticking --bin together.c --transcript
 has_change 'a timer at the instant of a message has a step of its own' 'n0: echoes = 2, was 1' \
-	'n0 on a timer at 0.100 s: ticks = 1, was 0'
+	'n0 on a timer, 2 times until 0.200 s: ticks = 2, was 1'
 
 # races SCENARIO REGEX: some seed must have such a change, and none may hide that a step had several inputs.
 races() {
@@ -177,7 +178,7 @@ done
 printf 'format 2\nrun -w g-counter --node-count 2\nop 0.1 0 add 5\nfinal 1 1 read nil\n' >told
 check 'a counter that gossips fails' fails told --bin ./noisy.py -- tells
 has_change 'gossip may change nothing' 'n1: changed nothing'
-check 'a receipt gets no line' lacks 'n0.*changed no' changes
+has_change 'and so may its receipt' 'n0 at the reply: changed nothing'
 
 # The restart has no row of its own in a slice, and most of this run is not watched.
 {
@@ -203,7 +204,7 @@ built=${eddy%/bin/eddy}
 mkdir -p copy/build/bin copy/harness/source && cp "$root/harness/source/source.h" copy/harness/source &&
 	cp -R "$root/Makefile" "$root/common" "$root/nodes" copy && cp "$eddy" copy/build/bin &&
 	cp "$built/eddy-symbols" "$built/libcommon.a" copy/build && ln -s "$built/libharness.a" copy/build
-check 'a copied checkout simulates' says 1 'in handle_echo' \
+check 'a copied checkout simulates' says 1 ' handle_echo, third.c:' \
 	copy/build/bin/eddy sim -w echo --bin third.c --node-count 1 --rate 10 --time-limit 1
 check "and takes none of eddy's code for the node's" lacks 'checked_main|main\.c'
 finish
