@@ -78,8 +78,8 @@ write_explanation(const struct recording *r, FILE *out)
 	write_lines(out, r->screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_TRAIL, "<dt>Trail</dt><dd>", "</dd>\n");
-	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
 	write_handler(r->explanation, out);
 	fputs("</dl></div>\n", out);

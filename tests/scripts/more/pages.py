@@ -281,7 +281,7 @@ class Tests:
             "3.220 s row 75, c8 -> n1: read {key: 0} → read_ok {value: 1}",
         ], events
         assert {f"leader, term {term}" for term in (1, 2, 4, 6)} <= set(browser.sees("#overview text"))
-        assert "Needs" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
+        assert "Cause" in browser.sees(".explanation dt") and browser.sees(".verdict.invalid")
         parting = self.step()  # the message that would have told n0 of the commit
         assert re.match(r"1\.9\d+ s: append_entries from n2 to n0 is lost", parting), parting
         browser.press("#scroller", "f")

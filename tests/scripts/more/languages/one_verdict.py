@@ -195,7 +195,7 @@ def glomers(p, words):
 def lab(p, words):
     eddy("lab", "start", "echo", "--lang", "c", "--out", "lab")
     run("cp", *words, "lab")
-    return eddy("lab", "--in", "lab", "--stage", "1", status=int(p.status == INVALID))
+    return eddy("lab", "--in", "lab", "--stage", "1", status=int(p.status != 0))
 
 
 def play(p, words):
