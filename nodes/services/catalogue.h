@@ -20,7 +20,7 @@ static const struct node_about services_catalogue[] = {
 	.available = "while the service answers",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that the service answers in time",
-	    .flags = "--concurrency 2n --rate 50 --time-limit 10 --latency 2000",
+	    .flags = "--concurrency 2n --rate 50 --time-limit 60 --latency 2000",
 	    .finding = "never-replied request=a cas"}},
     },
     {
