@@ -55,7 +55,7 @@ check 'a C file without a record needs a workload, whatever its name' says 254 '
 	"$eddy" sim bare/echo.c
 
 # drawn_for PROGRAM: prints the flags that its swarm draws for a few seeds.
-drawn_for() { for seed in 1 2 3; do "$eddy" sim "$1" --swarm --seed "$seed"; done | sed -n 's/^drawn: //p'; }
+drawn_for() { for seed in 1 2 3; do "$eddy" sim "$1" --swarm --seed "$seed"; done | sed -n 's/ --date [^ ]*//; s/^drawn: .* --seed//p'; }
 sed 's/\.name = "[^"]*"/.name = "copy"/' nodes/g-counter-plain.c >copy.c
 drawn_for g-counter-plain >original
 check 'a copy of a built-in node is tested like the original' test "$(drawn_for ./copy.c)" = "$(grep . original || echo none)"
@@ -100,7 +100,7 @@ edited() { sed "12s/.*/$1/" echo.c >nodes/echo.c && make all && "$eddy" sim echo
 cp nodes/echo.c .
 check 'an edited node is checked' says 255 'echo\.c:12: json_pack' edited 'json_decref(json_pack("i", m->msg_id));'
 check 'and gets processes if it needs them' says 0 'global variables' \
-	edited 'static struct node *one; assert(one == NULL || one == n); one = n;'
+	edited 'static struct node *one; if (one != NULL) if (one != n) __builtin_trap(); one = n;'
 cp echo.c nodes/echo.c
 check 'also after an edit without make' says 0 'runs as a process for each node' "$eddy" sim echo
 sed 's/"echo", value));/"echo", json_null()));/' echo.c >nodes/echo.c

@@ -25,7 +25,7 @@ check 'majorities need disks' explains 1 '<<register-should-hold before=<<regist
 check 'so do sloppy quorums' says 1 'write_ok .* is killed .* restarts .*value: null.* It needs: .* is killed' unwrapped "$eddy" \
 	sim --minimise-budget 3600 -w register --node register-dynamo --nemesis kill --nemesis-interval 2 --consistency-models eventual
 # All rows between the write and the read are requests of clients.
-check 'a value that nobody sent' says 1 'whole run:([ >0-9.]+ s c[0-9]+ -> [^>]*)+value: null.( [a-z.-]*:[0-9]+)? The run was' \
+check 'a value that nobody sent' says 1 'whole run:([ >0-9.]+ s c[0-9]+ -> [^>]*)+value: null.( [a-z.-]*:[0-9]+)? It needs:' \
 	unwrapped "$eddy" sim -w register --node broken:register-island --consistency-models eventual
 
 check 'a half-done transfer' explains 1 '<<bank-total kind=read node=n1 actual=97 expected=100 (row 3)>>.' \

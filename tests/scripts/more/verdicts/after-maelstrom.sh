@@ -90,7 +90,7 @@ done
 
 on_terminal() { unwrapped python3 "$root/tests/tools/terminal.py" 100 "$eddy" "$@"; }
 check 'check explains as why does' says 1 \
-	'INVALID .* lost .partition.* <<missing-value value=1 node=n1>> .* for Maelstrom, too' \
+	'INVALID .* lost .partition.* for Maelstrom, too.* <<missing-value value=1 node=n1>>' \
 	on_terminal check "$runs/broadcast-lost"
 check 'also a bare history' says 1 '<<counter-sum>>' on_terminal check "$root/tests/golden/g-counter/drop/history.edn"
 for command in check compare; do
