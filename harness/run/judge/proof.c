@@ -72,7 +72,7 @@ proof_judge(struct arena *arena, const struct value *results, const struct histo
     const struct workload *workload, const struct check_options *options)
 {
 	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
-	const char *reason = "the run was too short, so no transaction depends on another one. " LONGER;
+	const char *first = NULL; /* the kind that the finding names, too */
 
 	if (verdict_of(results) != VERDICT_INVALID || has_other_failure(results))
 		return results;
@@ -83,9 +83,12 @@ proof_judge(struct arena *arena, const struct value *results, const struct histo
 			continue;
 		if (proof_blame(history, workload, options, f) >= PROOF_BLAME)
 			return results;
-		reason = arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, f);
+		first = first != NULL ? first : f;
 	}
-	return proof_doubt(arena, results, reason);
+	return proof_doubt(arena, results,
+	    first != NULL
+		? arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, first)
+		: "the run was too short, so no transaction depends on another one. " LONGER);
 }
 
 /* ---- histories without their end ----------------------------------------------------- */
