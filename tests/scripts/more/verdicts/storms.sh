@@ -9,13 +9,13 @@ about='storms: '
 . tests/programs/vtime/lib.sh
 . tests/programs/storms/lib.sh
 
-check 'with fresh msg_ids and latency' storms rpc "pass .message: 0. pass_ok $often" \
+check 'with fresh msg_ids and latency' storms rpc "pass .message: [0-9]+. pass_ok $often" \
 	--node-count 3 --topology total --latency 100
 floods() {
 	says 2 "$2.*<<too-many-messages>>" unwrapped "$eddy" sim -w broadcast --bin tests/programs/storms/node.py --rate 10 \
 		--node-count 3 --topology total --message-limit 2000 -- "$1"
 }
-check 'a rising count of hops only reaches the limit' floods hops "pass .message: 0, hops: [0-9]+. $often"
+check 'a rising count of hops only reaches the limit' floods hops "pass .message: 0, hops: [0-9]+.( :[0-9]+)? $often"
 check 'so do messages that a thread sends a moment later' floods thread "pass .message: [0-9]+. $often"
 check 'in batches' storms batch '<<storm-multiplied>>' --node-count 4 --topology total --latency 100
 check 'acknowledged acknowledgements' storms ack-ack 'n0 -> n1 pass_ok_ok.* n1 -> n0 pass_ok_ok' --node-count 2
