@@ -80,7 +80,7 @@ for latency in 0 100; do # but none overtakes init
 done
 
 shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
-shirks 1 '^Unknown: no read returned an element' g-set refuses --time-limit 2 --recovery 1 --seeds 1..2
+shirks 2 '^Unknown: no read returned an element' g-set refuses --time-limit 2 --recovery 1 --seeds 1..2
 shirks 1 ':refused-request' g-set refuses # no start takes so long
 check 'a seed without any add does not fail a sweep' says 0 'all valid$' sim -w g-set --node g-set --rate 0.2 \
 	--time-limit 10 --seeds 1..50
