@@ -50,6 +50,17 @@ covers(Dwarf_Die *die, Dwarf_Addr address)
 	return false;
 }
 
+/* Some releases of rustc give code without a place in any source the first character of the crate. */
+static bool
+has_place(Dwarf_Die *unit, Dwarf_Line *line)
+{
+	int number = 0, column = 0;
+
+	dwarf_lineno(line, &number);
+	dwarf_linecol(line, &column);
+	return dwarf_srclang(unit) != DW_LANG_Rust || number != 1 || column != 1;
+}
+
 /* ---- answers --------------------------------------------------------------------- */
 
 static void
@@ -106,7 +117,8 @@ print_lines(Dwarf_Off offset)
 		if (is_end || column == 0 || (is_statement && statement != last_statement) ||
 		    statements_begin_function(&unit, address))
 			last_number = 0;
-		if (!is_statement || is_end || (path == last_path && number == last_number) || !covers(&unit, address))
+		if (!is_statement || is_end || (path == last_path && number == last_number) ||
+		    !covers(&unit, address) || !has_place(&unit, line))
 			continue;
 		if (path != last_path) {
 			printf("0\t");
@@ -161,6 +173,10 @@ print_where_in(Dwarf_Die *unit, Dwarf_Addr address)
 
 	if (dwarf_lineno(line, &number) != 0 || dwarf_getsrcfiles(unit, &files, NULL) != 0)
 		return;
+	if (count > 0 && !has_place(unit, line)) {
+		path = dwarf_decl_file(functions);
+		number = first_line(unit, functions);
+	}
 	for (Dwarf_Die *function = functions; function < functions + count; function++) {
 		if (dwarf_hasattr(function, DW_AT_trampoline))
 			return;

@@ -21,7 +21,11 @@ if has rustc; then
 	check 'and no derived code is shown' lacks 'DERIVED|in clone' shown
 	check 'a thread that panics' echoes_badly 1 ./writer panics
 	check 'has its line marked' points_at writer.rs PANICS 'is the line of the error below'
-	check 'and its reason in the last sentence' says 0 'INVALID\. .*panicked at [^"]* only init is written yet"' unwrapped cat shown
+	# Up to 1.72, Rust prints the reason before the place.
+	check 'and its reason in the last sentence' says 0 \
+		"INVALID\\. .*panicked at ([^\"]* only init is written yet|'only init is written yet', writer[^\"]*)\"" \
+		unwrapped cat shown
+	check 'and no function of the library' lacks 'writer\.rs:1\)' shown
 fi
 
 # with_header FIRST-LINE LINES: builds a node in C++ whose wrong answer comes from a header with so many comments.
