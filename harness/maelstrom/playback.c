@@ -66,12 +66,15 @@ keep_outcome(void *arg, const struct op *completion)
 	player->is_done = true;
 }
 
+/* Maelstrom's early releases sent values that a scenario may not have, such as numbers as the keys of logs. */
 static bool
-is_playable(const struct workload *workload, const struct op *op)
+is_playable(struct stage *stage, const struct op *op)
 {
-	const struct op_kind *kind = op_kind_find(workload->client.ops, op->f);
+	const struct op_kind *kind = op_kind_find(stage->workload->client.ops, op->f);
 
-	return kind != NULL && schema_fits(op->value, kind->value);
+	if (kind == NULL || !stage->workload->maelstrom_lacks)
+		return kind != NULL && op_kind_has_outline(kind, op->value);
+	return op_kind_refusal(stage->arena, kind, op->value, value_collection(stage->arena, VALUE_MAP)) == NULL;
 }
 
 static void
@@ -86,7 +89,7 @@ begin_op(struct stage *stage, struct player *player, const struct op *invocation
 	player->is_done = player->has_doubts = false;
 	if (next_event(player) != NULL)
 		stage->clients.now = next_event(player)->time;
-	if (is_playable(stage->workload, invocation))
+	if (is_playable(stage, invocation))
 		call_start(
 		    player->client, stage->workload, invocation->node, stage->arena, invocation, keep_outcome, player);
 }
@@ -320,7 +323,7 @@ play_completion(struct playback *p, struct stage *stage, struct op *op)
 		p->outcome.missing = earlier(p->outcome.missing, invocation);
 	op->refused = player->outcome.refused;
 	op->overdue = player->outcome.overdue;
-	op->notes = is_playable(stage->workload, op) ? player->outcome.notes : NULL;
+	op->notes = is_playable(stage, op) ? player->outcome.notes : NULL;
 	if (first == NULL || first == next_event(player) || !is_timed(invocation) || !is_timed(op))
 		return;
 	p->answered[op - p->history->ops] = player->thread->events[player->next - 1].time;

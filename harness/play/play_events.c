@@ -149,8 +149,10 @@ play_offer(struct play_request *r)
 
 		answer_begin(r->answer, "offer");
 		answer_text(r->answer, "f", op.f);
-		if (op.value != NULL ? op.value->type != VALUE_NIL : kind->value != OP_SCHEMA_NIL)
-			answer_edn(r->answer, "value", op.value != NULL ? op.value : &value_nil, OFFER_MAX);
+		if (op.value == NULL && kind->value.type != OP_SCHEMA_NIL)
+			answer_text(r->answer, "value", kind->example);
+		else if (op.value != NULL && op.value->type != VALUE_NIL)
+			answer_edn(r->answer, "value", op.value, OFFER_MAX);
 		if (op.extra != NULL)
 			answer_edn(r->answer, "extra", op.extra, OFFER_MAX);
 		answer_end(r->answer);

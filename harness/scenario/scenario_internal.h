@@ -7,6 +7,7 @@
 #define SCENARIO_INTERNAL_H
 
 #include "harness/run/faults/single_fault.h"
+#include "harness/run/workload/typed_ops.h"
 #include "scenario.h"
 
 struct scenario_reader {
@@ -16,6 +17,7 @@ struct scenario_reader {
 	int64_t format;              /* 0: the file does not say, which stands for the first format */
 	int64_t op_time, fault_time; /* of the last operation and the last fault */
 	const char *cursor, *end;    /* the rest of the current line */
+	struct typed_ops typed;
 };
 
 /* ---- scenario_line.c ---------------------------------------------------------- */

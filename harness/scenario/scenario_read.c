@@ -103,13 +103,11 @@ read_run(struct scenario_reader *r)
 static bool
 check_op(struct scenario_reader *r, const struct listed_op *op)
 {
-	const struct workload *workload = r->scenario->options.test.workload;
-	const struct op_kind *kind = op_kind_find(workload->client.ops, op->f);
+	const char *refusal =
+	    typed_ops_add(&r->typed, &r->scenario->arena, r->scenario->options.test.workload, op->f, op->value);
 
-	if (kind == NULL)
-		return line_bad(r, "%s has no operation '%s'", workload->name, op->f);
-	if (!schema_fits(op->value, kind->value))
-		return line_bad(r, "the operation '%s' of %s has no such value", op->f, workload->name);
+	if (refusal != NULL)
+		return line_bad(r, "%s", refusal);
 	if (op->extra != NULL && op->extra->type != VALUE_MAP)
 		return line_bad(r, "the further keys of an operation must be a map");
 	return true;
@@ -322,9 +320,12 @@ bool
 scenario_parse(struct scenario *scenario, const char *text, size_t length, char *const *extra, struct buffer *error)
 {
 	struct scenario_reader r = {.scenario = scenario, .error = error, .extra = extra};
+	bool is_read;
 
 	scenario->operations.end = -1;
-	if (!read_lines(&r, text, length))
+	is_read = read_lines(&r, text, length);
+	typed_ops_free(&r.typed);
+	if (!is_read)
 		return false;
 	if (length > 2 && memcmp(text, "# ", 2) == 0) {
 		char *comment =

@@ -46,8 +46,8 @@ static const struct {
     {RUN "op 0 0\n", "line 2: the operation's name is missing"},
     {RUN "op 0 0 read\n", "line 2: the operation's value is missing"},
     {RUN "op 0 0 burn [0 nil]\n", "line 2: lin-kv has no operation 'burn'"},
-    {RUN "op 0 0 read nil\n", "line 2: the operation 'read' of lin-kv has no such value"},
-    {RUN "op 0 0 cas [0 1]\n", "line 2: the operation 'cas' of lin-kv has no such value"},
+    {RUN "op 0 0 read nil\n", "line 2: this read is not valid: nil is no vector. For example: read [0 nil]"},
+    {RUN "op 0 0 cas [0 1]\n", "line 2: this cas is not valid: 1 is no vector"},
     {RUN "op 0 0 read [0 nil\n", "line 2: "},
     {RUN "op 0 0 read [0 nil] 5\n", "line 2: the further keys of an operation must be a map"},
     {RUN "op 0 0 read [0 nil] {} 5\n", "line 2: unexpected '5'"},
@@ -109,7 +109,7 @@ test_exit_status_of_malformed_files(void **state)
 
 	(void)state;
 	assert_int_equal(run_text(RUN "op 0 0 burn nil\n", NULL, stderr, output, sizeof(output)), EXIT_ARGUMENTS);
-	assert_shows(output, "line 2: lin-kv has no operation 'burn'\n");
+	assert_shows(output, "line 2: lin-kv has no operation 'burn', only read, write and cas\n");
 	saved = keep(stderr);
 	status = run_scenario("/nowhere", NULL, NULL);
 	kept(stderr, saved, output, sizeof(output));

@@ -121,8 +121,7 @@ invoke(struct call *call)
 		return;
 	}
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (value_get(op->value, names[i]) != NULL) /* a scenario may leave it out, for the node to refuse */
-			value_put_string(call_arena(call), fields, names[i], value_get(op->value, names[i]));
+		value_put_string(call_arena(call), fields, names[i], value_get(op->value, names[i]));
 	call_rpc(call, &transfer, fields, 0, transferred);
 }
 
@@ -132,8 +131,21 @@ static const char *const kinds[] = {"transfer", "read", "snapshot", NULL};
 static const char *const answers[] = {"precondition-failed", "abort", NULL};
 static const char *const collisions[] = {"txn-conflict", NULL};
 
+static const char *
+pays_itself(const struct value *value)
+{
+	return value_equal(value_get(value, "from"), value_get(value, "to")) ? ":from and :to must differ" : NULL;
+}
+
 static const struct op_kind ops[] = {
-    {"transfer", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_NIL}, {"snapshot", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
+    {"transfer", "{:from 0, :to 1, :amount 3}",
+	{OP_RECORD({OP_INTEGER(":from", 0, ACCOUNTS - 1)}, {OP_INTEGER(":to", 0, ACCOUNTS - 1)},
+	     {OP_INTEGER(":amount", 1, INT32_MAX)}),
+	    .broken_rule = pays_itself}},
+    {"read", "nil", {OP_NIL}},
+    {"snapshot", "nil", {OP_NIL}},
+    {0},
+};
 
 /* The model bank recognises these histories, and judges them unless they have snapshots. */
 static bool

@@ -173,7 +173,11 @@ static const char *const idempotent[] = {"read", NULL};
 
 static const char *const kinds[] = {"broadcast", "read", NULL};
 
-static const struct op_kind ops[] = {{"broadcast", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"broadcast", "7", {OP_ORDERED("a message")}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct opening_op opening[] = {
     {.worker = 1, .f = "broadcast", .value = "1", .spread_ms = 1000},

@@ -90,7 +90,11 @@ static const char *const stores[] = {"lin-kv", NULL};
 
 static const char *const kinds[] = {"get", "put", NULL};
 
-static const struct op_kind ops[] = {{"get", OP_SCHEMA_KEYED}, {"put", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"get", "[0 nil]", {OP_TUPLE({OP_ORDERED("a key")}, {OP_NIL})}},
+    {"put", "[0 7]", {OP_TUPLE({OP_ORDERED("a key")}, {OP_ORDERED("a value")})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"get", "[$key nil]", "key $key", NULL},

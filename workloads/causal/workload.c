@@ -89,7 +89,11 @@ static const char *const idempotent[] = {"read", NULL};
 
 static const char *const kinds[] = {"post", "read", NULL};
 
-static const struct op_kind ops[] = {{"post", OP_SCHEMA_KEYED}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"post", "[7 1]", {OP_TUPLE({OP_JSON("a post")}, {OP_INTEGER("the number of answered posts", 0, INT32_MAX)})}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"post", "[$post $count]", "$post, answering the last $count read", "$post, answering the last $count read"},

@@ -32,7 +32,10 @@ invoke(struct call *call)
 
 static const char *const kinds[] = {"now", NULL};
 
-static const struct op_kind ops[] = {{"now", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"now", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"now", "[$earliest $latest]", NULL, "is from $earliest to $latest"},

@@ -8,7 +8,8 @@
 #include "harness/network/loop.h"
 #include "harness/run/judge/judge.h"
 
-#define PROPOSALS_MAX 6 /* in the main phase, an instance gets from 1 to so many proposals */
+#define INSTANCE_MAX  900000 /* of a scenario. Drawn instances go on behind it, and nodes may stop at a million */
+#define PROPOSALS_MAX 6      /* in the main phase, an instance gets from 1 to so many proposals */
 
 #define FINAL_NEW 4  /* the final phase begins so many instances at all nodes at once ... */
 #define FINAL_OLD 32 /* ... and then returns to at most so many of the earlier ones */
@@ -173,7 +174,10 @@ invoke(struct call *call)
 static const char *const kinds[] = {"propose", NULL};
 static const char *const collisions[] = {"abort", "txn-conflict", NULL};
 
-static const struct op_kind ops[] = {{"propose", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"propose", "[0 1]", {OP_TUPLE({OP_INTEGER("an instance", 0, INSTANCE_MAX)}, {OP_INTEGER("a value", 0, 1)})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"propose", "[$instance $value]", "$value in instance $instance", "in instance $instance: $value is decided"},

@@ -315,7 +315,21 @@ static const char *const kinds[] = {"produce", "fetch", NULL};
 static const char *const idempotent[] = {"fetch", NULL};
 static const char *const models[] = {"at-most-once", "at-least-once", "exactly-once", NULL};
 
-static const struct op_kind ops[] = {{"produce", OP_SCHEMA_KEYED}, {"fetch", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+/* Two records that differ only in their case would have the same result. */
+static const char *
+has_capitals(const struct value *record)
+{
+	return strpbrk(record->text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL ? "a record must have no capitals" : NULL;
+}
+
+static const struct op_kind ops[] = {
+    {"produce", "[1 \"r7\"]",
+	{OP_TUPLE({OP_INTEGER("a partition", 0, GROUP_PARTITIONS - 1)},
+	    {OP_STRING("a record"), .broken_rule = has_capitals})}},
+    {"fetch", "[1 0]",
+	{OP_TUPLE({OP_INTEGER("a partition", 0, GROUP_PARTITIONS - 1)}, {OP_INTEGER("an offset", 0, INT32_MAX)})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"produce", "[$partition $record]", "$record to partition $partition", "$record to partition $partition"},

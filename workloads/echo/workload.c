@@ -32,7 +32,10 @@ invoke(struct call *call)
 
 static const char *const kinds[] = {"echo", NULL};
 
-static const struct op_kind ops[] = {{"echo", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"echo", "\"hello\"", {OP_JSON("an echo")}},
+    {0},
+};
 
 static const struct checked_promise checked[] = {
     {.text = "each reply has the value of its request", .f = "echo", .noun = "request"},

@@ -85,7 +85,10 @@ static const char *const stores[] = {"lin-kv", "seq-kv", NULL};
 
 static const char *const kinds[] = {"leader", NULL};
 
-static const struct op_kind ops[] = {{"leader", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"leader", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"leader", "[$node $term]", NULL, "is $node in term $term"},

@@ -17,7 +17,11 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const char *const kinds[] = {"add", "read", NULL};
 
-static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"add", "3", {OP_INTEGER("a delta", 0, COUNTER_DELTA_MAX)}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct allowed_error allowed_errors[] = {
     {.code = ERROR_PRECONDITION_FAILED, .f = "add"}, /* a cas on a service has lost a race */

@@ -65,7 +65,11 @@ invoke(struct call *call)
 static const char *const kinds[] = {"add", "read", NULL};
 
 /* Errors are not caught: so it is in Maelstrom. */
-static const struct op_kind ops[] = {{"add", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"add", "7", {OP_ORDERED("an element")}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 /* Counters have been ruled out. Without final reads it is the model set-full. */
 static bool

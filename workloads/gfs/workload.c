@@ -8,12 +8,14 @@
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
 
-#define FILES       2  /* in use at a time */
-#define FILE_LIFE   20 /* about so many appends, and a new file replaces the oldest */
-#define LETTERS_MAX 20 /* of a record, which has at most 32 bytes with them */
-#define REPLICAS    3  /* so many reads of each chunk in the end */
-#define RECENT      4  /* most reads are of the last so many chunks */
-#define ASTRAY      8  /* one read in so many asks for a chunk that does not exist */
+#define FILES          2   /* in use at a time */
+#define FILE_LIFE      20  /* about so many appends, and a new file replaces the oldest */
+#define NAME_BYTES_MAX 255 /* of a file */
+#define RECORD_MAX     32  /* bytes */
+#define LETTERS_MAX    20  /* of a drawn record */
+#define REPLICAS       3   /* so many reads of each chunk in the end */
+#define RECENT         4   /* most reads are of the last so many chunks */
+#define ASTRAY         8   /* one read in so many asks for a chunk that does not exist */
 
 static const struct rpc append_record = {"append", "append_ok", {{"chunk", SCHEMA_INT}, {"offset", SCHEMA_INT}}};
 static const struct rpc read_chunk = {"read", "read_ok", {{"server", SCHEMA_ANY}, {"data", SCHEMA_ANY}}};
@@ -251,12 +253,6 @@ invoke(struct call *call)
 	const struct op *op = call_op(call);
 	struct value *fields = value_collection(arena, VALUE_MAP);
 
-	if (!chunks_has_arguments(op)) {
-		call_fail(
-		    call, value_pair(arena, value_keyword(arena, "malformed-operation"),
-			      value_string(arena, "its value needs :file and :record, or :file, :chunk and :replica")));
-		return;
-	}
 	value_put_string(arena, fields, "file", value_get(op->value, "file"));
 	if (strcmp(op->f, "append") == 0) {
 		value_put_string(arena, fields, "record", value_get(op->value, "record"));
@@ -273,7 +269,14 @@ invoke(struct call *call)
 static const char *const kinds[] = {"append", "read", NULL};
 static const char *const idempotent[] = {"read", NULL};
 
-static const struct op_kind ops[] = {{"append", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"append", "{:file \"f0\", :record \"<7hh>\"}",
+	{OP_RECORD({OP_STRING(":file"), .max = NAME_BYTES_MAX}, {OP_STRING(":record"), .min = 1, .max = RECORD_MAX})}},
+    {"read", "{:file \"f0\", :chunk 0, :replica 0}",
+	{OP_RECORD({OP_STRING(":file"), .max = NAME_BYTES_MAX}, {OP_INTEGER(":chunk", 0, INT32_MAX)},
+	    {OP_INTEGER(":replica", 0, INT32_MAX)})}},
+    {0},
+};
 
 /* The model strings has appends, too. */
 static bool

@@ -203,7 +203,11 @@ static const char *const idempotent[] = {"get", "find", NULL};
 static const char *const kinds[] = {"put", "get", "find", NULL};
 
 static const struct op_kind ops[] = {
-    {"put", OP_SCHEMA_KEYED}, {"get", OP_SCHEMA_KEYED}, {"find", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+    {"put", "[\"k1\" \"red\"]", {OP_TUPLE({OP_STRING("a key")}, {OP_STRING("an attribute")})}},
+    {"get", "[\"k1\" nil]", {OP_TUPLE({OP_STRING("a key")}, {OP_NIL})}},
+    {"find", "[\"red\" nil]", {OP_TUPLE({OP_STRING("an attribute")}, {OP_NIL})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"get", "[$key nil]", "key $key", NULL},

@@ -338,8 +338,26 @@ static const char *const idempotent[] = {"assign", NULL};
 
 static const char *const kinds[] = {"send", "poll", "assign", NULL};
 
-static const struct op_kind ops[] = {{"send", OP_SCHEMA_SEND}, {"poll", OP_SCHEMA_ANY}, {"assign", OP_SCHEMA_KEYS},
-    {"crash", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const char *
+repeats_key(const struct value *keys)
+{
+	struct value_table seen = {0};
+	size_t distinct = 0;
+
+	while (distinct < keys->count && value_table_add(&seen, keys->items[distinct]) == distinct)
+		distinct++;
+	value_table_free(&seen);
+	return distinct < keys->count ? "each key may come only once" : NULL;
+}
+
+static const struct op_kind ops[] = {
+    {"send", "[[:send \"0\" 7]]",
+	{OP_TUPLE({OP_TUPLE({OP_KEYWORD(":send")}, {OP_STRING("a key")}, {OP_ORDERED("a message")})})}},
+    {"poll", "[[:poll]]", {OP_TUPLE({OP_TUPLE({OP_KEYWORD(":poll")})})}},
+    {"assign", "[\"0\" \"1\"]", {OP_LIST({OP_STRING("a key")}), .broken_rule = repeats_key}},
+    {"crash", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"send", "[[:send $key $message]]", "message $message to key $key", NULL},

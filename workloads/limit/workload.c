@@ -8,6 +8,7 @@
 #define STORM_TOKENS 19 /* ... or 300 % */
 #define RATE_MIN     10
 #define RATE_MAX     500000000
+#define AMOUNT_MAX   1000000000 /* of the tokens, the rate and the burst */
 
 static const struct rpc take = {"take", "take_ok", {{0}}};
 
@@ -73,7 +74,7 @@ invoke(struct call *call)
 	const struct value *value = call_op(call)->value;
 	struct value *fields = value_collection(call_arena(call), VALUE_MAP);
 
-	for (size_t i = 0; i < value->count && i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		value_put_string(call_arena(call), fields, names[i], value->items[i]);
 	call_rpc(call, &take, fields, 0, granted);
 }
@@ -81,7 +82,21 @@ invoke(struct call *call)
 static const char *const kinds[] = {"take", NULL};
 static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* others may have taken the tokens */
 
-static const struct op_kind ops[] = {{"take", OP_SCHEMA_KEYS}, {NULL, OP_SCHEMA_ANY}};
+/* The checker expects a limit to have recovered after two seconds. */
+static const char *
+fills_slowly(const struct value *value)
+{
+	return value->items[3]->integer > 2 * value->items[2]->integer ? "the burst may be at most twice the rate"
+								       : NULL;
+}
+
+static const struct op_kind ops[] = {
+    {"take", "[0 3 50 100]",
+	{OP_TUPLE({OP_JSON("a key")}, {OP_INTEGER("the tokens", 1, AMOUNT_MAX)},
+	     {OP_INTEGER("the rate", 1, AMOUNT_MAX)}, {OP_INTEGER("the burst", 1, AMOUNT_MAX)}),
+	    .broken_rule = fills_slowly}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"take", "[$key $tokens $rate $burst]", "$tokens of key $key with rate $rate and burst $burst",

@@ -347,7 +347,11 @@ static const char *const kinds[] = {"read", "write", "cas", NULL};
 static const char *const answers[] = {"key-does-not-exist", "precondition-failed", NULL};
 
 static const struct op_kind ops[] = {
-    {"read", OP_SCHEMA_KEYED}, {"write", OP_SCHEMA_KEYED}, {"cas", OP_SCHEMA_KEYED_CAS}, {NULL, OP_SCHEMA_ANY}};
+    {"read", "[0 nil]", {OP_TUPLE({OP_ORDERED("a key")}, {OP_NIL})}},
+    {"write", "[0 3]", {OP_TUPLE({OP_ORDERED("a key")}, {OP_JSON("a value")})}},
+    {"cas", "[0 [3 4]]", {OP_TUPLE({OP_ORDERED("a key")}, {OP_TUPLE({OP_JSON("a value")}, {OP_JSON("a value")})})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"read", "[$key nil]", "key $key", NULL},

@@ -116,7 +116,11 @@ static const char *const answers[] = {"precondition-failed", NULL};
 static const char *const collisions[] = {"temporarily-unavailable", NULL};
 
 static const struct op_kind ops[] = {
-    {"acquire", OP_SCHEMA_INT}, {"release", OP_SCHEMA_NIL}, {"write", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
+    {"acquire", "1000", {OP_INTEGER("a time to live", 1, INT32_MAX)}},
+    {"release", "nil", {OP_NIL}},
+    {"write", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"acquire", "$ttl", "for $ttl ms", NULL},

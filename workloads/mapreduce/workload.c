@@ -78,7 +78,11 @@ invoke(struct call *call)
 static const char *const kinds[] = {"job", NULL};
 static const char *const collisions[] = {"temporarily-unavailable", NULL}; /* other jobs may fill a node */
 
-static const struct op_kind ops[] = {{"job", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"job", "[50 [\"the cat\" \"the dog\"]]",
+	{OP_TUPLE({OP_INTEGER("the time of a split", 0, 1000)}, {OP_LIST({OP_STRING("a split")}), .max = 256})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"job", "[$id $splits]", "$id with the splits $splits", NULL},

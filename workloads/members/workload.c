@@ -47,7 +47,10 @@ static const char *const idempotent[] = {"members", NULL};
 
 static const char *const kinds[] = {"members", NULL};
 
-static const struct op_kind ops[] = {{"members", OP_SCHEMA_NIL}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"members", "nil", {OP_NIL}},
+    {0},
+};
 
 const struct workload members_workload = {
     .name = "members",

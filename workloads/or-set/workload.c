@@ -73,7 +73,11 @@ static const char *const idempotent[] = {"read", NULL};
 static const char *const kinds[] = {"add", "remove", "read", NULL};
 
 static const struct op_kind ops[] = {
-    {"add", OP_SCHEMA_ANY}, {"remove", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+    {"add", "7", {OP_JSON("an element")}},
+    {"remove", "7", {OP_JSON("an element")}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 static const struct opening_op opening[] = {
     {.worker = 1, .f = "add", .value = "1", .spread_ms = 1000},

@@ -2,7 +2,11 @@
 #ifndef COUNTER_H
 #define COUNTER_H
 
+#include "harness/run/generator/op_list.h"
 #include "harness/run/workload/workload.h"
+
+/* The largest delta of a scenario. Clients read 64 bits, and no sum of its deltas exceeds those. */
+#define COUNTER_DELTA_MAX (INT64_MAX / OP_LIST_MAX)
 
 /* Draws a read, or an add of -5 to 4. */
 void counter_draw(struct random *, struct arena *, struct op_template *);

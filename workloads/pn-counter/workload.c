@@ -74,7 +74,11 @@ generate(void *state, struct random *random, struct arena *arena, const struct t
 
 static const char *const kinds[] = {"add", "read", NULL};
 
-static const struct op_kind ops[] = {{"add", OP_SCHEMA_INT}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"add", "-3", {OP_INTEGER("a delta", -COUNTER_DELTA_MAX, COUNTER_DELTA_MAX)}},
+    {"read", "nil", {OP_NIL}},
+    {0},
+};
 
 /* That goes for g-counter's histories, too: they have the same checker. */
 static bool

@@ -8,6 +8,7 @@
 #include "harness/run/workload/workload.h"
 #include "registers.h"
 
+#define KEY_MAX     999999  /* of a scenario */
 #define FIRST_VALUE 1000001 /* so that people and explanations can tell values from other numbers in messages */
 
 static const struct rpc read_key = {"read", "read_ok", {{"value", SCHEMA_ANY}}};
@@ -154,7 +155,11 @@ static const char *const idempotent[] = {"read", NULL};
 
 static const char *const kinds[] = {"read", "write", NULL};
 
-static const struct op_kind ops[] = {{"read", OP_SCHEMA_KEYED}, {"write", OP_SCHEMA_KEYED}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"read", "[0 nil]", {OP_TUPLE({OP_INTEGER("a key", 0, KEY_MAX)}, {OP_NIL})}},
+    {"write", "[0 7]", {OP_TUPLE({OP_INTEGER("a key", 0, KEY_MAX)}, {OP_INTEGER("a value", 1, INT64_MAX)})}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"read", "[$key nil]", "key $key", NULL},

@@ -108,8 +108,8 @@ string_of(const struct op *op, const char *name)
 	return text != NULL && text->type == VALUE_STRING ? text : NULL;
 }
 
-static bool
-is_ascii(const struct value *text)
+bool
+documents_is_ascii(const struct value *text)
 {
 	for (size_t i = 0; i < text->length; i++)
 		if (text->text[i] < ' ' || text->text[i] > '~')
@@ -126,7 +126,7 @@ documents_has_arguments(const struct op *op)
 		return string_of(op, "doc") != NULL;
 	if (index == NULL || index->type != VALUE_INT || index->integer < 0)
 		return false;
-	return is(op, "delete") || (is(op, "insert") && text != NULL && text->length > 0 && is_ascii(text));
+	return is(op, "delete") || (is(op, "insert") && text != NULL && text->length > 0 && documents_is_ascii(text));
 }
 
 /* Returns where an edit belongs in a text of this length. */
@@ -177,7 +177,7 @@ check_characters(struct judge *judge, const struct op *op, const struct value *t
 {
 	int counts[CHARACTERS] = {0};
 
-	if (!is_ascii(text)) {
+	if (!documents_is_ascii(text)) {
 		REPORT(judge, INVENTED, NULL, op, "%s. But clients type only printable ASCII.", answer_text(judge, op));
 		return false;
 	}
@@ -215,9 +215,9 @@ undo_delete(struct judge *judge, const struct op *op)
 	const struct value *result = string_of(op, "result"), *deleted = string_of(op, "deleted");
 	size_t place = place_of(op, result->length);
 
-	if (!is_ascii(result) || (deleted->length == 0 && result->length == 0))
+	if (!documents_is_ascii(result) || (deleted->length == 0 && result->length == 0))
 		return result;
-	if (deleted->length != 1 || !is_ascii(deleted)) {
+	if (deleted->length != 1 || !documents_is_ascii(deleted)) {
 		REPORT(judge, MISPLACED, NULL, op, "%s. But a delete takes one character, unless the text is empty.",
 		    answer_text(judge, op));
 		return NULL;
@@ -391,7 +391,7 @@ note_edit(struct judge *judge, const struct edit *edit)
 		else if (character->typed++ == 0 || edit->asked < character->typing)
 			character->typing = edit->asked;
 	}
-	if (!is(edit->asked, "delete") || deleted == NULL || deleted->length != 1 || !is_ascii(deleted))
+	if (!is(edit->asked, "delete") || deleted == NULL || deleted->length != 1 || !documents_is_ascii(deleted))
 		return;
 	character = &judge->characters[(int)deleted->text[0]];
 	if (character->deleted == NULL || edit->done->pair < character->deleted->pair)

@@ -12,6 +12,8 @@
 
 /* Returns whether the value of an operation has the arguments that its function needs. A text must be ASCII. */
 bool documents_has_arguments(const struct op *);
+/* Returns whether a string has only printable characters of ASCII. */
+bool documents_is_ascii(const struct value *text);
 
 check_fn check_text_editing;
 

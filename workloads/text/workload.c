@@ -7,7 +7,9 @@
 #include "harness/check/final_reads.h"
 #include "harness/network/loop.h"
 
-#define RUN_MAX 3 /* characters of one insert */
+#define RUN_MAX        3     /* characters of a drawn insert */
+#define TEXT_BYTES_MAX 16384 /* of a scenario's insert */
+#define NAME_BYTES_MAX 255   /* of a document */
 
 /* When these are used up, the next document begins. */
 static const char alphabet[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
@@ -174,8 +176,21 @@ answered(struct call *call, const struct value *reply)
 	call_ok(call, map);
 }
 
+static const char *
+cannot_be_typed(const struct value *text)
+{
+	return documents_is_ascii(text) ? NULL : ":text must be printable ASCII";
+}
+
 static const struct op_kind ops[] = {
-    {"insert", OP_SCHEMA_ANY}, {"delete", OP_SCHEMA_ANY}, {"read", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+    {"insert", "{:doc \"d0\", :index 0, :text \"ab\"}",
+	{OP_RECORD({OP_STRING(":doc"), .max = NAME_BYTES_MAX}, {OP_INTEGER(":index", 0, INT32_MAX)},
+	    {OP_STRING(":text"), .min = 1, .max = TEXT_BYTES_MAX, .broken_rule = cannot_be_typed})}},
+    {"delete", "{:doc \"d0\", :index 0}",
+	{OP_RECORD({OP_STRING(":doc"), .max = NAME_BYTES_MAX}, {OP_INTEGER(":index", 0, INT32_MAX)})}},
+    {"read", "{:doc \"d0\"}", {OP_RECORD({OP_STRING(":doc"), .max = NAME_BYTES_MAX})}},
+    {0},
+};
 
 static void
 invoke(struct call *call)
@@ -185,12 +200,6 @@ invoke(struct call *call)
 	const struct op *op = call_op(call);
 	struct value *fields = value_collection(arena, VALUE_MAP);
 
-	if (!documents_has_arguments(op)) {
-		call_fail(call, value_pair(arena, value_keyword(arena, "malformed-operation"),
-				    value_string(arena,
-					"its value needs a :doc; an edit an :index, and an insert a :text in ASCII")));
-		return;
-	}
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		if (value_get(op->value, names[i]) != NULL)
 			value_put_string(arena, fields, names[i], value_get(op->value, names[i]));

@@ -19,6 +19,11 @@ struct txn_kind {
 	bool lists;        /* a read returns a list, or null */
 };
 
+/* The schema of a transaction whose writes have this keyword. */
+#define TXN_SCHEMA(write)                                                                   \
+	OP_LIST({OP_CHOICE({OP_TUPLE({OP_KEYWORD(":r")}, {OP_ORDERED("a key")}, {OP_NIL})}, \
+	    {OP_TUPLE({OP_KEYWORD(write)}, {OP_ORDERED("a key")}, {OP_ORDERED("a value")})})})
+
 /* A transaction of one operation to --max-txn-length of them. */
 bool txn_generate(const struct txn_kind *, struct txn_state *, struct random *, struct arena *,
     const struct test_options *, struct op_template *);

@@ -32,7 +32,10 @@ invoke(struct call *call)
 static const char *const kinds[] = {"txn", NULL};
 static const char *const collisions[] = {"txn-conflict", NULL};
 
-static const struct op_kind ops[] = {{"txn", OP_SCHEMA_TXN}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"txn", "[[:r 1 nil] [:w 1 7]]", {TXN_SCHEMA(":w")}},
+    {0},
+};
 
 static const struct phrase phrases[] = {
     {"txn", "$steps", "$steps", "$steps"},

@@ -27,7 +27,10 @@ invoke(struct call *call)
 
 static const char *const kinds[] = {"generate", NULL};
 
-static const struct op_kind ops[] = {{"generate", OP_SCHEMA_ANY}, {NULL, OP_SCHEMA_ANY}};
+static const struct op_kind ops[] = {
+    {"generate", "nil", {OP_NIL}},
+    {0},
+};
 
 static bool
 wants_order(const struct check_options *options)

@@ -9,17 +9,37 @@
 #include "znodes.h"
 
 #define SESSION_EXPIRED 1000 /* the error code */
-#define RETRIES_MAX     2    /* in one operation: for a lost connection, and then for an expired session */
+#define PATH_BYTES_MAX  1000
+#define RETRIES_MAX     2 /* in one operation: for a lost connection, and then for an expired session */
+
+static bool
+is_path(const struct value *path)
+{
+	return path != NULL && path->type == VALUE_STRING && path->text[0] == '/' && strlen(path->text) == path->length;
+}
+
+static const char *
+is_no_path(const struct value *path)
+{
+	return is_path(path) ? NULL : ":path must begin with a slash";
+}
+
+#define PATH           OP_STRING(":path"), .max = PATH_BYTES_MAX, .broken_rule = is_no_path
+#define FLAG(name)     OP_BOOL(name), .is_optional = true
+#define TIMEOUT        OP_INTEGER(":timeout", SESSION_TIMEOUT_MS, TIMEOUT_MAX_MS), .is_optional = true
+#define ARGUMENTS(...) OP_RECORD(__VA_ARGS__, {FLAG(":reconnect")}, {TIMEOUT})
 
 const struct op_kind zookeeper_ops[KINDS + 1] = {
-    [CREATE] = {"create", OP_SCHEMA_ANY},
-    [DELETE] = {"delete", OP_SCHEMA_ANY},
-    [SET] = {"set", OP_SCHEMA_ANY},
-    [GET] = {"get", OP_SCHEMA_ANY},
-    [CHILDREN] = {"children", OP_SCHEMA_ANY},
-    [WAIT] = {"wait", OP_SCHEMA_ANY},
-    [CLOSE] = {"close", OP_SCHEMA_NIL},
-    [CRASH] = {"crash", OP_SCHEMA_NIL},
+    [CREATE] = {"create", "{:path \"/k1\", :data 7}",
+	{ARGUMENTS({PATH}, {OP_JSON(":data")}, {FLAG(":ephemeral")}, {FLAG(":sequential")})}},
+    [DELETE] = {"delete", "{:path \"/k1\"}", {ARGUMENTS({PATH})}},
+    [SET] = {"set", "{:path \"/k1\", :data 8}", {ARGUMENTS({PATH}, {OP_JSON(":data")}, {FLAG(":if-unchanged")})}},
+    [GET] = {"get", "{:path \"/k1\"}", {ARGUMENTS({PATH}, {FLAG(":watch")}, {FLAG(":sync")})}},
+    [CHILDREN] = {"children", "{:path \"/\"}",
+	{ARGUMENTS({PATH}, {FLAG(":watch")}, {FLAG(":sync")}), .is_optional = true}},
+    [WAIT] = {"wait", "{:ms 200}", {ARGUMENTS({OP_INTEGER(":ms", 0, INT32_MAX)})}},
+    [CLOSE] = {"close", "nil", {OP_NIL}},
+    [CRASH] = {"crash", "nil", {OP_NIL}},
 };
 const char *const zookeeper_refusals[REFUSALS] = {"", "no-node", "node-exists", "bad-version"};
 const char *const zookeeper_watch_kinds[WATCH_KINDS] = {"data", "children"};
@@ -67,12 +87,6 @@ zookeeper_kind(const char *f)
 	const struct op_kind *kind = op_kind_find(zookeeper_ops, f);
 
 	return kind != NULL ? (enum kind)(kind - zookeeper_ops) : KINDS;
-}
-
-static bool
-is_path(const struct value *path)
-{
-	return path != NULL && path->type == VALUE_STRING && path->text[0] == '/' && strlen(path->text) == path->length;
 }
 
 /* Apache reads a path as UTF-16, so its rule against surrogates also forbids every character above U+FFFF. */
@@ -554,7 +568,6 @@ go_on(struct call *call)
 void
 zookeeper_invoke(struct call *call)
 {
-	struct arena *arena = call_arena(call);
 	struct handle *handle = handle_of(call);
 
 	if (handle->watches == NULL || kind_of(call) == CRASH)
@@ -566,10 +579,6 @@ zookeeper_invoke(struct call *call)
 	handle->has_new_session = false;
 	if (kind_of(call) == CRASH)
 		call_ok(call, &value_nil);
-	else if (zookeeper_has_arguments(kind_of(call), call_op(call)->value))
-		go_on(call);
 	else
-		call_fail(call, value_pair(arena, value_keyword(arena, "malformed-operation"),
-				    value_string(arena, "its value needs a :path and :data, or :ms for a wait. "
-							"A :timeout is from 4000 to 600000")));
+		go_on(call);
 }

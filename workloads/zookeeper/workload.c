@@ -22,6 +22,7 @@ const struct workload zookeeper_workload = {
     .generator.final = {.flagged = true, .due = zookeeper_final_due, .generate = zookeeper_final_generate},
 
     .client.ops = zookeeper_ops,
+    .client.refuse_after = zookeeper_refuse_after,
     .client.invoke = zookeeper_invoke,
     .client.catches_errors = true,
     .client.idempotent = idempotent,

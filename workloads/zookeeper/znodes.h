@@ -50,6 +50,11 @@ int64_t zookeeper_sequence(const struct value *path);
 void zookeeper_invoke(struct call *);
 bool zookeeper_expects_error(const struct call *, int64_t code);
 
+/* ---- typed.c ------------------------------------------------------------------- */
+
+/* The `client.refuse_after` of the workload. */
+const char *zookeeper_refuse_after(const struct op *ops, size_t count);
+
 /* ---- recipes.c ----------------------------------------------------------------- */
 
 /* The generator's state. */

@@ -17,20 +17,6 @@ const LIES = [
 const actionRow = (title, ...controls) =>
   controls.every((one) => one === "") ? "" : html("div", "row", html("b", "", title), ...controls);
 
-/**
- * Refuses bare words, and keywords where the workload has none. They would come back from a node as strings, and the
- * checker would take that for a mistake of the node.
- * @param {string} typed
- * @param {string} example
- */
-function checkWords(typed, example) {
-  const takesKeywords = example === "nil" || example.includes(":");
-  for (const word of typed.match(/"(?:[^"\\]|\\.)*"?|[^\s,"[\]{}]+/g) ?? []) {
-    const isPlain = /^"|^(-?\d+(\.\d+)?|nil|true|false)$/.test(word);
-    if (!isPlain && !(takesKeywords && word.startsWith(":"))) throw new Error(`put ${word} in double quotes`);
-  }
-}
-
 class Actions {
   /** @param {Player} player */
   constructor(player) {
@@ -71,16 +57,13 @@ class Actions {
   }
 
   /**
-   * The same with a typed value. It throws if the checker could not judge that.
+   * The same with a typed value. It throws if the workload refuses that, or the checker could not judge it.
    * @param {string} node
    * @param {Offer} offer
    * @param {string} typed
    */
-  async withTyped(node, { f, value = "nil", extra = "" }, typed) {
-    const { simulator, scenario, cluster } = this.player;
-    checkWords(typed, value);
-    if (cluster.unique.some(({ pattern }) => pattern[0] === "$") && /^-?\d/.test(value) && !/^\s*-?\d/.test(typed))
-      throw new Error("the other values are numbers, and the checker compares only values of one kind");
+  async withTyped(node, { f, extra = "" }, typed) {
+    const { simulator, scenario } = this.player;
     const extended = this.player.extended("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim());
     const { obstacle } = await simulator.judge(extended);
     if (obstacle && !(await simulator.judge(scenario)).obstacle)
@@ -93,7 +76,7 @@ class Actions {
    * @param {Offer} offer
    * @param {RequestForm} form
    */
-  async addRequest(node, offer, { read, advice = "" }) {
+  async addRequest(node, offer, { read }) {
     try {
       const typed = read();
       await this.player.edit(async () => {
@@ -106,7 +89,7 @@ class Actions {
       this.hasRefused = false;
     } catch (error) {
       const reason = messageOf(error).replace(/^line \d+: |\.$/g, "");
-      say(`The request was not sent: ${reason}. ${advice}`);
+      say(`The request was not sent: ${reason}.`);
       this.hasRefused = true;
     }
   }

@@ -130,15 +130,6 @@ class Phrasebook {
   }
 
   /**
-   * Returns the first such part that these events have twice.
-   * @param {ScenarioEvent[]} events
-   */
-  repeatedIn(events) {
-    const seen = new Set();
-    return events.flatMap(({ line }) => this.uniqueParts(line)).find((part) => seen.has(part) || !seen.add(part));
-  }
-
-  /**
    * Words a scenario's line, without its time.
    * @param {string} line
    */

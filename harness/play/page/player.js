@@ -175,7 +175,7 @@ class Player {
 
   /**
    * Returns the scenario with a line for the present moment. A checker may rely on no value being sent twice. So it
-   * throws if the past has such a value of the line, and it drops the later requests that have one.
+   * drops the later requests that have such a value of the line. If the past has one, the simulator refuses the line.
    * @param {"op" | "fault"} word
    * @param {string} rest what follows the time
    */
@@ -183,10 +183,8 @@ class Player {
     const { scenario, phrasebook, clickTime: time } = this;
     const event = { time, line: `${word} ${timeInFile(time)} ${rest}` };
     const own = phrasebook.uniqueParts(event.line);
-    const alike = scenario.events.filter(({ line }) => phrasebook.uniqueParts(line).some((part) => own.includes(part)));
-    const repeated = phrasebook.repeatedIn([event, ...alike.filter((one) => one.time <= time)]);
-    if (repeated) throw new Error(`this run has ${repeated} already, and the checker relies on each value being new`);
-    return scenario.with([...scenario.events.filter((one) => !alike.includes(one)), event]);
+    const repeats = (/** @type {string} */ line) => phrasebook.uniqueParts(line).some((part) => own.includes(part));
+    return scenario.with([...scenario.events.filter((one) => one.time <= time || !repeats(one.line)), event]);
   }
 
   /** @param {string} rest of the line */

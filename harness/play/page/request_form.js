@@ -3,8 +3,8 @@
 /**
  * The controls for one kind of request: its button, and then its phrase with a field for each blank.
  *
- * `read` returns the value in EDN, or throws what is wrong with it. `advice` follows the reason for a refusal.
- * @typedef {{ parts: (Node | string)[], read: () => string, advice?: string }} RequestForm
+ * `read` returns the value in EDN, or throws what is wrong with it.
+ * @typedef {{ parts: (Node | string)[], read: () => string }} RequestForm
  */
 
 const FIELD_MAX = 34; // characters of width
@@ -31,7 +31,11 @@ function wholeValueForm(phrasebook, { f, value }) {
   const [input, meaning] = [requestField(`value of ${f}`, value), html("span", "dim")];
   const explain = () => setText(meaning, phrasebook.fill(f, input.value.trim(), "asked") ?? "");
   input.addEventListener("input", explain);
-  return { parts: [input, meaning], read: () => input.value, advice: `A value looks like this: ${value}` };
+  const read = () => {
+    if (valuesIn(input.value).length > 1) throw new Error(`"${f}" needs one value, such as ${value}`);
+    return input.value;
+  };
+  return { parts: [input, meaning], read };
 }
 
 /**

@@ -34,12 +34,10 @@ class Referee {
    */
   showFailure({ title, seen, printed, caveat }, run, isWhole) {
     const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
-    const repeated = this.player.phrasebook.repeatedIn(run.events);
     const sentences = [
       seen?.replace(/\(row (\d+)\)/, "(row $1 of the diagram)"),
       caveat,
       kills && this.player.cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.",
-      repeated && `The scenario has ${repeated} twice, but the checker relies on each value being new.`,
     ];
     const fails = isWhole ? "The run fails" : "If the run ends here, it fails";
     showVerdict("invalid", `✗ ${fails}: ${title}`, sentences, printed);

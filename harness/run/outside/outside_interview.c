@@ -148,7 +148,7 @@ learn_kinds(struct interview *interview)
 	for (size_t i = 0; i < outside->description.op_count; i++) {
 		const struct described_op *op = &outside->description.ops[i];
 
-		outside->ops[i] = (struct op_kind){.f = op->f, .value = OP_SCHEMA_ANY};
+		outside->ops[i] = (struct op_kind){.f = op->f, .example = "nil", .value.type = OP_SCHEMA_ANY};
 		if (op->read_only)
 			outside->read_only[read_only++] = op->f;
 		if (early[i] && late[i])

@@ -224,12 +224,14 @@ struct workload_client {
 	 */
 	const struct value *(*setup)(struct arena *, const struct test_options *, const struct rpc **);
 
-	/* The operations and the schemas of their values; ends with a NULL f. */
+	/* The valid operations, with an example of each; ends with a NULL f. */
 	const struct op_kind *ops;
 	/* The words for values whose parts have no names, such as [key value]. */
 	const struct phrase *phrases;
 	/* What no two operations may share: a value, or an item of one, that fits the pattern. These have no words. */
 	const struct phrase *unique;
+	/* Returns why the last of a user's operations, which all fit `ops`, may not follow the others, or NULL. */
+	const char *(*refuse_after)(const struct op *ops, size_t count);
 	/* Does one operation: see struct call. */
 	void (*invoke)(struct call *);
 

@@ -41,13 +41,28 @@ def test_a_transaction_is_explained_as_it_is_typed(page: Page) -> None:
     with page.playing("-w", "txn-rw-register", "--node", "txn-rw-register-plain", "--node-count", "1", "--rate", "0"):
         for typed, words, refusal in (
             ("[[:w 1 7] [:r 1", "[[:w 1 7] [:r 1", "unexpected end"),
-            ("[[:w 1 7] 5]", "writes key 1 = 7, 5", "has no such value"),
+            ("[[:w 1 7] 5]", "writes key 1 = 7, 5", "begins with :r or :w"),
         ):
             page.ask("n0", "txn", typed)
             equal(page.text(".request .dim"), words)
             page.await_text("#message", refusal)
         page.complete("n0", "txn", "[[:w 1 7] [:r 1 nil]]")
         equal(history(page), ["n0 … txn writes key 1 = 7, reads key 1", "n0 ✓ txn writes key 1 = 7, reads key 1 = 7"])
+
+
+def test_an_invalid_request_is_refused_with_an_example(page: Page) -> None:
+    for node, f, fields, reason in (
+        ("txn-rw-register-plain", "txn", {"value": "[[:w :x 1]]"}, "not :x. For example: txn [[:r 1 nil] [:w 1 7]]"),
+        ("txn-rw-register-plain", "txn", {"value": "[[:append 0 1]]"}, "begins with :r or :w. For example: txn"),
+        ("txn-rw-register-plain", "txn", {"value": "[[:w 0 1]] {:final? true}"}, "needs one value"),
+        ("echo", "echo", {"value": "{1 2}"}, 'must be a string, not 1. For example: echo "hello"'),
+        ("kafka-plain", "assign", {"keys": '["0" "0"]'}, "only once. For example: assign"),
+        ("kafka-plain", "send", {"key": "0", "message": "1"}, "in double quotes, not 0. For example: send"),
+    ):
+        with page.playing("-w", node.removesuffix("-plain"), "--node", node, "--node-count", "1", "--rate", "0"):
+            page.ask("n0", f, **fields)
+            page.await_text("#message", reason)
+            equal(page.events(), [])
 
 
 def test_each_workload_has_words_for_its_values(page: Page) -> None:
