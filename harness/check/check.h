@@ -32,6 +32,8 @@ struct reading {
 #define SEARCH_BUDGET_MAX     1000000
 
 /* What checkers need to know besides the history. Zero means the default. */
+struct trace;
+
 struct check_options {
 	enum { AVAILABILITY_ANY, AVAILABILITY_TOTAL, AVAILABILITY_FRACTION } availability;
 	double availability_fraction;
@@ -69,9 +71,10 @@ struct check_options {
 	bool is_never_fault_free; /* a scheduler has delayed or dropped messages, and the history does not say where */
 	int64_t harmless_ns;      /* no fault had an effect before this time, whatever the history lists */
 	const char *const *nodes; /* the names of the node_count nodes; NULL: only the history is known */
-	const struct net_stats *net; /* NULL: messages were not counted, and the results have no :net */
-	const char *directory;       /* where a checker may write explanations and pictures; NULL: nowhere */
-	const void *context;         /* for a checker that was made at run time: what it belongs to */
+	const struct net_stats *net;  /* NULL: messages were not counted, and the results have no :net */
+	const struct trace *messages; /* for a checker that asks for them; NULL: they are not known */
+	const char *directory;        /* where a checker may write explanations and pictures; NULL: nowhere */
+	const void *context;          /* for a checker that was made at run time: what it belongs to */
 };
 
 /* Whether the only consistency model is `eventual`: a workload that has it then judges only how things end. */

@@ -11,22 +11,24 @@
 #include "harness/options/flag_parser.h"
 
 static const char usage[] =
-    "usage: eddy build [--sim | --checked] [-o FILE] NODE.c [OTHER.c...]\n"
+    "usage: eddy build [--sim | --checked | --imports] [-o FILE] NODE.c [OTHER.c...]\n"
     "Compiles a node in C. It defines one struct program for eddy's runtime, or has its own main().\n"
     "  -o, --output FILE   the program to make (default: NODE, or NODE-sim, in this folder)\n"
     "  --sim               make an eddy with the node in it, for a debugger or another machine\n"
     "  --checked           make the checked build, which stops at a memory error and names its line\n"
+    "  --imports           also list the names that the node takes from libraries, in FILE.imports\n"
     "CC names the compiler; CFLAGS and LDFLAGS are added to its flags.\n";
 
 struct arguments {
 	const char *output;
-	bool sim, checked;
+	bool sim, checked, imports;
 };
 
 static const struct flag own_flags[] = {
     {FLAG_TEXT("output", offsetof(struct arguments, output)), .letter = 'o'},
     {FLAG_SWITCH("sim", offsetof(struct arguments, sim))},
     {FLAG_SWITCH("checked", offsetof(struct arguments, checked))},
+    {FLAG_SWITCH("imports", offsetof(struct arguments, imports))},
     {FLAG_HELP},
     {0},
 };
@@ -57,6 +59,14 @@ build(struct arena *arena, char *const *words, enum node_product product, const 
 	return node_source_build(source, product, output, false);
 }
 
+static enum node_product
+product_of(const struct arguments *a)
+{
+	if (a->sim || a->checked)
+		return a->sim ? NODE_SIMULATOR : NODE_CHECKED;
+	return a->imports ? NODE_LISTED : NODE_PROGRAM;
+}
+
 int
 build_main(int argc, char *argv[])
 {
@@ -73,7 +83,9 @@ build_main(int argc, char *argv[])
 		return bad("expected one C file or more", "");
 	if (a.sim && a.checked)
 		return bad("--sim and --checked make different programs: give one of them", "");
-	status = build(&arena, words, a.sim ? NODE_SIMULATOR : a.checked ? NODE_CHECKED : NODE_PROGRAM, a.output);
+	if (a.imports && (a.sim || a.checked))
+		return bad("--imports is for the plain build: leave out ", a.sim ? "--sim" : "--checked");
+	status = build(&arena, words, product_of(&a), a.output);
 	arena_free(&arena);
 	return status;
 }

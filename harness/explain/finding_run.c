@@ -147,7 +147,8 @@ finding_of_run(struct finding *finding, const struct evidence *evidence)
 
 	if (evidence->results->type != VALUE_MAP || verdict_of(evidence->results) == VERDICT_VALID)
 		return false;
-	if (finding_of_unanswered(finding, evidence_op(evidence, evidence_item(value_get(chosen, "witnesses"), 0))))
+	if (finding_of_budget(finding, evidence) ||
+	    finding_of_unanswered(finding, evidence_op(evidence, evidence_item(value_get(chosen, "witnesses"), 0))))
 		return true;
 	if (!find_complaint(finding, evidence))
 		return false;

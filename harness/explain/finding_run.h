@@ -7,6 +7,8 @@
 
 #include "finding.h"
 
+struct trace;
+
 /* ---- finding_run.c ---- */
 
 /*
@@ -17,6 +19,15 @@
 finding_fn finding_of_run;
 /* Of the operations that have a key, or else a value, in any run. */
 bool finding_of_subject(struct finding *, const struct value *);
+
+/* ---- finding_budget.c ---- */
+
+#define FINDING_BUDGETS_KEY "budgets" /* in the results of a run that has missed one */
+
+/* Returns the part of the results that keeps such a finding. Its messages are those of the trace. */
+struct value *finding_budget_result(struct arena *, const struct finding *, const struct trace *);
+/* Makes that finding again. */
+finding_fn finding_of_budget;
 
 /* ---- finding_traffic.c ---- */
 

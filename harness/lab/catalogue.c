@@ -1,6 +1,7 @@
 /* Finds the labs among the workloads. */
 #include <err.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "folder.h"
@@ -76,8 +77,10 @@ const struct lab *
 lab_load(struct arena *arena, const char *name)
 {
 	const struct lab *lab = find_lab(arena, name);
+	const int status = lab_check(lab, arena);
 
-	lab_check(lab, arena);
+	if (status != 0)
+		exit(status);
 	return lab;
 }
 

@@ -91,12 +91,19 @@ folder_is_litter(const char *name)
 	return strncmp(name, "._", 2) == 0; /* macOS keeps the attributes of a file under this prefix */
 }
 
+bool
+folder_is_feedback(struct arena *arena, const char *folder)
+{
+	return folder_has(arena, folder, FOLDER_REPORT) && folder_has(arena, folder, FOLDER_RESULTS) &&
+	       folder_type(folder_path(arena, folder, FOLDER_GRADED)) == S_IFDIR;
+}
+
 /* These can have any name, but each has a file that marks it. */
 bool
 folder_is_generated(struct arena *arena, const char *folder)
 {
 	return folder_has(arena, folder, "pyvenv.cfg") || folder_has(arena, folder, "CACHEDIR.TAG") ||
-	       folder_has(arena, folder, "node-logs");
+	       folder_has(arena, folder, "node-logs") || folder_is_feedback(arena, folder);
 }
 
 struct tree {

@@ -14,6 +14,11 @@
 #define FOLDER_FILES_MAX 1000        /* files and folders in a tree */
 #define FOLDER_DEPTH_MAX 16          /* folders within each other */
 
+/* In the folder of a student's results. */
+#define FOLDER_GRADED  "submission"   /* the files that were graded */
+#define FOLDER_REPORT  "report.txt"   /* what `eddy lab` has printed */
+#define FOLDER_RESULTS "results.json" /* the grade, in Gradescope's format */
+
 /* Returns "folder/name", or only the name if the folder is ".". */
 char *folder_path(struct arena *, const char *folder, const char *name);
 /* Returns the absolute path of a folder. Exits with a message if there is no such folder. */
@@ -31,7 +36,9 @@ char **folder_names(struct arena *, const char *folder, mode_t type);
 
 /* Returns whether systems and tools leave files or folders of this name behind, as .git and __pycache__. */
 bool folder_is_litter(const char *name);
-/* Returns whether a folder is a virtual environment, a cache or a stored run. */
+/* Returns whether a folder has the results of a student whom `eddy lab grade` has graded. */
+bool folder_is_feedback(struct arena *, const char *folder);
+/* Returns whether it is that, a virtual environment, a cache or a stored run. */
 bool folder_is_generated(struct arena *, const char *folder);
 /*
  * Returns the relative paths of all files and links in a folder and its subfolders, without litter, hidden names,

@@ -4,6 +4,7 @@
  *
  *	week 3 Gossip
  *	flags -w broadcast --rate 20
+ *	without algorithms gossip.h
  *	build 30 partitions
  *		run --nemesis partition servers.msgs-per-op<30
  *		seeds 3
@@ -25,7 +26,7 @@
 #define LAB_SEEDS_MAX  10000 /* of each */
 #define LAB_WORDS_MAX  64    /* in a line with flags */
 #define LAB_NUMBER_MAX 1000  /* weeks, points and lines */
-#define LAB_HINTS      3     /* of each stage */
+#define LAB_HINTS      3     /* the most of a stage; the last of so many costs points */
 
 enum task { TASK_BUILD, TASK_BREAK, TASK_JUDGE, TASK_REPAIR, TASKS };
 extern const char *const lab_tasks[TASKS]; /* their names */
@@ -51,12 +52,15 @@ struct stage {
 	const char *wrong, *right;                /* TASK_BREAK: programs; NULL: the reference and its bug */
 	int most; /* events of a scenario, operations of a history, or changed lines of a repair */
 	const char *hints[LAB_HINTS];
+	int hint_count;
 };
 
 /* All that it points to is in the arena that it was read into. */
 struct lab {
 	const char *name, *folder, *title;
 	int week;
+	char *without[LAB_WORDS_MAX + 1]; /* the libraries that a node must not use (libraries.h); ends with NULL */
+	int without_line;
 	struct stage stages[LAB_STAGES_MAX];
 	int stage_count;
 };
@@ -64,10 +68,13 @@ struct lab {
 /* Fills in all but name and folder. Returns false, with "LINE: what" in `error`, if the text has a mistake. */
 bool lab_parse(struct lab *, struct arena *, const char *text, struct buffer *error);
 /*
- * Checks that the flags, budgets, programs and anomalies that the stages name exist and go together. Exits with the
- * file, the line and a remedy if not. This may start the program of a workload outside the tree.
+ * Checks that the flags, budgets, programs and anomalies that the stages name exist and go together. Returns 0, or an
+ * exit status after a message with the file, the line and a remedy. This may start the program of a workload outside
+ * the tree.
  */
-void lab_check(const struct lab *, struct arena *);
+int lab_check(const struct lab *, struct arena *);
+/* Returns the folders of such workloads as the stages spell them, ending with NULL. The lab must have been checked. */
+char **lab_workloads(const struct lab *, struct arena *);
 
 /* Reads the lab with this name or, if the name has a slash, in this folder. Exits with a message if there is none. */
 const struct lab *lab_load(struct arena *, const char *name);

@@ -97,6 +97,19 @@ read_shared(struct reader *r)
 }
 
 static bool
+read_without(struct reader *r)
+{
+	const char *text;
+
+	if (r->lab->without_line != 0 || r->lab->stage_count > 0)
+		return mistake(r, "a lab has one line 'without', before its first stage");
+	r->lab->without_line = r->line;
+	return read_text(r, &text) &&
+	       (shell_words_split(r->arena, text, strlen(text), r->lab->without, LAB_WORDS_MAX) >= 0 ||
+		   mistake(r, arena_printf(r->arena, "an unclosed quote, or more than %d words", LAB_WORDS_MAX)));
+}
+
+static bool
 read_run(struct reader *r, struct stage *stage)
 {
 	int most = stage->task == TASK_BREAK ? 1 : LAB_SERIES_MAX;
@@ -116,12 +129,9 @@ read_run(struct reader *r, struct stage *stage)
 static bool
 read_detail(struct reader *r, struct stage *stage, const char *word)
 {
-	if (strcmp(word, "hint") == 0) {
-		for (int i = 0; i < LAB_HINTS; i++)
-			if (stage->hints[i] == NULL)
-				return read_text(r, &stage->hints[i]);
-		return mistake(r, "a stage has only three hints");
-	}
+	if (strcmp(word, "hint") == 0)
+		return stage->hint_count < LAB_HINTS ? read_text(r, &stage->hints[stage->hint_count++])
+						     : mistake(r, "a stage has at most three hints");
 	if (strcmp(word, "run") == 0 && stage->task != TASK_JUDGE)
 		return read_run(r, stage);
 	/* It belongs to the `run` before it, or else to the first one. */
@@ -169,11 +179,13 @@ read_line(struct reader *r)
 		return read_number(r, LAB_NUMBER_MAX, &r->lab->week) && read_text(r, &r->lab->title);
 	if (strcmp(word, "flags") == 0)
 		return read_shared(r);
+	if (strcmp(word, "without") == 0)
+		return read_without(r);
 	for (int task = 0; task < TASKS; task++)
 		if (strcmp(word, lab_tasks[task]) == 0)
 			return read_stage(r, (enum task)task);
 	if (r->lab->stage_count == 0)
-		return mistake(r, "expected week, flags, build, break, judge or repair");
+		return mistake(r, "expected week, flags, without, build, break, judge or repair");
 	return read_detail(r, &r->lab->stages[r->lab->stage_count - 1], word) &&
 	       (*r->rest == '\0' || mistake(r, "too many words"));
 }
@@ -186,9 +198,7 @@ lacks(const struct stage *stage)
 		return "the lines 'allows' and 'forbids'";
 	if (stage->task != TASK_JUDGE && stage->line_count == 0)
 		return "a line 'run'";
-	if (stage->task != TASK_BUILD && stage->most == 0)
-		return "a line 'most'";
-	return stage->hints[LAB_HINTS - 1] == NULL ? "three hints" : NULL;
+	return stage->task != TASK_BUILD && stage->most == 0 ? "a line 'most'" : NULL;
 }
 
 bool

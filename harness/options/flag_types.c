@@ -11,6 +11,7 @@
 #include "bare_word.h"
 #include "checked_options.h"
 #include "harness/check/elle/consistency.h"
+#include "harness/check/figure_bound.h"
 #include "harness/cluster/compile/bin_source.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/faults/lasting.h"
@@ -726,6 +727,30 @@ write_variable(const struct options *o, const struct flag *flag, struct buffer *
 }
 
 const struct flag_type flag_variable = {.parse = parse_variable, .write = write_variable};
+
+static bool
+parse_budgets(struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct names budgets = {0};
+	struct figure figure;
+
+	if (!names_split(p, flag, &budgets, value, ','))
+		return false;
+	for (int i = 0; i < budgets.count; i++)
+		if (!figure_parse(&p->options->arena, budgets.items[i], &figure))
+			return bad_value(
+			    p, flag, "bounds such as 'peers<=3', with commas between them", budgets.items[i]);
+	p->options->test.budgets = budgets.items;
+	return true;
+}
+
+static void
+write_budgets(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	flag_put_list(o, flag, o->test.budgets, line);
+}
+
+const struct flag_type flag_budgets = {.parse = parse_budgets, .write = write_budgets};
 
 static bool
 parse_core(struct parsing *p, const struct flag *flag, const char *value)

@@ -58,10 +58,11 @@ extern const struct flag_type flag_fields;  /* a NULL-terminated list of names *
 extern const struct flag_type flag_ignored; /* no member at all */
 
 /* The types of flags with rules of their own. */
-extern const struct flag_type flag_anomalies, flag_answer, flag_availability, flag_bin, flag_clients, flag_concurrency,
-    flag_core, flag_date, flag_elle, flag_faults, flag_finding, flag_independent, flag_initial, flag_strict,
-    flag_machine_model, flag_minimise_budget, flag_model, flag_models, flag_order, flag_partitions, flag_processors,
-    flag_program, flag_replay, flag_seed, flag_seeds, flag_topology, flag_variable, flag_workload, flag_writeback;
+extern const struct flag_type flag_anomalies, flag_answer, flag_availability, flag_bin, flag_budgets, flag_clients,
+    flag_concurrency, flag_core, flag_date, flag_elle, flag_faults, flag_finding, flag_independent, flag_initial,
+    flag_strict, flag_machine_model, flag_minimise_budget, flag_model, flag_models, flag_order, flag_partitions,
+    flag_processors, flag_program, flag_replay, flag_seed, flag_seeds, flag_topology, flag_variable, flag_workload,
+    flag_writeback;
 
 /* Sets the error message, and returns false. */
 bool flag_bad(struct parsing *, const char *, ...) __attribute__((format(printf, 2, 3)));

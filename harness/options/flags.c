@@ -179,6 +179,8 @@ const struct flag flags[] = {
     {"availability", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_availability, .metavar = "EXPECTED",
 	.maelstrom = MAELSTROM_HAS, .summary = {IN_TEST | IN_CHECK, "the fraction that must succeed, or total"},
 	.help = "the fraction of operations that must succeed, or total for all"},
+    {"budgets", IN_SIM, GROUP_CHECKS, ROLE_RUN, &flag_budgets, .metavar = "BOUNDS",
+	.help = "bounds on the figures of each run, as in labs: 'peers<=3,servers.msgs-per-op<30'"},
     {"consistency-models", IN_ALL, GROUP_CHECKS, ROLE_RUN, &flag_models, .letter = 'c', .metavar = "MODELS",
 	.initial = "strict-serializable", .maelstrom = MAELSTROM_HAS, .summary = {IN_ALL, "for transactions"},
 	.help = "consistency models for transactions, or a workload's own, such as eventual, at-least-once or "

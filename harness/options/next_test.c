@@ -16,7 +16,8 @@ static bool
 suits_swarm(const struct flag *flag)
 {
 	return defines_run(flag) && (flag->commands & IN_SIM) != 0 && strcmp(flag->name, "availability") != 0 &&
-	       strcmp(flag->name, "liveness") != 0 && strcmp(flag->name, "recovery") != 0;
+	       strcmp(flag->name, "liveness") != 0 && strcmp(flag->name, "recovery") != 0 &&
+	       strcmp(flag->name, "budgets") != 0;
 }
 
 /* Appends the command with the bare words and the flags that are kept. Returns the words from "--" on. */

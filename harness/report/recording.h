@@ -18,7 +18,6 @@ struct recording {
 	const char *verdict;                  /* a sentence */
 	const char *figures;                  /* sentences that follow it, as on a terminal; NULL: none */
 	const char *folder;                   /* whose files the page may link to; NULL: it stands alone */
-	bool failed;                          /* whatever the results say */
 	const uint64_t *seed, *original_seed; /* its own, and that of the run it was shrunk from; NULL: unknown */
 	const struct history *history;
 	const struct value *results;
@@ -44,7 +43,7 @@ recording_rows(const struct recording *r)
 static inline enum verdict
 recording_verdict(const struct recording *r)
 {
-	return r->failed ? VERDICT_INVALID : r->results != NULL ? verdict_of(r->results) : VERDICT_UNKNOWN;
+	return r->results != NULL ? verdict_of(r->results) : VERDICT_UNKNOWN;
 }
 
 #endif

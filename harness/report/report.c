@@ -59,6 +59,7 @@ static const struct {
     {"liveness", NULL, "milliseconds", "milliseconds"},
     {"liveness", NULL, "probes", "operations"},
     {"liveness", NULL, "failures", "failures"},
+    {"budgets", NULL, "figure", "missed"},
     {"protocol", NULL, "count", "errors"},
     {"protocol", NULL, "warning-count", "warnings"},
     {"protocol", NULL, "late-replies", "replies to clients that had given up"},

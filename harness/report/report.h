@@ -46,9 +46,6 @@ void report_figures(struct buffer *, const char *checker, const struct value *re
  * them. Returns whether it has stored the pages of a failure.
  */
 bool report_explain(const struct run *, const struct test_options *, const struct report_context *, struct screen *);
-/* The same for a run that fails for a reason that its checkers do not know. The finding points into the trace. */
-void report_own_verdict(const struct run *, const struct test_options *, const struct report_context *,
-    const struct trace *, const struct finding *, struct screen *);
 /* Adds the failed operations of a run that counts as valid, or the messages of one that was cut. It writes no pages. */
 void report_explain_unsuccessful(
     const struct run *, const struct test_options *, const struct report_context *, struct screen *);

@@ -217,6 +217,7 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 		finding_of_claim(finding, &run->claims);
 	else if (run->results != NULL && !finding_of_run(finding, &evidence))
 		finding_of_crash(finding, run);
+	explanation_add_costs(e, &evidence);
 	/* Shrinking itself may set 1 ms, in place of the time in transit. */
 	if ((finding->from_ns < finding->to_ns || may_be_slow(&finding->unanswered)) && finding->op_count > 0 &&
 	    options->latency.mean_ms > 1)
@@ -447,27 +448,6 @@ fill_screen(struct screen *screen, struct explanation *e, const struct run *run,
 }
 
 void
-report_own_verdict(const struct run *run, const struct test_options *options, const struct report_context *context,
-    const struct trace *trace, const struct finding *finding, struct screen *screen)
-{
-	const struct evidence evidence = evidence_of(run, options->workload);
-	struct explanation e;
-	struct recording recording;
-
-	explanation_begin(&e, &run->history, trace);
-	e.finding = *finding;
-	explanation_add_costs(&e, &evidence);
-	fill_screen(screen, &e, run, options, context, true);
-	recording = recording_of(run, options, trace, arena_printf(&e.arena, "Failed: %s.", finding->title));
-	recording.failed = true;
-	recording.costs = e.costs;
-	recording.explanation = &e;
-	recording.screen = screen;
-	write_pages(run, options, context->scenario, &recording);
-	explanation_free(&e);
-}
-
-void
 report_explain_unsuccessful(const struct run *run, const struct test_options *options,
     const struct report_context *context, struct screen *screen)
 {
@@ -569,7 +549,7 @@ report_explain(const struct run *run, const struct test_options *options, const 
 
 		recording.figures = summary_figures(&e.arena, &summary);
 	}
-	recording.costs = stored && !failed ? read_costs(&e.arena, &costed, run, options) : NULL;
+	recording.costs = stored && !failed ? read_costs(&e.arena, &costed, run, options) : e.costs;
 	recording.screen = &lines;
 	has_pages = write_pages(run, options, context->scenario, &recording);
 	if (screen != NULL)
@@ -599,10 +579,13 @@ report_page(const struct run *run, const struct test_options *options, const str
 	explanation_begin(&e, &run->history, &trace);
 	if (failed)
 		find_failure(&e, run, run, options);
+	if (context->cause != NULL && context->cause->hash == run->hash)
+		e.cause = context->cause;
 	fill_screen(&lines, &e, run, options, context, failed);
 	recording = recording_of(run, options, &trace, failed ? report_verdict(&e.arena, run) : verdict);
 	recording.explanation = failed ? &e : NULL;
 	recording.listing = &e;
+	recording.costs = e.costs;
 	recording.screen = &lines;
 	scene_make(&scene, &recording);
 	page_write(&scene, out);

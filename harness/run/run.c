@@ -30,6 +30,7 @@
 #include "harness/os/workdir.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/generator/generator.h"
+#include "harness/run/judge/budgets.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/judge/inspection.h"
 #include "harness/run/judge/no_reply.h"
@@ -42,6 +43,7 @@
 #include "harness/run/store/store.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
+#include "judged_messages.h"
 #include "memory.h"
 #include "node_data.h"
 #include "progress.h"
@@ -74,6 +76,7 @@ struct test {
 	struct cluster_options cluster_options;
 	struct inspection inspection;
 	struct reminders reminders;
+	struct judged_messages messages;
 	size_t restarts, faults_counted; /* see work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
 	const char *why_cut;   /* how a budget has cut it short */
@@ -774,12 +777,31 @@ static void
 check_test(struct test *test)
 {
 	struct run *run = test->run;
+	struct trace trace = {0};
+	bool has_trace;
 
 	if (run->results != NULL)
 		return;
+	has_trace = test->options->workload->checker.needs_messages && judged_messages_read(&test->messages, &trace);
 	run->final_from = generator_progress(test->generator)->final_from;
 	run->first_fault_ns = first_fault(test);
-	judge_run(run, test->options, generator_liveness(test->generator, &run->history.arena));
+	judge_run(
+	    run, test->options, generator_liveness(test->generator, &run->history.arena), has_trace ? &trace : NULL);
+	trace_free(&trace);
+}
+
+static void
+check_budgets(struct test *test)
+{
+	struct trace trace = {0};
+
+	if (test->options->budgets == NULL || test->run->verdict != VERDICT_VALID)
+		return;
+	if (!budgets_need_messages(test->options) || judged_messages_read(&test->messages, &trace))
+		budgets_judge(test->run, test->options, &trace);
+	else
+		judge_doubt(test->run, JUDGED_MESSAGES_TOO_MANY);
+	trace_free(&trace);
 }
 
 /* Returns whether the inspection has questions. These depend on the verdict, so the test is judged then. */
@@ -1065,6 +1087,7 @@ judge(struct test *test)
 		progress_checking(test->progress);
 		check_test(test);
 		judge_further(run, test->options, &test->inspection, &test->reminders);
+		check_budgets(test);
 		if (test->warning != NULL)
 			judge_warn(run, test->warning);
 		if (run->in_flight != NULL)
@@ -1092,16 +1115,18 @@ open_store(struct test *test)
 {
 	struct buffer error = {0};
 
-	net_message_log(test->net, test->options->messages);
-	if (test->options->store == NULL || test->options->results_only)
+	if (test->options->store == NULL || test->options->results_only) {
+		net_message_log(test->net, judged_messages_unstored(&test->messages, test->options));
 		return true;
+	}
 	test->store = store_open(test->options, &error);
 	if (test->store == NULL) {
 		lose_store(test, buffer_string(&error));
 	} else {
 		buffer_append_string(&test->run->store_path, store_path(test->store));
 		net_message_log(test->net, store_messages(test->store));
-		net_end_log_at_flood(test->net);
+		if (!judged_messages_stored(&test->messages, test->options, test->store))
+			net_end_log_at_flood(test->net);
 		test->states.file = store_states(test->store);
 		test->states.simulated = loop_is_virtual(test->loop);
 		test->log = jepsen_log_start(test->loop, test->options, &test->run->history,
@@ -1119,6 +1144,7 @@ finish_store(struct test *test)
 	struct buffer error = {0};
 
 	net_message_log(test->net, NULL);
+	judged_messages_free(&test->messages);
 	state_log_free(&test->states);
 	if (test->options->store == NULL)
 		return;

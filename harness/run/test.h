@@ -62,11 +62,12 @@ struct test_options {
 	bool maelstrom_queue;         /* see net_keep_for_down_nodes(); --as-maelstrom implies it */
 	struct nemesis_plan nemesis;
 	struct check_options check;
-	bool as_maelstrom;     /* --as-maelstrom; judging.h says what follows from it */
-	bool is_short;         /* it is a scenario, or one of many runs */
-	bool only_decides;     /* nothing happens off the record; test_silence() sets it */
-	const char *unchecked; /* why a check cannot run, so that a pass would prove too little; NULL: all can */
-	double work_limit;     /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
+	const char *const *budgets; /* bounds such as "peers<=3" (budgets.h), ending with NULL; NULL: there are none */
+	bool as_maelstrom;          /* --as-maelstrom; judging.h says what follows from it */
+	bool is_short;              /* it is a scenario, or one of many runs */
+	bool only_decides;          /* nothing happens off the record; test_silence() sets it */
+	const char *unchecked;      /* why a check cannot run, so that a pass would prove too little; NULL: all can */
+	double work_limit;          /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
 
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;

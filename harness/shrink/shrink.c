@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/run/judge/budgets.h"
 #include "shrink_steps.h"
 
 #define SMALL_OPS    12 /* a run with no more operations ... */
@@ -367,6 +368,9 @@ shrink(struct shrunk *minimised, const struct options *options, const struct cho
 		if (!limits.is_given && failure_is_flood(m.now.failure))
 			limits.seconds = MIN(limits.seconds, SHRINK_FLOOD_S);
 		m.is_costly = !is_affordable(&m, limits);
+		m.now.parts.options.test.budgets =
+		    budgets_of_failure(m.now.parts.arena, &m.now.parts.options.test, m.now.failure);
+		limits.only_records |= failure_has(m.now.failure, BUDGETS_OF_WHOLE_RUN);
 		if (!limits.only_records)
 			shrink_all(&m, minimised, limits);
 		if (!limits.only_records && !minimised->gave_up)

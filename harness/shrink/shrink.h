@@ -11,7 +11,7 @@
  * would have others there, so the scenario leaves them to the workload.
  * Requirements for a whole run, liveness and availability, mean little for a
  * part of it. They are dropped if the run met them. If availability was too
- * low, all operations stay.
+ * low, all operations stay. Of the budgets only the missed one stays, and budgets.h says what it needs.
  */
 #ifndef SHRINK_H
 #define SHRINK_H

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ddmin.h"
+#include "harness/run/judge/budgets.h"
 #include "harness/run/judge/no_reply.h"
 #include "harness/run/workload/workload.h"
 #include "memory.h"
@@ -264,8 +265,9 @@ shrinker_shrink_nodes(struct shrinker *m)
 bool
 shrinker_keeps_ops(const struct shrinker *m)
 {
-	return failure_has(m->attempts.wanted, "availability") &&
-	       m->now.parts.options.test.check.availability == AVAILABILITY_FRACTION;
+	return failure_has(m->attempts.wanted, BUDGETS_OF_ALL_OPERATIONS) ||
+	       (failure_has(m->attempts.wanted, "availability") &&
+		   m->now.parts.options.test.check.availability == AVAILABILITY_FRACTION);
 }
 
 /*

@@ -49,6 +49,7 @@ static const struct {
     {&flag_partitions, "flaky,one"},
     {&flag_availability, "0"},
     {&flag_availability, "total"},
+    {&flag_budgets, "'peers<=3,stable.max<2000'"},
     {&flag_models, "strict-serializable,causal"},
     {&flag_finding, "missing-commit"},
     {&flag_replay, "file"},
@@ -102,6 +103,7 @@ make_plain(struct parsed *p)
 	move_string(p, &o->test.program_name);
 	move_list(p, &node->env);
 	move_list(p, &o->test.cluster.nodes);
+	move_list(p, &o->test.budgets);
 	move_list(p, &o->test.check.consistency_models);
 	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
 		if (flag->type == &flag_text || flag->type == &flag_finding)

@@ -10,11 +10,6 @@
 /* Returns what an exit status of `eddy test`, `eddy sim` or `maelstrom test` stands for. */
 enum outcome outcome_of_status(int exit_status);
 
-/* Finds a number by the name that figures have: "ok-fraction", "servers.msgs-per-op", "stable.p95". */
-bool results_number(const struct value *results, const char *name, double *);
-/* Returns whether the checkers found an anomaly: its value is non-empty, positive or not valid. */
-bool results_anomaly(const struct value *results, const char *word);
-
 /*
  * Returns whether a run has the expected outcome and anomalies. If not, appends the reason to `why`, in one line.
  * `results` is NULL if the run left none, which is right only for a crash. A valid run must have no late replies, even
@@ -22,9 +17,7 @@ bool results_anomaly(const struct value *results, const char *word);
  */
 bool case_judge(const struct test_case *, enum outcome, const struct value *results, struct buffer *why);
 
-/* Returns whether the results have this figure, and keep its bound. */
-bool figure_is_met(const struct figure *, const struct value *results);
-/* Returns the first figure of the case that they miss, or NULL. */
+/* Returns the first figure of the case that the results miss, or NULL. */
 const struct figure *case_first_missed(const struct test_case *, const struct value *results);
 /* Returns whether the results meet all figures of the case. If not, appends those that they miss, in one line. */
 bool case_figures(const struct test_case *, const struct value *results, struct buffer *missed);

@@ -21,14 +21,6 @@ static const char *const outcome_names[] = {
     [OUTCOME_FAILED] = "failed",
 };
 
-static const char *const relation_signs[] = {
-    [RELATION_LT] = "<",
-    [RELATION_LE] = "<=",
-    [RELATION_GT] = ">",
-    [RELATION_GE] = ">=",
-    [RELATION_EQ] = "=",
-};
-
 const char *
 outcome_name(enum outcome outcome)
 {
@@ -52,30 +44,6 @@ parse_outcome(const char *word, enum outcome *outcome)
 	for (int i = OUTCOME_VALID; i <= OUTCOME_CRASH; i++) {
 		if (strcmp(word, outcome_names[i]) == 0) {
 			*outcome = (enum outcome)i;
-			return true;
-		}
-	}
-	return false;
-}
-
-static bool
-parse_figure(struct arena *arena, const char *word, struct figure *figure)
-{
-	size_t name = strcspn(word, "<>="), sign = strspn(word + name, "<>=");
-	const char *number = word + name + sign;
-	char *end;
-
-	if (name == 0 || *number == '\0')
-		return false;
-	figure->text = word;
-	figure->name = arena_copy(arena, word, name);
-	errno = 0;
-	figure->bound = strtod(number, &end);
-	if (*end != '\0' || errno != 0)
-		return false;
-	for (size_t i = 0; i < sizeof(relation_signs) / sizeof(*relation_signs); i++) {
-		if (strlen(relation_signs[i]) == sign && memcmp(relation_signs[i], word + name, sign) == 0) {
-			figure->relation = (enum relation)i;
 			return true;
 		}
 	}
@@ -107,7 +75,7 @@ take_words(struct arena *arena, struct test_case *c, struct lists *lists, char *
 		c->flags[lists->flags++] = *(*words)++;
 	} else if (strpbrk(word, "<>=") == NULL) {
 		c->anomalies[lists->anomalies++] = word;
-	} else if (!parse_figure(arena, word, &c->figures[c->figure_count++])) {
+	} else if (!figure_parse(arena, word, &c->figures[c->figure_count++])) {
 		buffer_printf(error, "not a figure: %s", word);
 		return false;
 	}

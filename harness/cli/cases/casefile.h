@@ -19,7 +19,7 @@
 #include <stddef.h>
 #include <sys/queue.h>
 
-#include "harness/value/value.h"
+#include "harness/check/figure_bound.h"
 
 #define CASE_DATA "{data}"
 
@@ -27,15 +27,6 @@
 enum outcome { OUTCOME_VALID, OUTCOME_INVALID, OUTCOME_UNKNOWN, OUTCOME_CRASH, OUTCOME_FAILED };
 
 const char *outcome_name(enum outcome); /* as in the table: "invalid" */
-
-enum relation { RELATION_LT, RELATION_LE, RELATION_GT, RELATION_GE, RELATION_EQ };
-
-struct figure {
-	const char *text; /* as written */
-	const char *name;
-	enum relation relation;
-	double bound;
-};
 
 /* All strings and lists are in the arena that it was read into. */
 struct test_case {

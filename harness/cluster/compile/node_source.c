@@ -132,6 +132,17 @@ link_program(struct build *b)
 }
 
 static int
+list_imports(struct build *b)
+{
+	const char *path = arena_printf(&b->arena, "%s.imports", b->output);
+	FILE *file = fopen(path, "w");
+
+	for (size_t i = 0; file != NULL && i < b->object.imports.count; i++)
+		fprintf(file, "%s\n", b->object.imports.items[i]);
+	return file != NULL && fclose(file) == 0 ? 0 : tool_fail(EXIT_CRASH, "%s: %s", path, strerror(errno));
+}
+
+static int
 compile_for_races(struct build *b)
 {
 	return c_object_compile(&b->object, "-w -fsanitize=thread");
@@ -316,8 +327,9 @@ compile_perhaps_again(struct build *b)
 int
 node_source_build(const char *word, enum node_product product, const char *output, bool quiet)
 {
-	static step_fn *const steps[][5] = {
+	static step_fn *const steps[][6] = {
 	    [NODE_PROGRAM] = {compile_perhaps_again, hide_names, link_program, set_facts},
+	    [NODE_LISTED] = {compile_perhaps_again, list_imports, hide_names, link_program, set_facts},
 	    [NODE_CHECKED] = {build_checked},
 	    [NODE_RACE_DETECTOR] = {compile_for_races, hide_names, link_for_races},
 	    [NODE_SIMULATOR] = {compile, doubt_linking, hide_names, link_simulator},

@@ -14,6 +14,7 @@ struct program;
 
 enum node_product {
 	NODE_PROGRAM,       /* for eddy and Maelstrom; optimised only as far as a debugger can follow */
+	NODE_LISTED,        /* the same, and OUTPUT.imports with a line for each name that it takes from libraries */
 	NODE_CHECKED,       /* a program that finds errors in C (checked_build.h) */
 	NODE_RACE_DETECTOR, /* one that finds data races */
 	NODE_SIMULATOR,     /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as here */

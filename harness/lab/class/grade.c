@@ -9,24 +9,26 @@
 #include <sys/param.h>
 
 #include "archive.h"
+#include "deadline.h"
+#include "feedback.h"
 #include "grade.h"
 #include "gradebook.h"
 #include "harness/exit.h"
+#include "harness/explain/words.h"
 #include "harness/lab/names.h"
 #include "harness/lab/student/confinement.h"
 #include "harness/os/status_line.h"
 #include "harness/shell/process_pool.h"
 #include "harness/shell/shell_words.h"
 #include "intake.h"
+#include "regrade.h"
 #include "unfinished.h"
 
-#define SLACK_S 60 /* for a submission, beyond the limits of its stages and of the checked build */
+#define SLACK_S 60 /* for a submission, beyond the limits of its stages, the checked build and shrinking */
 
 /* For a class that is an archive. */
 #define EXPORT_BYTES_MAX   (INT64_C(4) << 30) /* unpacked */
 #define EXPORT_ENTRIES_MAX 500000
-
-#define EXIT_UNMARKED 2 /* a submission needs a person's decision */
 
 #define NOT_YET  "not marked: the grading has not finished"
 #define STUDENTS "students" /* in the folder `out` */
@@ -35,21 +37,20 @@
 #define EXPORT   "export"
 #define UNPACKED "unpacked"
 
-/* In a student's folder there. */
-#define ARRANGED "submission"
-#define REPORT   "report.txt"
-
 struct marking {
 	const char *student, *out;
-	const char *digest; /* see unfinished.h */
-	const char *doubt;  /* as in struct intake */
-	json_t *marks;      /* borrowed from the class */
+	const char *digest;  /* see unfinished.h */
+	const char *doubt;   /* as in struct intake */
+	const char *attempt; /* says which one is graded; NULL: there was no choice */
+	json_t *marks;       /* borrowed from the class */
 	struct shell_words command;
 	struct job job;
 };
 
 struct grading {
 	const struct submission *s;
+	const char *deadline; /* as deadline_parse() returns it; NULL: there is none */
+	size_t undated;       /* submissions to which no deadline can apply */
 	json_t *all;
 	json_t *languages; /* for those that were tried: why nothing in it works, or an empty text */
 	struct pool pool;
@@ -83,7 +84,7 @@ static void
 conclude(const struct submission *s, const struct marking *marking, const char *refusal)
 {
 	const char *notes = json_string_value(json_object_get(marking->marks, "notes"));
-	const char *path = folder_path(s->arena, marking->out, REPORT);
+	const char *path = folder_path(s->arena, marking->out, FOLDER_REPORT);
 	FILE *report = fopen(path, "a");
 
 	if (report == NULL)
@@ -97,6 +98,7 @@ conclude(const struct submission *s, const struct marking *marking, const char *
 	if (fclose(report) == EOF)
 		err(EXIT_CRASH, "%s", path);
 	gradebook_write_results(s, marking->marks, marking->out);
+	feedback_finish(s, marking->out);
 }
 
 /* Returns NULL, or why the points may be lost through no fault of the student's. */
@@ -115,7 +117,7 @@ unfair(const struct grading *g, const struct marking *marking, const json_t *sta
 			continue;
 		if (json_is_true(json_object_get(json_array_get(stages, (size_t)i), "timed_out")))
 			return arena_printf(arena, "stage %d had %s; the machine may be too slow", i + 1, reason);
-		if (doubtful)
+		if (doubtful && !json_is_true(json_object_get(json_array_get(stages, (size_t)i), "uses_library")))
 			return arena_printf(arena, "%s, and stage %d fails: %s", marking->doubt, i + 1, reason);
 	}
 	return NULL;
@@ -147,7 +149,8 @@ collect(void *arg, struct job *job)
 	struct grading *g = arg;
 	const struct marking *marking = job->arg;
 	json_auto_t *marks = job->status <= 1 ? load_marks(g->s->arena, marking) : NULL;
-	const char *refusal = marks != NULL ? unfair(g, marking, json_object_get(marks, "stages")) : "see " REPORT;
+	const char *refusal =
+	    marks != NULL ? unfair(g, marking, json_object_get(marks, "stages")) : "see " FOLDER_REPORT;
 
 	g->broke |= marks == NULL;
 	if (refusal == NULL)
@@ -186,15 +189,18 @@ arrange(const struct submission *s, const struct roster *roster, const struct st
 
 	brief.arena = &arena;
 	if (intake.refusal == NULL && (intake.refusal = upload_read(upload, &arena, roster, student, scratch)) == NULL)
-		intake = intake_arrange(&brief, upload, folder_path(&arena, marking->out, ARRANGED));
+		intake = intake_arrange(&brief, upload, folder_path(&arena, marking->out, FOLDER_GRADED));
 	if (intake.doubt != NULL)
 		marking->doubt = arena_printf(s->arena, "%s", intake.doubt);
 	if (intake.refusal != NULL) {
 		intake.refusal = arena_printf(s->arena, "%s", intake.refusal);
-		folder_remove(folder_path(&arena, marking->out, ARRANGED));
-	} else {
-		set_text(&arena, marking->marks, "notes", intake.notes);
+		folder_remove(folder_path(&arena, marking->out, FOLDER_GRADED));
+		intake.notes = "";
 	}
+	if (marking->attempt != NULL)
+		intake.notes =
+		    arena_printf(&arena, "%s%s%s", marking->attempt, *intake.notes != '\0' ? "; " : "", intake.notes);
+	set_text(&arena, marking->marks, "notes", intake.notes);
 	arena_free(&arena);
 	return intake.refusal;
 }
@@ -220,7 +226,7 @@ static const char *
 lacking_tools(struct grading *g, const struct roster *roster, const struct marking *marking)
 {
 	const struct submission *s = g->s;
-	const char *folder = folder_path(s->arena, marking->out, ARRANGED), *why = NULL;
+	const char *folder = folder_path(s->arena, marking->out, FOLDER_GRADED), *why = NULL;
 
 	for (int i = 0; why == NULL && i < s->lab->stage_count; i++) {
 		enum task task = s->lab->stages[i].task;
@@ -244,17 +250,20 @@ add_job(struct grading *g, struct marking *marking, size_t students)
 	int jobs = s->jobs / (int)MIN(students, (size_t)g->pool.capacity);
 
 	shell_words_add_flag(command, s->eddy, "lab");
-	shell_words_add_flag(command, "--in", folder_path(s->arena, marking->out, ARRANGED));
-	shell_words_add_flag(command, "--out", folder_path(s->arena, marking->out, SUBMISSION_RESULTS));
+	shell_words_add_flag(command, "--in", FOLDER_GRADED);
+	shell_words_add_flag(command, "--out", SUBMISSION_RESULTS);
 	shell_words_add_flag(command, "--lab", s->lab->name);
 	shell_words_add_flag(command, "--confine", s->confine);
 	shell_words_add_flag(command, "--date", s->date);
 	shell_words_add_flag(command, "--stage-limit", arena_printf(s->arena, "%d", s->limit_s));
 	shell_words_add_flag(command, "--jobs", arena_printf(s->arena, "%d", jobs));
+	if (s->minimise_by_clock)
+		shell_words_add_flag(command, "--minimise-budget", arena_printf(s->arena, "%d", s->minimise_s));
 	marking->job = (struct job){.argv = command->items,
-	    .output = folder_path(s->arena, marking->out, REPORT),
+	    .directory = marking->out,
+	    .output = folder_path(s->arena, folder_absolute(s->arena, marking->out), FOLDER_REPORT),
 	    .weight = 1,
-	    .limit_ms = ((int64_t)s->limit_s * (s->lab->stage_count + 1) + SLACK_S) * 1000,
+	    .limit_ms = ((int64_t)s->limit_s * (s->lab->stage_count + 2) + SLACK_S) * 1000,
 	    .arg = marking};
 	g->pool.jobs[g->pool.count++] = &marking->job;
 }
@@ -273,34 +282,44 @@ recall(const struct grading *g, struct marking *marking)
 	struct arena *arena = g->s->arena;
 	json_auto_t *marks = NULL;
 
-	marking->digest = unfinished_digest(&g->unfinished, folder_path(arena, marking->out, ARRANGED));
+	marking->digest = unfinished_digest(&g->unfinished, folder_path(arena, marking->out, FOLDER_GRADED));
 	if (unfinished_recall(&g->unfinished, marking->student, marking->digest))
 		marks = load_marks(arena, marking);
 	if (marks != NULL)
 		json_object_update(marking->marks, marks);
 	else
-		remove_all(
-		    arena, marking->out, (const char *const[]){SUBMISSION_RESULTS, REPORT, GRADEBOOK_RESULTS, NULL});
+		remove_all(arena, marking->out,
+		    (const char *const[]){SUBMISSION_RESULTS, FOLDER_REPORT, FOLDER_RESULTS, NULL});
 	return marks != NULL;
 }
 
 static void
-prepare(struct grading *g, const struct roster *roster, const struct student *student)
+prepare(struct grading *g, const struct roster *roster, struct student *student)
 {
 	const struct submission *s = g->s;
 	struct marking *marking = arena_alloc(s->arena, sizeof(*marking));
-	const char *refusal;
+	json_t *marks = blank_marks(s->arena, student); /* it lists the entries of all attempts */
+	const struct chosen_attempt attempt = deadline_choose(s->arena, student, g->deadline);
+	const char *refusal = attempt.refusal;
 
 	*marking = (struct marking){.student = student->label,
+	    .attempt = attempt.note,
 	    .out = arena_printf(s->arena, "%s/" STUDENTS "/%s", s->out, student->label),
-	    .marks = blank_marks(s->arena, student),
+	    .marks = marks,
 	    .command.arena = s->arena};
-	json_array_append_new(g->all, marking->marks);
+	json_object_set_new(marks, "late", json_boolean(student->late));
+	if (g->unfinished.is_update)
+		regrade_put_row(g->all, marks);
+	else
+		json_array_append_new(g->all, marks);
+	g->undated += !attempt.is_dated;
 	if (folder_type(marking->out) == 0)
 		folder_create(marking->out, 0777);
-	folder_remove(folder_path(s->arena, marking->out, ARRANGED));
-	refusal = arrange(s, roster, student, marking);
+	folder_remove(folder_path(s->arena, marking->out, FOLDER_GRADED));
+	if (refusal == NULL)
+		refusal = arrange(s, roster, student, marking);
 	if (recall(g, marking)) {
+		feedback_complete_submission(s, marking->out);
 		gradebook_print(s->arena, marking->marks);
 	} else if (refusal != NULL || (refusal = lacking_tools(g, roster, marking)) != NULL) {
 		conclude(s, marking, refusal);
@@ -347,24 +366,30 @@ remove_former(const struct roster *roster, const char *students)
 static _Noreturn void
 refuse(const struct grading *g, int status, const char *why)
 {
-	if (!g->unfinished.is_resumed)
+	folder_remove(folder_path(g->s->arena, g->s->out, EXPORT));
+	if (!g->unfinished.is_resumed && !g->unfinished.is_update)
 		folder_remove(g->s->out);
 	errx(status, "%s", why);
 }
 
 static void
-begin(struct roster *roster, const struct grading *g, const char *class)
+begin(struct roster *roster, const struct grading *g, const char *class, const char *student)
 {
 	const struct submission *s = g->s;
 	const char *students = folder_path(s->arena, s->out, STUDENTS), *why;
 
-	remove_all(s->arena, s->out, (const char *const[]){EXPORT, UNPACKED, GRADEBOOK_CSV, SUBMISSION_MARKS, NULL});
-	if ((why = read_class(roster, s)) != NULL)
+	remove_all(s->arena, s->out, (const char *const[]){EXPORT, UNPACKED, NULL});
+	if (!g->unfinished.is_update)
+		remove_all(s->arena, s->out, (const char *const[]){GRADEBOOK_CSV, SUBMISSION_MARKS, NULL});
+	if ((why = read_class(roster, s)) != NULL ||
+	    (student != NULL && (why = regrade_keep_only(roster, student, g->all)) != NULL))
 		refuse(g, EXIT_ARGUMENTS, arena_printf(s->arena, "%s %s", class, name_shown(s->arena, why)));
 	if ((why = confinement_try(s)) != NULL)
 		refuse(g, EXIT_CRASH, why);
 	if (folder_type(students) == 0)
 		folder_create(students, 0777);
+	if (g->unfinished.is_update)
+		return;
 	remove_former(roster, students);
 	if (g->unfinished.is_resumed)
 		printf("Going on with the unfinished grading in %s.\n", s->out);
@@ -388,18 +413,22 @@ finish(const struct grading *g, int interrupt)
 		    marked, count, g->s->out);
 		return 128 + interrupt;
 	}
-	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" REPORT "\n", marked,
-	    count, g->s->out);
+	if (g->deadline != NULL && g->undated > 0)
+		printf("The deadline does not apply to %s whose names have no date.\n",
+		    words_count(g->s->arena, g->undated, "submission"));
+	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" FOLDER_REPORT "\n",
+	    marked, count, g->s->out);
 	if (marked < count)
 		printf("%zu %s no grade: see the rows that say \"not marked\".\n", count - marked,
 		    count - marked == 1 ? "has" : "have");
-	return g->broke ? EXIT_CRASH : marked < count ? EXIT_UNMARKED : 0;
+	return g->broke ? EXIT_CRASH : marked < count ? GRADEBOOK_EXIT_UNMARKED : 0;
 }
 
 int
-grade_class(const struct submission *given)
+grade_class(const struct submission *given, const struct grade_choice *choice)
 {
 	struct submission s = *given;
+	const bool is_update = choice->student != NULL && folder_has(s.arena, s.out, SUBMISSION_MARKS);
 	json_auto_t *all = json_array(), *languages = json_object();
 	struct grading g = {.s = &s, .all = all, .languages = languages};
 	struct roster roster;
@@ -408,8 +437,12 @@ grade_class(const struct submission *given)
 
 	if ((s.folder = realpath(given->folder, class)) == NULL)
 		err(EXIT_ARGUMENTS, "%s", given->folder);
-	unfinished_open(&g.unfinished, &s);
-	begin(&roster, &g, given->folder);
+	if (choice->deadline != NULL && (g.deadline = deadline_parse(s.arena, choice->deadline)) == NULL)
+		errx(EXIT_ARGUMENTS, "--deadline takes " DEADLINE_FORM ", not '%s'", choice->deadline);
+	unfinished_open(&g.unfinished, &s, is_update);
+	if (is_update)
+		regrade_read_table(all, &s);
+	begin(&roster, &g, given->folder, choice->student);
 	/* A mere user can find the programs of other submissions that are being marked. */
 	g.pool = (struct pool){
 	    .capacity = confinement_is(&s, "user") ? 1 : s.jobs, .ended = collect, .tick = show_progress, .arg = &g};

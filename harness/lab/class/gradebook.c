@@ -1,6 +1,7 @@
 /* The marks of a class as a table, as CSV, as JSON, as JUnit's XML, and in Gradescope's format. */
 #include "gradebook.h"
 
+#include <err.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -8,8 +9,8 @@
 #include "harness/lab/folder.h"
 #include "harness/report/junit.h"
 
-static const char *
-text_in(const json_t *marks, const char *key)
+const char *
+gradebook_text(const json_t *marks, const char *key)
 {
 	const char *text = json_string_value(json_object_get(marks, key));
 
@@ -25,6 +26,14 @@ number_in(struct arena *arena, const json_t *marks, const char *key)
 	return json_is_integer(number) ? arena_printf(arena, "%d", (int)json_integer_value(number)) : "";
 }
 
+enum platform
+gradebook_platform(struct arena *arena, const json_t *marks)
+{
+	const char *entry = json_string_value(json_array_get(json_object_get(marks, "entries"), 0));
+
+	return entry != NULL && *gradebook_text(marks, "id") != '\0' ? roster_platform(arena, entry) : PLATFORM_NONE;
+}
+
 bool
 gradebook_has_mark(const json_t *marks)
 {
@@ -34,9 +43,9 @@ gradebook_has_mark(const json_t *marks)
 void
 gradebook_print(struct arena *arena, const json_t *marks)
 {
-	const char *reason = text_in(marks, "reason"), *notes = text_in(marks, "notes");
+	const char *reason = gradebook_text(marks, "reason"), *notes = gradebook_text(marks, "notes");
 
-	printf("%-24s %3s/%-3s  %s", text_in(marks, "student"), number_in(arena, marks, "points"),
+	printf("%-24s %3s/%-3s  %s", gradebook_text(marks, "student"), number_in(arena, marks, "points"),
 	    number_in(arena, marks, "possible"), reason);
 	if (*notes != '\0' && gradebook_has_mark(marks))
 		printf("%s[%s]", *reason != '\0' ? " " : "", notes);
@@ -58,24 +67,22 @@ write_json(const struct submission *s, const char *folder, const char *name, con
 static json_t *
 test_of(struct arena *arena, const json_t *stage)
 {
-	const char *outcome = text_in(stage, "outcome"), *output = text_in(stage, "reason");
+	const char *outcome = gradebook_text(stage, "outcome"), *output = gradebook_text(stage, "reason");
 	json_t *points = json_object_get(stage, "points"), *possible = json_object_get(stage, "possible");
 	bool passed = strcmp(outcome, "passed") == 0;
 
-	if (strcmp(outcome, "locked") == 0)
-		output = "Not run, since an earlier stage has failed.";
-	else if (passed && !json_equal(points, possible))
+	if (passed && !json_equal(points, possible))
 		output = "Passed with the last hint.";
 	return json_pack("{s:s, s:s, s:O, s:O, s:s, s:s}", "number", number_in(arena, stage, "stage"), "name",
-	    text_in(stage, "title"), "score", points, "max_score", possible, "status", passed ? "passed" : "failed",
-	    "output", output);
+	    gradebook_text(stage, "title"), "score", points, "max_score", possible, "status",
+	    passed ? "passed" : "failed", "output", output);
 }
 
 /* The format demands a score, also where there is no mark. Its default for `output` is HTML. */
 void
 gradebook_write_results(const struct submission *s, const json_t *marks, const char *folder)
 {
-	const char *notes = text_in(marks, "notes"), *output = text_in(marks, "reason");
+	const char *notes = gradebook_text(marks, "notes"), *output = gradebook_text(marks, "reason");
 	json_auto_t *results = NULL;
 	json_t *tests = json_array();
 	const json_t *stage;
@@ -93,7 +100,7 @@ gradebook_write_results(const struct submission *s, const json_t *marks, const c
 		output = arena_printf(s->arena, "%s%sNotes: %s.", output, *output != '\0' ? "\n" : "", notes);
 	results = json_pack("{s:I, s:s, s:s, s:s, s:o}", "score", json_integer_value(json_object_get(marks, "points")),
 	    "output", output, "output_format", "text", "stdout_visibility", "after_published", "tests", tests);
-	write_json(s, folder, GRADEBOOK_RESULTS, results);
+	write_json(s, folder, FOLDER_RESULTS, results);
 }
 
 /* ---- the class ----------------------------------------------------------------------- */
@@ -122,19 +129,19 @@ write_csv(const struct submission *s, const json_t *all)
 	json_array_foreach (all, i, marks) {
 		const json_t *stages = json_object_get(marks, "stages");
 
-		add_cell(&csv, text_in(marks, "student"));
+		add_cell(&csv, gradebook_text(marks, "student"));
 		buffer_printf(
 		    &csv, ",%s,%s,", number_in(s->arena, marks, "points"), number_in(s->arena, marks, "possible"));
 		for (int stage = 0; stage < s->lab->stage_count; stage++)
 			buffer_printf(
 			    &csv, "%s,", number_in(s->arena, json_array_get(stages, (size_t)stage), "points"));
-		add_cell(&csv, text_in(marks, "reason"));
+		add_cell(&csv, gradebook_text(marks, "reason"));
 		buffer_append_char(&csv, ',');
-		add_cell(&csv, text_in(marks, "name"));
+		add_cell(&csv, gradebook_text(marks, "name"));
 		buffer_append_char(&csv, ',');
-		add_cell(&csv, text_in(marks, "id"));
+		add_cell(&csv, gradebook_text(marks, "id"));
 		buffer_append_string(&csv, json_is_true(json_object_get(marks, "late")) ? ",late," : ",,");
-		add_cell(&csv, text_in(marks, "notes"));
+		add_cell(&csv, gradebook_text(marks, "notes"));
 		buffer_append_char(&csv, '\n');
 	}
 	folder_write(s->arena, s->out, GRADEBOOK_CSV, buffer_string(&csv));
@@ -150,11 +157,11 @@ write_junit(const struct submission *s, const json_t *all)
 
 	json_array_foreach (all, i, marks)
 		junit_add(&junit, &(struct junit_case){.group = s->lab->name,
-				      .name = text_in(marks, "student"),
-				      .outcome = !gradebook_has_mark(marks)          ? JUNIT_ERROR
-						 : *text_in(marks, "reason") == '\0' ? JUNIT_PASSED
-										     : JUNIT_FAILED,
-				      .message = text_in(marks, "reason")});
+				      .name = gradebook_text(marks, "student"),
+				      .outcome = !gradebook_has_mark(marks)                 ? JUNIT_ERROR
+						 : *gradebook_text(marks, "reason") == '\0' ? JUNIT_PASSED
+											    : JUNIT_FAILED,
+				      .message = gradebook_text(marks, "reason")});
 	if (!junit_save(&junit, "eddy lab", s->junit))
 		exit(EXIT_CRASH);
 }
@@ -165,4 +172,17 @@ gradebook_write(const struct submission *s, const json_t *all)
 	write_csv(s, all);
 	write_json(s, s->out, SUBMISSION_MARKS, all);
 	write_junit(s, all);
+}
+
+json_t *
+gradebook_read(struct arena *arena, const char *folder)
+{
+	const char *path = folder_path(arena, folder, SUBMISSION_MARKS);
+	json_error_t error;
+	json_t *all = json_load_file(path, 0, &error);
+
+	if (!json_is_array(all))
+		errx(EXIT_ARGUMENTS, "%s has no grades of `eddy lab grade`: %s", folder,
+		    all == NULL ? error.text : SUBMISSION_MARKS " is no array");
+	return all;
 }

@@ -8,11 +8,15 @@
 
 #include <jansson.h>
 
-#include "harness/lab/student/submission.h"
+#include "roster.h"
 
-#define GRADEBOOK_CSV     "marks.csv"
-#define GRADEBOOK_RESULTS "results.json"
+#define GRADEBOOK_CSV           "marks.csv"
+#define GRADEBOOK_EXIT_UNMARKED 2 /* the exit status if a submission needs a person's decision */
 
+/* Returns a text in a student's marks, which is empty if there is none. */
+const char *gradebook_text(const json_t *marks, const char *key);
+/* Returns the platform that the student's id is from. */
+enum platform gradebook_platform(struct arena *, const json_t *marks);
 /* Returns whether the student has got a mark. */
 bool gradebook_has_mark(const json_t *marks);
 /* Prints a student's row. */
@@ -21,5 +25,7 @@ void gradebook_print(struct arena *, const json_t *marks);
 void gradebook_write_results(const struct submission *, const json_t *marks, const char *folder);
 /* Writes marks.csv and marks.json into `out`, and JUnit's XML if it is asked for. */
 void gradebook_write(const struct submission *, const json_t *all);
+/* Returns the marks that a folder has, as a new array. Exits with a message if it has none. */
+json_t *gradebook_read(struct arena *, const char *folder);
 
 #endif

@@ -26,7 +26,7 @@
 /* What the name of an entry says. */
 struct claim {
 	struct student student;
-	const char *place;
+	const char *place, *attempt;
 };
 
 static bool
@@ -45,7 +45,6 @@ claim_moodle(struct arena *arena, const char *name, mode_t type, struct claim *c
 	return true;
 }
 
-/* Each attempt is a subfolder of the submission. */
 static bool
 claim_blackboard(struct arena *arena, const char *name, struct claim *claim)
 {
@@ -54,7 +53,8 @@ claim_blackboard(struct arena *arena, const char *name, struct claim *claim)
 	if (found == NULL)
 		return false;
 	claim->student = (struct student){.key = found[1], .id = found[2]};
-	claim->place = folder_path(arena, found[3], *found[6] != '\0' ? found[6] : "receipt.txt");
+	claim->place = *found[6] != '\0' ? found[6] : "receipt.txt";
+	claim->attempt = found[3];
 	return true;
 }
 
@@ -79,6 +79,18 @@ claim_platform(struct arena *arena, const char *name, mode_t type, struct claim 
 {
 	return claim_moodle(arena, name, type, claim) ||
 	       (type != S_IFDIR && (claim_blackboard(arena, name, claim) || claim_canvas(arena, name, claim)));
+}
+
+enum platform
+roster_platform(struct arena *arena, const char *name)
+{
+	struct claim claim;
+
+	if (claim_moodle(arena, name, S_IFREG, &claim))
+		return PLATFORM_MOODLE;
+	if (claim_blackboard(arena, name, &claim))
+		return PLATFORM_BLACKBOARD;
+	return claim_canvas(arena, name, &claim) ? PLATFORM_CANVAS : PLATFORM_NONE;
 }
 
 /* A folder, an archive or a source that is named after its student. */
@@ -129,7 +141,7 @@ roster_add(struct roster *roster, const char *name, mode_t type)
 	struct arena *arena = roster->arena;
 	struct roster_entry **last;
 	struct student *student;
-	struct claim claim;
+	struct claim claim = {0};
 
 	if (is_left_out(name)) {
 		if (strncmp(name, "._", 2) != 0 || strstr(roster->left_out, "._*") == NULL)
@@ -154,8 +166,9 @@ roster_add(struct roster *roster, const char *name, mode_t type)
 	for (last = &student->entries; *last != NULL;)
 		last = &(*last)->next;
 	*last = arena_alloc(arena, sizeof(**last));
-	**last = (struct roster_entry){
-	    .name = name, .place = *folder_base(claim.place) != '.' || type == S_IFDIR ? claim.place : name};
+	**last = (struct roster_entry){.name = name,
+	    .attempt = claim.attempt,
+	    .place = *folder_base(claim.place) != '.' || type == S_IFDIR ? claim.place : name};
 }
 
 /* ---- names that are not in the names of files ------------------------------------------- */

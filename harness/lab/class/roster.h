@@ -9,10 +9,13 @@
 
 #define ROSTER_ENTRIES_MAX 20000
 
+enum platform { PLATFORM_NONE, PLATFORM_CANVAS, PLATFORM_MOODLE, PLATFORM_BLACKBOARD };
+
 /* An entry of the class: a folder or a file. */
 struct roster_entry {
 	const char *name;  /* in the class */
 	const char *place; /* its path in the submission, without the platform's prefix; "." for the student's folder */
+	const char *attempt; /* when it was handed in, as YYYY-MM-DD-hh-mm-ss; NULL: its name does not say */
 	struct roster_entry *next;
 };
 
@@ -44,6 +47,8 @@ struct roster {
 void roster_read(struct roster *, struct arena *, const char *folder, const char *out, bool packed);
 /* Adds one entry of this type, such as S_IFDIR. `students` needs room for one more. */
 void roster_add(struct roster *, const char *name, mode_t type);
+/* Returns the platform that has given an entry this name, and so the id of its student. */
+enum platform roster_platform(struct arena *, const char *name);
 /* Takes the names and ids from Gradescope's submission_metadata.yml. */
 void roster_read_submitters(struct roster *, FILE *);
 

@@ -33,26 +33,32 @@ digest_settings(const struct submission *s)
 }
 
 void
-unfinished_open(struct unfinished *u, struct submission *s)
+unfinished_open(struct unfinished *u, struct submission *s, bool is_update)
 {
 	const char *date, *why;
 	int64_t seconds;
 
-	*u = (struct unfinished){.arena = s->arena, .folder = folder_path(s->arena, s->out, FOLDER)};
+	*u = (struct unfinished){
+	    .arena = s->arena, .folder = folder_path(s->arena, s->out, FOLDER), .is_update = is_update};
 	u->is_resumed = folder_type(u->folder) == S_IFDIR;
-	if (!u->is_resumed) {
+	if (!u->is_resumed && !is_update) {
+		if (folder_has(s->arena, s->out, SUBMISSION_MARKS))
+			errx(EXIT_ARGUMENTS,
+			    "%s exists already: name another folder with --out, or update one row with --student NAME",
+			    s->out);
 		folder_create(s->out, 0700);
 		folder_create(u->folder, 0700);
 	}
-	if ((u->lock = open(u->folder, O_RDONLY | O_CLOEXEC)) == -1)
-		trouble_err("%s", u->folder);
+	if ((u->lock = open(s->out, O_RDONLY | O_CLOEXEC)) == -1)
+		trouble_err("%s", s->out);
 	if (flock(u->lock, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK)
 		errx(EXIT_ARGUMENTS, "another eddy is grading into %s: wait for it, or name another folder with --out",
 		    s->out);
 	date = folder_text(s->arena, u->folder, DATE, &why);
 	if (!s->date_given && date != NULL && start_date_parse(date, &seconds))
 		s->date = date;
-	folder_write(s->arena, u->folder, DATE, s->date);
+	if (!is_update)
+		folder_write(s->arena, u->folder, DATE, s->date);
 	u->settings = digest_settings(s);
 }
 
@@ -68,7 +74,7 @@ unfinished_recall(const struct unfinished *u, const char *student, const char *d
 	const char *name = folder_path(u->arena, MARKED, student), *why;
 	const char *noted = folder_text(u->arena, u->folder, name, &why);
 
-	if (noted != NULL && strcmp(noted, digest) == 0)
+	if (!u->is_update && noted != NULL && strcmp(noted, digest) == 0)
 		return true;
 	folder_remove(folder_path(u->arena, u->folder, name));
 	return false;
@@ -77,13 +83,14 @@ unfinished_recall(const struct unfinished *u, const char *student, const char *d
 void
 unfinished_note(const struct unfinished *u, const char *student, const char *digest)
 {
-	folder_write(u->arena, u->folder, folder_path(u->arena, MARKED, student), digest);
+	if (u->is_resumed || !u->is_update)
+		folder_write(u->arena, u->folder, folder_path(u->arena, MARKED, student), digest);
 }
 
 void
 unfinished_close(const struct unfinished *u, bool has_ended)
 {
-	if (has_ended)
+	if (has_ended && !u->is_update)
 		folder_remove(u->folder);
 	close(u->lock);
 }

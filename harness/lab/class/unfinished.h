@@ -11,20 +11,23 @@
 struct unfinished {
 	struct arena *arena;
 	const char *folder;
-	bool is_resumed;
+	bool is_resumed, is_update;
 	uint64_t settings; /* the digest of all but the submissions */
 	int lock;
 };
 
-/* Creates `out`, unless it has an unfinished grading. In that case its date replaces one that eddy has chosen. */
-void unfinished_open(struct unfinished *, struct submission *);
+/*
+ * Creates `out`, unless it has an unfinished grading. In that case its date replaces one that eddy has chosen. If this
+ * grading `is_update` of one row, `out` exists, and it stays as finished or unfinished as it was.
+ */
+void unfinished_open(struct unfinished *, struct submission *, bool is_update);
 /* Returns the digest of an arranged submission. */
 const char *unfinished_digest(const struct unfinished *, const char *arranged);
 /* Returns whether the student has got a mark with this digest. If not, any other mark is forgotten. */
 bool unfinished_recall(const struct unfinished *, const char *student, const char *digest);
 /* Notes that all files of the student's mark are written. */
 void unfinished_note(const struct unfinished *, const char *student, const char *digest);
-/* After a grading that `has_ended`, `out` is refused like any other folder that exists. */
+/* After a grading that `has_ended`, `out` can only be updated. */
 void unfinished_close(const struct unfinished *, bool has_ended);
 
 #endif

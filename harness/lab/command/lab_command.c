@@ -12,6 +12,7 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/exit.h"
 #include "harness/lab/class/grade.h"
+#include "harness/lab/class/platform_fill.h"
 #include "harness/lab/folder.h"
 #include "harness/lab/glomers/glomers.h"
 #include "harness/lab/glomers/launcher.h"
@@ -25,7 +26,9 @@
 #include "harness/present/present.h"
 #include "harness/report/junit.h"
 #include "harness/run/workload/registry.h"
+#include "harness/value/decimal.h"
 
+#define MARKS             "marks" /* the folder for the grades of a class */
 #define STAGE_LIMIT_S     1800
 #define MINIMISE_S        15
 #define STAGE_LIMIT_S_MAX 86400
@@ -37,12 +40,14 @@ static const char usage[] =
     "       eddy lab                        in that folder: runs the stages, and gives points\n"
     "       eddy lab hint                   a hint for the stage that has failed\n"
     "       eddy lab grade CLASS --lab LAB  grades a class: a folder or an archive, as platforms export it\n"
+    "       eddy lab gradebook FILE         fills those grades into a gradebook from Canvas, Moodle or Blackboard\n"
     "\n"
     "  --lang NAME            start: python (the default), c, go or javascript\n"
     "  --stage N              only this stage, even if it is locked\n"
+    "  --all                  all stages, as a grader runs them: a failure locks none\n"
     "  -v, --verbose          all details of a failure, in place of one screen\n"
     "  --pay                  hint: also the last one, which costs a fifth of the stage's points\n"
-    "  --in DIR               the student's folder, in place of the current one\n"
+    "  --in DIR               the student's folder, in place of the current one; gradebook: in place of marks\n"
     "  --out DIR              the folder to create, in place of LAB, " SUBMISSION_RESULTS " or marks\n"
     "  --lab LAB              the lab, by its name or the path of its folder\n"
     "  --secret TEXT          draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
@@ -56,11 +61,15 @@ static const char more_usage[] =
     "\n"
     "  --node PROGRAM         runs the build stages with a program of eddy's, such as the reference lab:LAB\n"
     "  --bug N                with a reference: plants the bug of stage N\n"
+    "  --deadline TIME        grade: takes the last attempt up to this time, such as '2031-05-17 23:59'\n"
+    "  --student NAME         grade: grades only this student, and updates the table\n"
+    "  --column TEXT          gradebook: the column to fill in, by a part of its title\n"
     "  --confine HOW          sandbox (the default of grade); user, for root in a container; or only limits\n"
     "  --stage-limit SECONDS  real time for a stage (1800)\n"
-    "  --minimise-budget S    seconds for finding the cause of the first failure (15; with --confine 0: none)\n"
+    "  --minimise-budget S    seconds for finding the cause of the first failure (15); 0: it is not shrunk\n"
     "  --rates N              with --stage: does N runs of each line `run`, and counts those that fail\n"
-    "  --run N                with --rates: only the Nth line `run` of the stage\n"
+    "  --run N                with --rates or --with-seed: only the Nth line `run` of the stage\n"
+    "  --with-seed N          with --stage and --run: does only the run with this seed, as a grader's report asks\n"
     "\n"
     "`eddy lab --lab glomers --stage 3c --bin FILE` is another way to write `eddy glomers 3c FILE`.\n";
 
@@ -94,15 +103,15 @@ static const char glomers_usage[] =
 struct arguments {
 	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
 	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date, *message_limit;
-	const char *init_timeout, *turn_limit, *topology;
+	const char *init_timeout, *turn_limit, *topology, *with_seed, *deadline, *student, *column;
 	struct shell_words variables; /* of --env */
-	bool pay, real, verbose;
+	bool pay, all, real, verbose;
 	const char *operand;
 	char *const *program; /* the arguments of the program of --bin */
 };
 
 /* The subcommands, as bits of a set. */
-enum { MARK = 1 << 0, LIST = 1 << 1, START = 1 << 2, HINT = 1 << 3, GRADE = 1 << 4, GLOMERS = 1 << 5 };
+enum { MARK = 1 << 0, LIST = 1 << 1, START = 1 << 2, HINT = 1 << 3, GRADE = 1 << 4, GLOMERS = 1 << 5, FILL = 1 << 6 };
 
 static bool
 take_variable(struct parsing *p, const struct flag *flag, const char *variable)
@@ -124,7 +133,7 @@ static const struct flag own_flags[] = {
     {FLAG_TEXT("lang", AT(lang)), .commands = START},
     {FLAG_TEXT("stage", AT(stage)), .commands = MARK | HINT | GLOMERS},
     {FLAG_SWITCH("pay", AT(pay)), .commands = HINT},
-    {FLAG_TEXT("in", AT(in)), .commands = MARK | HINT},
+    {FLAG_TEXT("in", AT(in)), .commands = MARK | HINT | FILL},
     {FLAG_TEXT("out", AT(out)), .commands = MARK | START | GRADE | GLOMERS},
     {FLAG_TEXT("lab", AT(lab)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("secret", AT(secret)), .commands = MARK | GRADE | GLOMERS},
@@ -136,9 +145,14 @@ static const struct flag own_flags[] = {
     {FLAG_TEXT("stage-limit", AT(stage_limit)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("jobs", AT(jobs)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("junit", AT(junit)), .commands = MARK | GRADE | GLOMERS},
-    {FLAG_TEXT("minimise-budget", AT(minimise_budget)), .alias = "minimize-budget", .commands = MARK},
+    {FLAG_TEXT("minimise-budget", AT(minimise_budget)), .alias = "minimize-budget", .commands = MARK | GRADE},
     {FLAG_TEXT("rates", AT(rates)), .commands = MARK},
     {FLAG_TEXT("run", AT(run)), .commands = MARK},
+    {FLAG_TEXT("with-seed", AT(with_seed)), .commands = MARK},
+    {FLAG_SWITCH("all", AT(all)), .commands = MARK},
+    {FLAG_TEXT("deadline", AT(deadline)), .commands = GRADE},
+    {FLAG_TEXT("student", AT(student)), .commands = GRADE},
+    {FLAG_TEXT("column", AT(column)), .commands = FILL},
     {FLAG_TEXT("bin", AT(bin)), .commands = GLOMERS},
     {FLAG_SWITCH("real", AT(real)), .commands = GLOMERS},
     {FLAG_TEXT("topology", AT(topology)), .commands = GLOMERS},
@@ -194,23 +208,39 @@ open_folder(struct submission *s, const struct arguments *a)
 {
 	s->folder = a->in != NULL ? a->in : ".";
 	folder_absolute(s->arena, s->folder);
+	if (folder_is_feedback(s->arena, s->folder))
+		s->folder = folder_path(s->arena, s->folder, FOLDER_GRADED);
 	submission_read_notes(s);
 	s->only = number_of("--stage", a->stage, s->lab->stage_count, 0);
 }
 
 static void
-choose_rates(struct submission *s, const struct arguments *a)
+choose_runs(struct submission *s, const struct arguments *a)
 {
 	const struct stage *stage = s->only > 0 ? &s->lab->stages[s->only - 1] : NULL;
 
 	s->rates = number_of("--rates", a->rates, LAB_SEEDS_MAX, 0);
-	if (s->rates == 0 && a->run != NULL)
-		errx(EXIT_ARGUMENTS, "--run needs --rates N");
-	if (s->rates == 0)
+	s->has_seed = a->with_seed != NULL;
+	if (s->has_seed && !decimal_unsigned(a->with_seed, strchr(a->with_seed, '\0'), &s->seed))
+		errx(EXIT_ARGUMENTS, "--with-seed takes a number, not '%s'", a->with_seed);
+	if (s->has_seed && (a->run == NULL || s->rates > 0))
+		errx(EXIT_ARGUMENTS, "--with-seed needs --run N, and does not go with --rates");
+	if (s->rates == 0 && !s->has_seed && a->run != NULL)
+		errx(EXIT_ARGUMENTS, "--run needs --rates N or --with-seed N");
+	if (s->rates == 0 && !s->has_seed)
 		return;
 	if (stage == NULL || (stage->task != TASK_BUILD && stage->task != TASK_REPAIR))
-		errx(EXIT_ARGUMENTS, "--rates needs --stage N, with a stage of the kind build or repair");
+		errx(EXIT_ARGUMENTS, "%s needs --stage N, with a stage of the kind build or repair",
+		    s->has_seed ? "--with-seed" : "--rates");
 	s->series = number_of("--run", a->run, stage->line_count, 0);
+}
+
+static void
+choose_shrinking(struct submission *s, const struct arguments *a)
+{
+	s->minimise_by_clock = a->minimise_budget != NULL;
+	if (a->minimise_budget == NULL || strcmp(a->minimise_budget, "0") != 0)
+		s->minimise_s = number_of("--minimise-budget", a->minimise_budget, STAGE_LIMIT_S_MAX, MINIMISE_S);
 }
 
 /* ---- the commands ----------------------------------------------------------------- */
@@ -230,11 +260,9 @@ mark(struct submission *s, const struct arguments *a)
 		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is none", s->only);
 	if (s->node != NULL && a->date == NULL)
 		s->date = START_DATE_FIXED; /* as in `eddy sim --node` */
-	choose_rates(s, a);
-	s->minimise_by_clock = a->minimise_budget != NULL;
-	if (a->minimise_budget == NULL || strcmp(a->minimise_budget, "0") != 0)
-		s->minimise_s = number_of(
-		    "--minimise-budget", a->minimise_budget, STAGE_LIMIT_S_MAX, s->confine != NULL ? 0 : MINIMISE_S);
+	choose_runs(s, a);
+	choose_shrinking(s, a);
+	s->runs_all = a->all || s->confine != NULL;
 	if (s->out == NULL) {
 		s->out = folder_path(s->arena, s->folder, SUBMISSION_RESULTS);
 		folder_remove(s->out);
@@ -242,7 +270,7 @@ mark(struct submission *s, const struct arguments *a)
 	if (s->rates > 0)
 		return submission_rates(s) ? 0 : 1;
 	passed = submission_mark(s);
-	if (a->lab == NULL && s->node == NULL)
+	if (a->lab == NULL && s->node == NULL && !(passed && s->has_seed))
 		submission_write_notes(s);
 	return passed ? 0 : 1;
 }
@@ -282,9 +310,16 @@ grade(struct submission *s, const struct arguments *a)
 		errx(EXIT_ARGUMENTS, "lab grade needs --lab LAB: `eddy lab list` shows the labs");
 	s->folder = a->operand;
 	s->date_given = a->date != NULL || s->date == getenv(START_DATE_VARIABLE);
-	s->out = s->out != NULL ? s->out : "marks";
+	s->out = s->out != NULL ? s->out : MARKS;
 	s->confine = s->confine != NULL ? s->confine : "sandbox";
-	return grade_class(s);
+	choose_shrinking(s, a);
+	return grade_class(s, &(struct grade_choice){.deadline = a->deadline, .student = a->student});
+}
+
+static int
+fill(struct submission *s, const struct arguments *a)
+{
+	return platform_fill(s->arena, a->in != NULL ? a->in : MARKS, a->operand, a->column);
 }
 
 /* Returns the value that a flag was given, or the name of a switch that is on; otherwise NULL. */
@@ -375,6 +410,7 @@ static const struct subcommand {
     {"start", "the name of a lab from `eddy lab list`", START, start},
     {"hint", NULL, HINT, hint},
     {"grade", "the folder with the submissions", GRADE, grade},
+    {"gradebook", "the file that Canvas, Moodle or Blackboard has exported", FILL, fill},
     {0},
 };
 

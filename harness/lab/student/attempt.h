@@ -7,14 +7,13 @@
 #ifndef ATTEMPT_H
 #define ATTEMPT_H
 
-#include "harness/explain/finding.h"
 #include "harness/options/options.h"
 #include "harness/present/checked_run.h"
 #include "harness/report/record.h"
 #include "harness/run/run.h"
 #include "harness/screen/screen.h"
 #include "harness/shell/shell_words.h"
-#include "submission.h"
+#include "kit.h"
 
 #define ATTEMPT_RUNS    "runs"    /* the store, in the folder `out`; it has only the last run */
 #define ATTEMPT_BUILDS  "build"   /* there, too: a folder for each program */
@@ -49,17 +48,38 @@ const char *attempt_trusted_program(const struct submission *, const struct stag
 /* Checks that the program to repair differs from the lab's in few lines. */
 const char *attempt_changes(const struct submission *, const struct stage *);
 
+/* ---- attempt_export.c ---- */
+
+/*
+ * Writes SUBMISSION_PAGE for the run that is shown of a confined submission, and SUBMISSION_SCENARIO if it was shrunk.
+ * Neither needs another file, nor names a path of this machine.
+ */
+attempt_fn attempt_export;
+/* Returns the command that repeats a failure in the student's own folder. The run's stage is NULL if no run has failed.
+ */
+const char *attempt_repeat_command(const struct submission *, const struct stage *, const struct stage_run *);
+
+/* ---- attempt_break.c ---- */
+
+#define ATTEMPT_BUILT ".built" /* follows the name of a source that a handed-out lab has only as a program */
+
+/* Returns whether the lab's folder has this program of a break stage, as a source or built. */
+bool attempt_lab_has(const struct lab *, struct arena *, const char *name);
+/* Builds such a source in a folder with an absolute path, unless that exists. Returns the path of the program. */
+const char *attempt_build_own(const struct submission *, const struct language *, const char *name, const char *folder);
+
 /* ---- attempt_run.c ---- */
 
+/* Adds the flags of eddy sim for a line `run`, with its budgets. They forbid each service for which it has none. */
+void attempt_add_flags(struct shell_words *, const struct test_case *line);
 /* Parses the flags of a stage. */
 void attempt_options(struct options *, enum command, struct shell_words *);
 /* Exits if the workload, which may be NULL, has broken down: that is the lab's mistake, and must cost no points. */
 void attempt_check_workload(const struct workload *);
-/* Does one run, and neither stores nor explains it. Its record has the status 0 only if it keeps the budgets, too. */
-void attempt_try(const struct test_case *line, struct test_options, struct record *);
+/* Does one run, and neither stores nor explains it. */
+void attempt_try(struct test_options, struct record *);
 /* Does one run, stores it, and explains it if it fails. *verdict is unknown after a crash. */
-const char *attempt_run(const struct submission *, const struct stage *, const struct test_case *line, struct options *,
-    enum verdict *verdict);
+const char *attempt_run(const struct submission *, const struct stage *, struct options *, enum verdict *verdict);
 
 /* ---- attempt_series.c ---- */
 
@@ -77,20 +97,5 @@ enum checked_outcome attempt_review_series(
 /* Does `rates` runs of the line, whatever comes of them, and prints how many have failed. */
 void attempt_rate(
     const struct submission *, const struct stage *, const struct run_line *, const struct shell_words *program);
-
-/* ---- budgets.c ---- */
-
-/* Returns whether a budget of the line is measured from messages. If not, attempt_budgets() takes an empty trace. */
-bool attempt_needs_messages(const struct test_case *line, const struct workload *);
-/* Returns whether labs measure a figure of this name themselves. Any other must be in the results of the checkers. */
-bool attempt_measures(const struct workload *, const char *name);
-/* Returns all such names, with commas between them. */
-const char *attempt_measured(struct arena *, const struct workload *);
-/*
- * Measures a valid run, and returns whether it keeps the budgets of the line. If not, the finding, which must be empty
- * but for its arena, says so. Without a budget for them, services are forbidden.
- */
-bool attempt_budgets(struct finding *, const struct test_case *line, const struct test_options *, const struct run *,
-    const struct trace *);
 
 #endif

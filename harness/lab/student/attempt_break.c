@@ -15,12 +15,23 @@
 #include "harness/os/os.h"
 #include "harness/run/faults/single_fault.h"
 #include "harness/scenario/scenario.h"
-#include "kit.h"
 
 #define HEAD_LINES 4   /* that eddy puts before the student's */
 #define LATEST_S   120 /* no event may be later */
 
 /* ---- the two programs ------------------------------------------------------------ */
+
+static const char *
+built_name(struct arena *arena, const char *name)
+{
+	return arena_printf(arena, "%s" ATTEMPT_BUILT, name);
+}
+
+bool
+attempt_lab_has(const struct lab *lab, struct arena *arena, const char *name)
+{
+	return folder_has(arena, lab->folder, name) || folder_has(arena, lab->folder, built_name(arena, name));
+}
 
 /* Returns the name of a teacher's program if it is a file in the lab's folder, and NULL if it is linked into eddy. */
 static const char *
@@ -28,7 +39,7 @@ own_program(const struct submission *s, const struct stage *stage, bool mystery)
 {
 	const char *name = mystery ? stage->wrong : stage->right;
 
-	return name != NULL && folder_has(s->arena, s->lab->folder, name) ? name : NULL;
+	return name != NULL && attempt_lab_has(s->lab, s->arena, name) ? name : NULL;
 }
 
 /* Copies the source as `source`. If it lies in a subfolder, the rest of that comes along. */
@@ -44,13 +55,24 @@ copy_own(const struct submission *s, const char *name, const char *folder, const
 	folder_write(s->arena, folder, source, text);
 }
 
-/* Builds a source as a student's node, but unconfined. Returns the path of the program. */
+/* Archives and platforms often drop the right to execute. */
 static const char *
-build_own(const struct submission *s, const struct language *language, const char *name, const char *folder)
+runnable(const char *path)
+{
+	if (!os_is_program(path))
+		errx(EXIT_ARGUMENTS, "%s is not executable: chmod +x", path);
+	return path;
+}
+
+/* It is built as a student's node, but unconfined. */
+const char *
+attempt_build_own(const struct submission *s, const struct language *language, const char *name, const char *folder)
 {
 	const char *source = arena_printf(s->arena, "node%s", language->suffix), *said;
 	struct submission trusted = *s;
 
+	if (!folder_has(s->arena, s->lab->folder, name))
+		return runnable(folder_path(s->arena, s->lab->folder, built_name(s->arena, name)));
 	trusted.confine = NULL;
 	if (folder_type(folder) == 0) {
 		folder_create(folder, 0700);
@@ -84,7 +106,7 @@ add_program(struct shell_words *words, const struct submission *s, const struct 
 	}
 	path = folder_absolute(s->arena, folder_path(s->arena, s->out, ATTEMPT_BUILDS));
 	path = arena_printf(s->arena, "%s/%s-%d", path, mystery ? "mystery" : "right", stage->number);
-	shell_words_add_flag(words, "--bin", build_own(s, language, own, path));
+	shell_words_add_flag(words, "--bin", attempt_build_own(s, language, own, path));
 	shell_words_add(words, "--cooperative");
 	return true;
 }
@@ -99,7 +121,7 @@ write_head(struct buffer *text, const struct submission *s, const struct stage *
 	shell_words_add_flag(&words, "--transit", "0"); /* students work out the times themselves */
 	if (own_program(s, stage, mystery) != NULL)
 		shell_words_add_flag(&words, "--date", s->date);
-	shell_words_add_list(&words, stage->lines[0].run->flags);
+	attempt_add_flags(&words, stage->lines[0].run);
 	takes_disk = add_program(&words, s, stage, mystery);
 	shell_words_add(&words, "--");
 	shell_words_add_list(&words, stage->lines[0].run->node_args);
@@ -284,11 +306,12 @@ try_program(const struct submission *s, const struct stage *stage, const struct 
 	    (why = check_rules(s->arena, stage, &scenario, name)) != NULL)
 		return why;
 	folder_write(s->arena, s->out, "scenario", scenario_text(s->arena, &scenario));
-	why = attempt_run(s, stage, stage->lines[0].run, &scenario.options, &verdict);
+	why = attempt_run(s, stage, &scenario.options, &verdict);
 	if (mystery ? why != NULL && verdict != VERDICT_UNKNOWN : why == NULL)
 		return NULL;
-	printf("To see every message, until you run eddy lab again: eddy sim %s --transcript\n",
-	    quoted_path(s->arena, s->out, "scenario"));
+	if (s->confine == NULL)
+		printf("To see every message, until you run eddy lab again: eddy sim %s --transcript\n",
+		    quoted_path(s->arena, s->out, "scenario"));
 	if (mystery && why != NULL)
 		return arena_printf(s->arena, "%s must lead to a wrong answer, but gives no verdict: %s", name, why);
 	return mystery ? arena_printf(s->arena, "the mystery program survives %s", name)

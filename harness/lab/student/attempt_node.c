@@ -21,6 +21,13 @@ choose_program(const struct submission *s, const struct stage *stage, struct she
 	return NULL;
 }
 
+/* Returns whether the line `run` with this index is to be done. */
+static bool
+is_wanted(const struct submission *s, int line)
+{
+	return s->series == 0 || s->series == line + 1;
+}
+
 const char *
 attempt_build(const struct submission *s, const struct stage *stage)
 {
@@ -28,7 +35,8 @@ attempt_build(const struct submission *s, const struct stage *stage)
 	const char *why = choose_program(s, stage, &program);
 
 	for (int i = 0; why == NULL && i < stage->line_count; i++)
-		why = attempt_series(s, stage, &stage->lines[i], &program);
+		if (is_wanted(s, i))
+			why = attempt_series(s, stage, &stage->lines[i], &program);
 	return why;
 }
 
@@ -71,7 +79,8 @@ attempt_review(const struct submission *s, const struct stage *stage)
 
 	checked_run_begin(NULL);
 	for (int i = 0; i < stage->line_count && outcome == CHECKED_PASSES; i++)
-		outcome = attempt_review_series(s, stage, &stage->lines[i], &program);
+		if (is_wanted(s, i))
+			outcome = attempt_review_series(s, stage, &stage->lines[i], &program);
 	has_failed = outcome == CHECKED_FAILS || s->shared->failed.stage == stage;
 	if (!has_failed && outcome == CHECKED_PASSES)
 		printf("Of stage %d, %s", stage->number, checked_run_count_words(s->arena));
@@ -98,7 +107,7 @@ submission_rates(const struct submission *s)
 		return false;
 	}
 	for (int i = 0; i < stage->line_count; i++)
-		if (s->series == 0 || s->series == i + 1)
+		if (is_wanted(s, i))
 			attempt_rate(s, stage, &stage->lines[i], &program);
 	return true;
 }

@@ -8,7 +8,7 @@
 #include "harness/cluster/compile/checked_build.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/lab/folder.h"
-#include "kit.h"
+#include "libraries.h"
 
 #define COLUMNS_MAX 120 /* of a line in a repair: few lines must not hold a new program */
 
@@ -93,7 +93,8 @@ attempt_changes(const struct submission *s, const struct stage *stage)
 			    s->arena, "%s has a line of more than %d characters", source.name, COLUMNS_MAX);
 	if ((changed = distance(s->arena, old, old_count, new, new_count)) <= stage->most)
 		return NULL;
-	printf("The original is %s/%s.\n", s->lab->folder, source.name);
+	if (s->confine == NULL)
+		printf("The original is %s/%s.\n", s->lab->folder, source.name);
 	return arena_printf(
 	    s->arena, "it works, but %d lines of %s were changed; the limit is %d", changed, source.name, stage->most);
 }
@@ -110,6 +111,7 @@ copy_sources(const struct submission *s, const struct stage *stage, const struct
 	if (stage->task == TASK_BUILD && (why = folder_copy_tree(s->arena, s->folder, to)) != NULL)
 		return why;
 	folder_remove(folder_path(s->arena, to, "program"));
+	folder_remove(folder_path(s->arena, to, LIBRARIES_IMPORTS));
 	return folder_copy(s->arena, s->folder, to, source->name);
 }
 
@@ -127,7 +129,14 @@ build(const struct submission *s, const struct stage *stage, const struct source
 		return why;
 	built = kit_build(s, source->language, script, copied ? folder : s->folder, source->name, folder, &said);
 	fputs(said, stdout);
-	return built ? NULL : arena_printf(s->arena, "%s does not build", source->name);
+	if (!built)
+		return arena_printf(s->arena, "%s does not build", source->name);
+	if (stage->task != TASK_BUILD || (why = libraries_check(s->arena, s->lab, folder, source->name)) == NULL)
+		return NULL;
+	folder_remove(folder_path(s->arena, folder, "program")); /* so nothing else runs it */
+	if (s->shared != NULL)
+		s->shared->uses_library = true;
+	return why;
 }
 
 /* `name` is that of the program's folder. */

@@ -30,6 +30,8 @@ draw(void *arg, uint64_t number)
 	const struct runs *runs = arg;
 	struct random random;
 
+	if (runs->submission->has_seed)
+		return runs->submission->seed;
 	if (runs->submission->secret == NULL)
 		return number;
 	random_seed(&random, (uint64_t)runs->stage->number, runs->submission->secret,
@@ -38,11 +40,9 @@ draw(void *arg, uint64_t number)
 }
 
 static void
-try_run(void *arg, struct shown_run *shown, struct record *record)
+try_run(void *, struct shown_run *shown, struct record *record)
 {
-	const struct runs *runs = arg;
-
-	attempt_try(runs->line->run, shown->options->test, record);
+	attempt_try(shown->options->test, record);
 }
 
 /* Only --rates goes on after a failure. */
@@ -57,14 +57,16 @@ plan(const struct submission *s, const struct stage *stage, const struct run_lin
 	    .stage = stage,
 	    .line = line,
 	    .series = {.options = &runs->options,
-		.last_seed = (uint64_t)(s->rates > 0 ? s->rates : line->seeds),
+		.last_seed = (uint64_t)(s->rates > 0  ? s->rates
+					: s->has_seed ? 1
+						      : line->seeds),
 		.jobs = s->jobs,
 		.run = try_run,
 		.draw = draw,
 		.arg = runs,
 		.totals = {.first_seed = 1, .failures_max = s->rates > 0 ? UINT64_MAX : 1}}};
 	shell_words_add_flag(words, "--date", s->date);
-	shell_words_add_list(words, line->run->flags);
+	attempt_add_flags(words, line->run);
 	shell_words_add_flag(words, "--seed", arena_printf(s->arena, "%" PRIu64, draw(runs, 1)));
 	shell_words_add_list(words, program->items);
 	shell_words_add_list(words, line->run->node_args);
@@ -101,22 +103,22 @@ run_all(struct runs *runs)
 
 /* Stores a run, and explains it if it fails. */
 static const char *
-show_run(const struct runs *runs, uint64_t number)
+show_run(struct runs *runs, uint64_t number)
 {
 	struct options options = options_of(runs, number);
-	struct failed_run *failed = &runs->submission->shared->failed;
+	struct stage_run *failed = &runs->submission->shared->failed;
 	struct buffer again = {0};
 	enum verdict verdict;
 	const char *why;
 
 	options_command(&options, options.test.seed, &again);
-	why = attempt_run(runs->submission, runs->stage, runs->line->run, &options, &verdict);
+	why = attempt_run(runs->submission, runs->stage, &options, &verdict);
 	if (why != NULL && verdict != VERDICT_VALID && failed->stage == NULL)
-		*failed = (struct failed_run){runs->stage, runs->line, number};
+		*failed = (struct stage_run){runs->stage, runs->line, number, draw(runs, number)};
 	if (why == NULL && runs->series.totals.failed.count > 0)
 		why = "a run failed, and passed when it was repeated: the program depends on something outside the "
 		      "simulation, such as a file, the real time or unseeded randomness";
-	if (why != NULL)
+	if (why != NULL && runs->submission->confine == NULL)
 		printf("The run was: %s\n", buffer_string(&again));
 	buffer_free(&again);
 	return why;
@@ -153,16 +155,18 @@ attempt_series(const struct submission *s, const struct stage *stage, const stru
 	if (totals->failed.count > 0)
 		return show_run(runs, totals->failed.first);
 	strlcat(s->shared->warnings, totals_warnings(totals, false), sizeof(s->shared->warnings));
-	if ((why = show_in_vain(runs)) != NULL)
+	if (!s->has_seed && (why = show_in_vain(runs)) != NULL)
 		return why;
 	/* A student who asks for one stage gets a run to look at. */
-	return s->only > 0 && line == &stage->lines[stage->line_count - 1] ? show_run(runs, totals->taken) : NULL;
+	return s->only > 0 && (s->has_seed || line == &stage->lines[stage->line_count - 1])
+		   ? show_run(runs, totals->taken)
+		   : NULL;
 }
 
 void
 attempt_minimise(const struct submission *s, const struct shell_words *program)
 {
-	const struct failed_run *failed = &s->shared->failed;
+	const struct stage_run *failed = &s->shared->failed;
 	struct options options = options_of(plan(s, failed->stage, failed->line, program), failed->number);
 	struct shown_run found;
 
@@ -180,11 +184,15 @@ enum checked_outcome
 attempt_review_series(const struct submission *s, const struct stage *stage, const struct run_line *line,
     const struct shell_words *checked)
 {
-	const bool has_failed = s->shared->failed.line == line;
-	const struct options options =
-	    options_of(plan(s, stage, line, checked), has_failed ? s->shared->failed.number : 1);
+	const uint64_t number = s->shared->failed.line == line ? s->shared->failed.number : 1;
+	struct runs *runs = plan(s, stage, line, checked);
+	const struct options options = options_of(runs, number);
+	const enum checked_outcome outcome =
+	    c_review_run(s, &options, CHECK_ALL, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
 
-	return c_review_run(s, &options, CHECK_ALL, folder_path(s->arena, s->out, ATTEMPT_CHECKED));
+	if (outcome == CHECKED_FAILS)
+		s->shared->checked = (struct stage_run){stage, line, number, draw(runs, number)};
+	return outcome;
 }
 
 void

@@ -24,7 +24,7 @@ c_review_run(const struct submission *s, const struct options *options, enum che
 		return outcome;
 	stored.test.store = store;
 	stored.jobs = s->jobs;
-	if (s->confine != NULL)
+	if (s->confine != NULL && s->minimise_s == 0)
 		stored.minimise_s = 0;
 	in_child_run(store_run, &stored, true);
 	return outcome;

@@ -71,7 +71,8 @@ kit_copy_helper(struct arena *arena, const struct language *language, const char
 	const char *why;
 
 	for (char **name = folder_tree(arena, language->folder, &why); name != NULL && *name != NULL; name++)
-		if (!is_node(*name) && strcmp(*name, KIT_BUILD) != 0 && strcmp(*name, KIT_CHECK) != 0)
+		if (!is_node(*name) && strcmp(*name, KIT_BUILD) != 0 && strcmp(*name, KIT_CHECK) != 0 &&
+		    !folder_has(arena, folder, *name) && folder_make_way(arena, folder, *name))
 			folder_copy(arena, language->folder, folder, *name);
 }
 

@@ -14,6 +14,8 @@
 #define KIT_CONFINE "confine.sh"
 #define KIT_TRY     "try.sh"
 
+#define KIT_CONFINE_ARGUMENTS 3 /* so many of the arguments of kit_add_program() are for that script */
+
 /* Begins each line of a build that names something which the helper cannot run. */
 #define KIT_WARNING "Warning: "
 
@@ -31,7 +33,7 @@ const struct language *kit_language_of(const struct language *all, const char *n
 /* Returns the first language, from `first` on, in which the folder has a source called `stem`, or NULL. */
 const struct language *kit_language_in(
     struct arena *, const struct language *first, const char *folder, const char *stem);
-/* Copies a language's helper into a folder. */
+/* Copies a language's helper into a folder, and leaves the files that it has already. */
 void kit_copy_helper(struct arena *, const struct language *, const char *folder);
 
 /*

@@ -29,6 +29,7 @@
 #define WARNINGS_MAX 5   /* of a build, below a failure */
 #define DETAILS      "details.txt"
 #define CAUSE        "cause.txt"
+#define EXPORT       "export.txt"
 #define REVIEW       "review.txt"
 
 /* What eddy itself may use for a stage of a confined submission, since it keeps all that nodes send and store. */
@@ -56,7 +57,8 @@ struct row {
 	const char *warnings; /* of its valid runs, as lines */
 	const char *review;   /* what the checked build has to say beside its result, as lines; NULL: it has not run */
 	bool has_error_in_c;  /* the store ATTEMPT_CHECKED has that run */
-	bool timed_out;
+	bool timed_out, uses_library;
+	struct stage_run run; /* that has failed it */
 };
 
 struct sheet {
@@ -64,7 +66,7 @@ struct sheet {
 	int width;          /* of the longest title */
 	struct row shown;   /* the first stage that failed, or else the last one that passed */
 	const char *review; /* of the last stage that has one, up to the first failure */
-	bool locks;         /* a build stage has failed */
+	bool has_failed_build;
 	int failures;
 	struct buffer locked;
 	struct value *stages;
@@ -183,6 +185,8 @@ review(const struct submission *s, struct row *row)
 		row->details = printable(s->arena, words_take(s->arena, &details), false);
 		row->timed_out = status == 128 + SIGALRM;
 	}
+	if (row->has_error_in_c)
+		row->run = s->shared->checked;
 	screen_free(&screen);
 	in_child_free(a, sizeof(*a));
 }
@@ -204,6 +208,7 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	status_set(STATUS_TASK, "%d point%s so far, now stage %d", sheet->points, sheet->points == 1 ? "" : "s",
 	    stage->number);
 	s->shared->warnings[0] = '\0';
+	s->shared->uses_library = false;
 	status = in_child_run(attempt_in_child, a, false);
 	row.warnings = printable(s->arena, s->shared->warnings, false);
 	details = folder_text(s->arena, placed.out, DETAILS, &why);
@@ -215,6 +220,9 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 	row.outcome = a->passed ? ROW_PASSED : ROW_FAILED;
 	row.timed_out = status == 128 + SIGALRM;
 	row.reason = status == 0 ? printable(s->arena, a->reason, true) : end_words(s, status);
+	row.uses_library = s->shared->uses_library;
+	if (s->shared->failed.stage == stage)
+		row.run = s->shared->failed;
 	folder_remove(folder_path(s->arena, placed.out, ATTEMPT_CHECKED));
 	if (!row.timed_out && (a->passed || sheet->failures == 0) && attempt_wants_checks(&placed, stage))
 		review(&placed, &row);
@@ -228,16 +236,17 @@ run_stage(const struct sheet *sheet, const struct submission *s, const struct st
 /* ---- the sheet -------------------------------------------------------------------- */
 
 static void
-print_row(struct arena *arena, const struct sheet *sheet, const struct row *row, int points)
+print_row(const struct submission *s, const struct sheet *sheet, const struct row *row, int points)
 {
 	const struct stage *stage = row->stage;
 	const char *remark = row->outcome == ROW_FAILED ? row->reason
+			     : s->has_seed              ? "in this one run"
 			     : points < stage->points   ? "with the last hint"
 							: "";
 
 	printf("%2d %-*s %3d/%d%s%s\n", stage->number, sheet->width, stage->title, points, stage->points,
 	    *remark != '\0' ? "   " : "", remark);
-	for (char *rest = arena_printf(arena, "%s", row->warnings), *line; (line = strsep(&rest, "\n")) != NULL;)
+	for (char *rest = arena_printf(s->arena, "%s", row->warnings), *line; (line = strsep(&rest, "\n")) != NULL;)
 		if (*line != '\0')
 			printf("   %s\n", line);
 	fflush(stdout);
@@ -261,11 +270,11 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 	if (sheet->failures == 0 && row->review != NULL)
 		sheet->review = row->review;
 	sheet->failures += failed;
-	sheet->locks |= failed && stage->task == TASK_BUILD;
+	sheet->has_failed_build |= failed && stage->task == TASK_BUILD;
 	if (row->outcome == ROW_LOCKED)
 		buffer_printf(&sheet->locked, "%s%s (%d)", sheet->locked.length > 0 ? ", " : "", name, stage->points);
 	else
-		print_row(s->arena, sheet, row, points);
+		print_row(s, sheet, row, points);
 	value_put_int(s->arena, map, "stage", stage->number);
 	value_put_keyword(s->arena, map, "title", value_string(s->arena, stage->title));
 	value_put_keyword(s->arena, map, "outcome", value_string(s->arena, outcomes[row->outcome]));
@@ -276,6 +285,8 @@ record(struct sheet *sheet, const struct submission *s, const struct row *row)
 		value_put_keyword(s->arena, map, "reason", value_string(s->arena, row->reason));
 	if (row->timed_out)
 		value_put_keyword(s->arena, map, "timed_out", value_bool(true));
+	if (row->uses_library)
+		value_put_keyword(s->arena, map, "uses_library", value_bool(true));
 	value_push(s->arena, sheet->stages, map);
 	junit_add(&sheet->junit, &(struct junit_case){.group = s->lab->name,
 				     .name = name,
@@ -349,6 +360,49 @@ submission_print_screen(const struct submission *s, const char *store, bool is_l
 	return true;
 }
 
+/* Returns the path of the failure's page, or NULL if there is none. */
+static const char *
+export_failure(const struct submission *s, const struct row *row, const char *run)
+{
+	struct attempt *a = in_child_memory(sizeof(*a));
+
+	s->shared->shown = row->run;
+	snprintf(s->shared->shown_folder, sizeof(s->shared->shown_folder), "%s", run);
+	*a = (struct attempt){.submission = s,
+	    .stage = row->stage,
+	    .fn = attempt_export,
+	    .output = EXPORT,
+	    .is_checked = row->has_error_in_c};
+	if (row->run.stage != NULL)
+		in_child_run(attempt_in_child, a, false);
+	if (!a->passed)
+		folder_remove(folder_path(s->arena, s->out, SUBMISSION_PAGE));
+	in_child_free(a, sizeof(*a));
+	return folder_has(s->arena, s->out, SUBMISSION_PAGE) ? folder_path(s->arena, s->out, SUBMISSION_PAGE) : NULL;
+}
+
+/* The student reads it on another machine, where no path or command of this one works. */
+static void
+print_for_student(const struct row *row, const struct submission *s, const char *store)
+{
+	static const enum screen_kind local[] = {SCREEN_DIAGRAM, SCREEN_LOGS, SCREEN_MISTAKES, SCREEN_AGAIN,
+	    SCREEN_REPLAY, SCREEN_DEBUG, SCREEN_SHRINK, SCREEN_NEXT};
+	struct screen screen = {0};
+	const char *run = s->verbose ? NULL : load_screen(s->arena, &screen, store);
+
+	for (size_t i = 0; i < sizeof(local) / sizeof(*local); i++)
+		screen_remove(&screen, local[i]);
+	if (run != NULL) {
+		screen_add(&screen, SCREEN_DIAGRAM, export_failure(s, row, run));
+		screen_add(&screen, SCREEN_REPLAY, attempt_repeat_command(s, row->stage, &row->run));
+		closing_show(&screen);
+	} else {
+		printf("%s%sReplay   %s\n", row->details, row->cause != NULL ? row->cause : "",
+		    attempt_repeat_command(s, row->stage, &row->run));
+	}
+	screen_free(&screen);
+}
+
 /* Prints what has come of the stage that is shown. */
 static void
 print_stage(const struct sheet *sheet, const struct submission *s)
@@ -357,6 +411,10 @@ print_stage(const struct sheet *sheet, const struct submission *s)
 	const char *run = folder_path(s->arena, store, "latest");
 
 	putchar('\n');
+	if (s->confine != NULL && sheet->failures > 0) {
+		print_for_student(&sheet->shown, s, store);
+		return;
+	}
 	if (!s->verbose && submission_print_screen(s, store, true))
 		return;
 	fputs(sheet->shown.details, stdout);
@@ -408,7 +466,8 @@ static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
 	if (sheet->locked.length > 0)
-		printf("   locked: %s\n", buffer_string(&sheet->locked));
+		printf("   locked: %s\n   A grader runs these, too, and so does: eddy lab --all\n",
+		    buffer_string(&sheet->locked));
 	if (sheet->failures > 1)
 		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
@@ -416,11 +475,13 @@ print_end(struct sheet *sheet, const struct submission *s)
 		print_stage(sheet, s);
 	if (sheet->review != NULL && *sheet->review != '\0')
 		printf("\n%s", sheet->review);
-	if (sheet->locks)
+	if (sheet->has_failed_build)
 		print_build_warnings(s);
 	close_marks(sheet, s);
 	closing_printf("\n%d of %d points.%s\n", sheet->points, sheet->possible,
-	    sheet->failures > 0 && s->confine == NULL && s->node == NULL ? " For a hint: eddy lab hint" : "");
+	    sheet->failures > 0 && s->confine == NULL && s->node == NULL && sheet->shown.stage->hint_count > 0
+		? " For a hint: eddy lab hint"
+		: "");
 }
 
 static void
@@ -460,7 +521,7 @@ submission_mark(struct submission *s)
 
 		if ((s->only > 0 && stage->number != s->only) || (s->node != NULL && stage->task != TASK_BUILD))
 			continue;
-		if (!sheet.locks || stage->task != TASK_BUILD)
+		if (s->runs_all || !sheet.has_failed_build || stage->task != TASK_BUILD)
 			row = run_stage(&sheet, s, stage);
 		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage && !row.has_error_in_c)
 			find_cause(s, &row);

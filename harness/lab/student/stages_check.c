@@ -10,15 +10,15 @@
 #include "attempt.h"
 #include "harness/check/elle/consistency.h"
 #include "harness/check/meanings.h"
-#include "harness/cli/cases/case_judge.h"
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
 #include "harness/run/child/in_child.h"
+#include "harness/run/judge/budgets.h"
 #include "harness/run/outside/outside.h"
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
 #include "harness/swarm/swarm.h"
-#include "kit.h"
+#include "libraries.h"
 
 #define TRIAL_S        5 /* simulated */
 #define TRIAL_MESSAGES 2000
@@ -55,6 +55,8 @@ parse(const struct check *c, struct options *options, enum command command, cons
 			if (strcspn(*word, "=") == strlen(*flag) && strncmp(*word, *flag, strlen(*flag)) == 0)
 				return arena_printf(
 				    c->arena, "leave out %s: a line 'seeds N' says which runs a stage has", *flag);
+	if (case_has_flag(line, "--budgets"))
+		return "leave out --budgets: write each budget as a word of its own";
 	shell_words_add_list(&words, line->flags);
 	if (command == COMMAND_SIM)
 		shell_words_add_flag(&words, "--bin", "node");
@@ -123,7 +125,7 @@ check_budgets(const struct check *c, const struct run_line *series, const struct
 		const char *name = series->run->figures[i].name;
 		bool is_shared = series->shared != NULL && i < series->shared->figure_count;
 
-		if (attempt_measures(workload, name))
+		if (budgets_know(workload, name))
 			continue;
 		if (results == NULL && (results = trial_results(&run, options)) == NULL)
 			break;
@@ -131,7 +133,7 @@ check_budgets(const struct check *c, const struct run_line *series, const struct
 			refuse(c, is_shared ? series->shared_line : series->line,
 			    "there is no figure '%s': take a number in the results of the workload %s, such as "
 			    "servers.msgs-per-op, or one of %s",
-			    name, workload->name, attempt_measured(c->arena, workload));
+			    name, workload->name, budgets_known(c->arena, workload));
 	}
 	run_free(&run);
 }
@@ -182,6 +184,8 @@ check_model(const struct check *c, const struct test_case *model, int line)
 		refuse(c, line, "%s", mistake);
 	if (options.model == NULL && options.test.workload == NULL)
 		refuse(c, line, "these flags name no model: add -w or -m");
+	if (options.model == NULL && options.test.workload->checker.needs_messages)
+		refuse(c, line, "this workload's judge needs messages, and the answer to a judge stage has none");
 	if (model->figure_count > 0)
 		refuse(c, line, "a judge stage has no budgets: leave out %s", model->figures[0].text);
 	for (char **anomaly = model->anomalies; *anomaly != NULL; anomaly++)
@@ -200,7 +204,7 @@ check_programs(const struct check *c, const struct stage *stage)
 	if (stage->wrong == NULL && registry_find(arena_printf(c->arena, "lab:%s", c->lab->name)) == NULL)
 		refuse(c, stage->line, "eddy has no reference for this lab: add a line 'programs WRONG RIGHT'");
 	for (size_t i = 0; stage->wrong != NULL && i < sizeof(names) / sizeof(*names); i++)
-		if (registry_find(names[i]) == NULL && !folder_has(c->arena, c->lab->folder, names[i]))
+		if (registry_find(names[i]) == NULL && !attempt_lab_has(c->lab, c->arena, names[i]))
 			refuse(c, stage->programs_line,
 			    "there is no program '%s': take a file in the lab's folder, or a name from `eddy list`",
 			    names[i]);
@@ -211,6 +215,11 @@ check_stages(void *arg)
 {
 	const struct check *c = arg;
 
+	for (char *const *word = c->lab->without; *word != NULL; word++)
+		if (*libraries_named(c->arena, *word) == NULL)
+			refuse(c, c->lab->without_line,
+			    "eddy has no library '%s': take a header such as raft.h, or the word " LIBRARIES_ALGORITHMS,
+			    *word);
 	outside_look_in(c->lab->folder);
 	for (const struct stage *stage = c->lab->stages; stage < c->lab->stages + c->lab->stage_count; stage++) {
 		for (int i = 0; i < stage->line_count; i++)
@@ -229,11 +238,47 @@ check_stages(void *arg)
 	return 0;
 }
 
-void
+int
 lab_check(const struct lab *lab, struct arena *arena)
 {
-	int status = in_child_run(check_stages, &(struct check){lab, arena}, false);
+	return in_child_run(check_stages, &(struct check){lab, arena}, false);
+}
 
-	if (status != 0)
-		exit(status);
+/* ---- workloads outside the tree ------------------------------------------------------- */
+
+static void
+add_workload(struct shell_words *folders, const struct check *c, enum command command, const struct test_case *line)
+{
+	const size_t base = strlen(c->lab->folder);
+	struct options options = {0};
+	char *const *known = folders->items;
+	const char *folder;
+
+	if (line != NULL && parse(c, &options, command, line) == NULL && options.test.workload != NULL &&
+	    (folder = options.test.workload->folder) != NULL) {
+		if (strncmp(folder, c->lab->folder, base) == 0 && folder[base] == '/')
+			folder += base + 1;
+		while (*known != NULL && strcmp(*known, folder) != 0)
+			known++;
+		if (*known == NULL)
+			shell_words_add(folders, folder);
+	}
+	options_free(&options);
+}
+
+char **
+lab_workloads(const struct lab *lab, struct arena *arena)
+{
+	const struct check c = {lab, arena};
+	struct shell_words *folders = shell_words_new(arena);
+
+	outside_look_in(lab->folder);
+	for (const struct stage *stage = lab->stages; stage < lab->stages + lab->stage_count; stage++) {
+		for (int i = 0; i < stage->line_count; i++)
+			add_workload(folders, &c, COMMAND_SIM, stage->lines[i].run);
+		add_workload(folders, &c, COMMAND_CHECK, stage->allows);
+		add_workload(folders, &c, COMMAND_CHECK, stage->forbids);
+	}
+	outside_end();
+	return folders->items;
 }

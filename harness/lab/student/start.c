@@ -4,13 +4,13 @@
 #include <string.h>
 #include <toolchain.h>
 
+#include "handout.h"
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
 #include "harness/os/home.h"
 #include "harness/shell/shell_words.h"
-#include "kit.h"
+#include "libraries.h"
 
-#define NAIVE   "naive"     /* begins the names of the programs that a lab's page runs */
 #define HEADERS "\"$home\"" /* stands for the folder of the headers in TOOLCHAIN_CFLAGS */
 
 /* Returns their names, each behind a blank. */
@@ -73,17 +73,6 @@ copy_naive(const struct submission *s, const struct language *language, const ch
 		err(EXIT_CRASH, "%s", path);
 }
 
-/* The teacher's programs for break stages stay in the lab's folder. */
-static bool
-is_mystery(const struct lab *lab, const char *name)
-{
-	for (const struct stage *stage = lab->stages; stage < lab->stages + lab->stage_count; stage++)
-		if (stage->wrong != NULL &&
-		    (strcmp(folder_base(stage->wrong), name) == 0 || strcmp(folder_base(stage->right), name) == 0))
-			return true;
-	return false;
-}
-
 /* Copies the lab's page with all that it needs, and the files for its tasks. */
 static void
 copy_material(const struct submission *s, const struct language *all)
@@ -91,9 +80,9 @@ copy_material(const struct submission *s, const struct language *all)
 	for (char **file = folder_names(s->arena, s->lab->folder, S_IFREG); *file != NULL; file++) {
 		const struct language *language = kit_language_of(all, *file);
 
-		if (language == NULL && strcmp(*file, "stages") != 0 && !is_mystery(s->lab, *file))
+		if (language == NULL && strcmp(*file, "stages") != 0 && handout_is_material(s->lab, all, *file))
 			copy(s, s->lab->folder, *file, "");
-		else if (language != NULL && strncmp(*file, NAIVE, strlen(NAIVE)) == 0)
+		else if (language != NULL && strncmp(*file, HANDOUT_NAIVE, strlen(HANDOUT_NAIVE)) == 0)
 			copy_naive(s, language, *file);
 	}
 	copy(s, kit_path(s->arena, "."), "TASKS", ".md");
@@ -129,6 +118,7 @@ submission_start(struct submission *s, const char *name)
 	s->folder = s->out;
 	s->stuck = 1;
 	folder_create(s->folder, 0777);
+	s->noted_lab = strchr(s->lab->name, '/') != NULL ? handout_add_lab(s) : s->lab->name;
 	copy_material(s, all);
 	copy_sources(s, all, language);
 	if (strcmp(language->suffix, ".c") == 0)
@@ -141,5 +131,7 @@ submission_start(struct submission *s, const char *name)
 	       "eddy's manual is in %s.\n",
 	    s->lab->week, s->lab->title, language->suffix, buffer_string(&quoted), language_names(s->arena, all),
 	    home_path(HOME_DOCS));
+	if (strcmp(language->suffix, ".c") == 0 && s->lab->without[0] != NULL)
+		printf("Your node must do without %s.\n", libraries_words(s->arena, s->lab));
 	buffer_free(&quoted);
 }

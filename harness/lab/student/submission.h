@@ -2,22 +2,34 @@
 #ifndef SUBMISSION_H
 #define SUBMISSION_H
 
+#include <limits.h>
+
 #include "harness/lab/lab.h"
 
 #define SUBMISSION_NOTES   "lab.json"     /* which lab it is, where the student stands, and the hints taken */
 #define SUBMISSION_RESULTS "eddy-results" /* the folder that each run makes anew */
 #define SUBMISSION_MARKS   "marks.json"   /* in that folder */
+/* There, too, if the submission is confined: its first failure, for the student. */
+#define SUBMISSION_PAGE     "failure.html"
+#define SUBMISSION_SCENARIO "failure.scenario"
 
 #define SUBMISSION_WARNINGS_MAX 4096 /* bytes for one stage */
 
-/* What the processes of the stages tell their parent, in memory that they share. */
+/* One run of a stage. */
+struct stage_run {
+	const struct stage *stage; /* NULL: there is none */
+	const struct run_line *line;
+	uint64_t number; /* among the runs of that line, from 1 on */
+	uint64_t seed;
+};
+
+/* What the processes of the stages and their parent tell each other, in memory that they share. */
 struct stage_news {
-	/* The first run that the checkers have failed. */
-	struct failed_run {
-		const struct stage *stage; /* NULL: there is none */
-		const struct run_line *line;
-		uint64_t number; /* among the runs of that line, from 1 on */
-	} failed;
+	struct stage_run failed;     /* the first run that has failed */
+	struct stage_run checked;    /* the last one that has failed in the checked build */
+	struct stage_run shown;      /* the one for attempt_export(), ... */
+	char shown_folder[PATH_MAX]; /* ... and where it, or what shrinking has left of it, is stored */
+	bool uses_library;           /* the node of the last stage has failed for a library that the lab forbids */
 	char warnings[SUBMISSION_WARNINGS_MAX]; /* the lines of totals_warnings() for the last stage */
 };
 
@@ -36,18 +48,22 @@ struct submission {
 	const char *date;    /* at which simulated programs start (start_date.h); never NULL */
 	bool date_given;     /* by a flag or a variable */
 	const char *junit;
-	bool verbose;              /* print all details of a failure, in place of its screen */
-	int only;                  /* the one stage to run */
-	int limit_s;               /* real time for a stage */
-	int jobs;                  /* runs at a time; for a class, submissions at a time */
-	int rates;                 /* in place of marking: so many runs of each line `run`, to count those that fail */
-	int series;                /* with it: only this line, from 1 on */
+	bool verbose;  /* print all details of a failure, in place of its screen */
+	bool runs_all; /* no stage is locked */
+	int only;      /* the one stage to run */
+	int limit_s;   /* real time for a stage */
+	int jobs;      /* runs at a time; for a class, submissions at a time */
+	int rates;     /* in place of marking: so many runs of each line `run`, to count those that fail */
+	int series;    /* with it, or with `has_seed`: only this line, from 1 on */
+	bool has_seed; /* that line gets one run, with `seed` */
+	uint64_t seed;
 	int minimise_s;            /* time for finding the cause of the first failure; 0: none is looked for */
 	bool minimise_by_clock;    /* otherwise that time is counted in work (struct shrink_limits) */
 	struct stage_news *shared; /* while the stages are marked; otherwise NULL */
 
 	/* From the notes. */
-	int stuck; /* the stage that failed last; 0: none */
+	const char *noted_lab; /* a name, or a path that may begin at `folder` */
+	int stuck;             /* the stage that failed last; 0: none */
 	int hints[LAB_STAGES_MAX];
 };
 
@@ -69,8 +85,8 @@ void submission_start(struct submission *, const char *language);
 /* ---- marks.c ---- */
 
 /*
- * Runs the stages; a build stage that fails locks the later build stages. Prints the marks, and writes them to `out`.
- * Returns whether none failed.
+ * Runs the stages. Without `runs_all`, a build stage that fails locks the later build stages. Prints the marks, and
+ * writes them to `out`. Returns whether none failed.
  */
 bool submission_mark(struct submission *);
 

@@ -143,7 +143,7 @@ failure_is_flood(const char *failure)
 bool
 failure_is_signature(const char *text)
 {
-	static const char sections[] = "workload protocol availability liveness claim storm crash signal";
+	static const char sections[] = "workload protocol availability liveness budgets claim storm crash signal";
 
 	for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
 		if (!has_word(sections, word, strcspn(word, ": ")))
@@ -402,6 +402,16 @@ add_stall(char failure[FAILURE_MAX], const struct run *run)
 		add_part(failure, run, "liveness", "unproven", "f");
 }
 
+static void
+add_budget(char failure[FAILURE_MAX], const struct value *part)
+{
+	if (!is_invalid(part))
+		return;
+	failure_add(failure, FINDING_BUDGETS_KEY, evidence_text(part, "figure"));
+	if (*evidence_text(part, "extent") != '\0')
+		failure_add(failure, evidence_text(part, "extent"), "");
+}
+
 void
 failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 {
@@ -413,6 +423,7 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 		add_crash(failure, &run->mishap);
 	if (run->results == NULL)
 		return;
+	add_budget(failure, value_get(run->results, FINDING_BUDGETS_KEY));
 	for (size_t i = 0; i < evidence_length(no_reply_signature(run)); i++)
 		failure_add(failure, evidence_name(evidence_item(no_reply_signature(run), i)), "");
 	if (evidence_length(no_reply_signature(run)) > 0) /* the user has asked for this one */

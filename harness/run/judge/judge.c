@@ -124,7 +124,7 @@ options_of_run(const struct run *run, const struct test_options *test)
 }
 
 void
-judge_run(struct run *run, const struct test_options *test, const struct value *liveness)
+judge_run(struct run *run, const struct test_options *test, const struct value *liveness, const struct trace *messages)
 {
 	struct arena *arena = &run->history.arena;
 	struct check_options options = options_of_run(run, test);
@@ -132,6 +132,7 @@ judge_run(struct run *run, const struct test_options *test, const struct value *
 	const struct value *results;
 
 	options.net = &run->net;
+	options.messages = messages;
 	if (server_is_simulated(&test->cluster.node) && !options.keeps_result)
 		options.date_ns = server_epoch_ms(&test->cluster.node) * MS_NS + run->remarks.origin;
 	options.directory = run->store_path.length > 0 ? buffer_string(&run->store_path) : NULL;

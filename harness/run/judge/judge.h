@@ -11,9 +11,9 @@ struct reminders;
 struct check_options judge_options(const struct test_options *);
 /*
  * Judges a run that has ended without a crash: sets its results and its verdict. `liveness` is the result of the
- * liveness phase; NULL: there was none.
+ * liveness phase; NULL: there was none. `messages` are for a checker that needs them; NULL: they were too many.
  */
-void judge_run(struct run *, const struct test_options *, const struct value *liveness);
+void judge_run(struct run *, const struct test_options *, const struct value *liveness, const struct trace *messages);
 /* The same for a run that a broken claim has ended. Its history is not whole, so no checker sees it. */
 void judge_claims(struct run *);
 /* Returns whether judge_run() has found something so grave that the rules (rules.h) do not apply. */

@@ -156,11 +156,36 @@ read_described_op(struct arena *arena, const struct value *name, const struct va
 	return NULL;
 }
 
+/* Reads what the judge gets and gives beside a history and a verdict. */
+static const char *
+read_judge_needs(struct arena *arena, const struct value *answer, struct description *description)
+{
+	const struct value *messages = given(answer, "messages"), *figures = given(answer, "figures");
+	const char *wrong = NULL;
+
+	if (messages != NULL && messages->type != VALUE_BOOL)
+		return "\"messages\" must be true or false";
+	description->wants_messages = messages != NULL && messages->boolean;
+	if (description->model != NULL && (description->wants_messages || figures != NULL))
+		return "\"messages\" and \"figures\" are for a judge, so they do not go with \"model\"";
+	if (figures == NULL)
+		return NULL;
+	if (figures->type != VALUE_MAP || figures->count / 2 > ANSWER_FIGURES_MAX)
+		return arena_printf(arena, "\"figures\" must be an object with up to %d keys", ANSWER_FIGURES_MAX);
+	for (size_t i = 0; i < figures->count / 2 && wrong == NULL; i++) {
+		struct workload_figure *figure = &description->figures[i];
+
+		if ((wrong = read_name(arena, "a key of \"figures\"", figures->items[2 * i], &figure->name)) == NULL)
+			wrong = read_sentence(arena, figures, figure->name, &figure->meaning);
+	}
+	return wrong;
+}
+
 const char *
 answer_description(struct arena *arena, const struct value *answer, struct description *description)
 {
 	const struct value *ops = value_get(answer, "operations");
-	const char *wrong = check_object(arena, "it", answer, KEYS("operations", "model"));
+	const char *wrong = check_object(arena, "it", answer, KEYS("operations", "model", "messages", "figures"));
 
 	*description = (struct description){0};
 	if (wrong != NULL)
@@ -172,7 +197,7 @@ answer_description(struct arena *arena, const struct value *answer, struct descr
 		wrong = read_described_op(arena, ops->items[2 * i], ops->items[2 * i + 1], &description->ops[i]);
 	if (wrong == NULL && given(answer, "model") != NULL)
 		wrong = read_name(arena, "\"model\"", given(answer, "model"), &description->model);
-	return wrong;
+	return wrong != NULL ? wrong : read_judge_needs(arena, answer, description);
 }
 
 const struct described_op *
@@ -289,9 +314,28 @@ read_invalid(
 	return wrong;
 }
 
+static const char *
+read_valid(
+    struct arena *arena, const struct value *answer, const struct description *description, struct judgement *judgement)
+{
+	struct value *figures = value_collection(arena, VALUE_MAP);
+
+	if (description->figures[0].name == NULL)
+		return check_object(arena, "the verdict \"valid\"", answer, KEYS("verdict"));
+	for (const struct workload_figure *figure = description->figures; figure->name != NULL; figure++) {
+		const struct value *number = value_get(value_get(answer, "figures"), figure->name);
+
+		if (number == NULL || (number->type != VALUE_INT && number->type != VALUE_REAL))
+			return arena_printf(arena, "\"figures\" must have a number for \"%s\"", figure->name);
+		value_put_keyword(arena, figures, figure->name, number);
+	}
+	judgement->figures = figures;
+	return check_object(arena, "the verdict \"valid\"", answer, KEYS("verdict", "figures"));
+}
+
 const char *
-answer_judgement(
-    struct arena *arena, const struct value *answer, const struct history *history, struct judgement *judgement)
+answer_judgement(struct arena *arena, const struct value *answer, const struct description *description,
+    const struct history *history, struct judgement *judgement)
 {
 	const struct value *verdict = value_get(answer, "verdict");
 	const char *wrong;
@@ -299,7 +343,7 @@ answer_judgement(
 	*judgement = (struct judgement){.verdict = VERDICT_UNKNOWN};
 	if (value_is_string(verdict, "valid")) {
 		judgement->verdict = VERDICT_VALID;
-		return check_object(arena, "the verdict \"valid\"", answer, KEYS("verdict"));
+		return read_valid(arena, answer, description, judgement);
 	}
 	if (value_is_string(verdict, "invalid")) {
 		judgement->verdict = VERDICT_INVALID;

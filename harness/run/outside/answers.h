@@ -10,10 +10,11 @@
 
 #include "harness/run/workload/workload.h"
 
-#define ANSWER_NAME_MAX   40   /* bytes in the name of an operation, a model or a kind of failure */
-#define ANSWER_TEXT_MAX   2000 /* bytes of a sentence; a longer one loses its middle */
-#define ANSWER_ERRORS_MAX 8    /* error codes that one operation interprets itself */
-#define ANSWER_BLAMED_MAX 8    /* operations at fault; further ones are checked, but not kept */
+#define ANSWER_NAME_MAX    40   /* bytes in the name of an operation, a model or a kind of failure */
+#define ANSWER_TEXT_MAX    2000 /* bytes of a sentence; a longer one loses its middle */
+#define ANSWER_ERRORS_MAX  8    /* error codes that one operation interprets itself */
+#define ANSWER_FIGURES_MAX 16   /* that a judge measures for budgets */
+#define ANSWER_BLAMED_MAX  8    /* operations at fault; further ones are checked, but not kept */
 
 /* Parses a line, without its newline. Returns NULL, with the phrase in *wrong, unless it is exactly one JSON value. */
 const struct value *answer_parse(struct arena *, const char *line, size_t length, const char **wrong);
@@ -32,6 +33,8 @@ struct description {
 	struct described_op ops[WORKLOAD_KINDS_MAX];
 	size_t op_count;
 	const char *model; /* NULL: the program judges */
+	bool wants_messages;
+	struct workload_figure figures[ANSWER_FIGURES_MAX + 1]; /* that the judge measures; ends with a NULL name */
 };
 
 const char *answer_description(struct arena *, const struct value *, struct description *);
@@ -70,14 +73,16 @@ const char *answer_meaning(struct arena *, const struct value *, struct reply_me
 
 struct judgement {
 	enum verdict verdict;
-	const char *why;     /* unless it is valid */
-	const char *kind;    /* if it is invalid */
-	const char *promise; /* may be NULL */
+	const char *why;             /* unless it is valid */
+	const char *kind;            /* if it is invalid */
+	const char *promise;         /* may be NULL */
+	const struct value *figures; /* if it is valid: a map from keywords to numbers; NULL: none are described */
 	/* The operations at fault, in the history: completions, or invocations that have none. */
 	const struct op *blamed[ANSWER_BLAMED_MAX];
 	size_t blamed_count;
 };
 
-const char *answer_judgement(struct arena *, const struct value *, const struct history *, struct judgement *);
+const char *answer_judgement(
+    struct arena *, const struct value *, const struct description *, const struct history *, struct judgement *);
 
 #endif

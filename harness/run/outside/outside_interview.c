@@ -92,6 +92,8 @@ learn_description(struct interview *interview)
 	if (answer == NULL ||
 	    !dialogue_accept(outside->dialogue, answer_description(interview->arena, answer, &outside->description)))
 		return false;
+	outside->workload.checker.figures = outside->description.figures;
+	outside->workload.checker.needs_messages = outside->description.wants_messages;
 	return outside->description.model == NULL || dialogue_accept(outside->dialogue, find_model(outside));
 }
 

@@ -5,6 +5,7 @@
  *	{:valid? false, :anomaly-types (:lost), :anomalies {:lost [{:seen "...", :promised "...", :ops [...]}]},
  *	 :eddy/explanation ["..."], :eddy/workload "./queue"}
  */
+#include "harness/run/judged_messages.h"
 #include "harness/run/workload/guess.h"
 #include "outside_internal.h"
 #include "questions.h"
@@ -42,6 +43,8 @@ result_of(struct arena *arena, const struct judgement *judgement)
 	if (judgement->verdict == VERDICT_UNKNOWN)
 		return check_failed(arena, "%s", judgement->why);
 	value_put_keyword(arena, result, "valid?", verdict_value(judgement->verdict));
+	if (judgement->figures != NULL)
+		value_put_keyword(arena, result, WORKLOAD_FIGURES_KEY, judgement->figures);
 	if (judgement->verdict == VERDICT_VALID)
 		return result;
 	value_put_keyword(
@@ -56,15 +59,17 @@ result_of(struct arena *arena, const struct judgement *judgement)
 
 /* Before a node is blamed, the program must say the same a second time. */
 static const struct value *
-ask_program(const struct outside *outside, struct arena *arena, const struct history *history)
+ask_program(
+    const struct outside *outside, struct arena *arena, const struct history *history, const struct trace *messages)
 {
 	struct dialogue *dialogue = outside->dialogue;
 	struct arena scratch = {0};
-	const struct value *question = question_judge(&scratch, history);
+	const struct value *question = question_judge(&scratch, history, messages);
 	const struct value *answer = dialogue_ask(dialogue, arena, question);
 	struct judgement judgement = {0};
 
-	if (answer != NULL && dialogue_accept(dialogue, answer_judgement(arena, answer, history, &judgement)) &&
+	if (answer != NULL &&
+	    dialogue_accept(dialogue, answer_judgement(arena, answer, &outside->description, history, &judgement)) &&
 	    judgement.verdict == VERDICT_INVALID)
 		dialogue_confirm(dialogue, question, dialogue_last_line(dialogue, &scratch));
 	arena_free(&scratch);
@@ -114,8 +119,12 @@ outside_check(struct arena *arena, const struct history *history, const struct c
 		result = check_failed(arena, "nothing was judged: %s", why);
 	else if (outside->model != NULL)
 		result = ask_model(outside, arena, history, options);
+	else if (outside->description.wants_messages && options->messages == NULL)
+		result = check_failed(arena, "%s",
+		    options->net != NULL ? JUDGED_MESSAGES_TOO_MANY
+					 : "the judge needs the messages of the run, and a history has none");
 	else
-		result = ask_program(outside, arena, history);
+		result = ask_program(outside, arena, history, options->messages);
 	for (size_t i = 0; i < result->count; i++)
 		value_push(arena, marked, result->items[i]);
 	value_put_keyword(arena, marked, OUTSIDE_FOLDER_KEY, value_string(arena, outside->workload.folder));

@@ -1,6 +1,8 @@
 /* Builds the questions for a workload's program. */
 #include "questions.h"
 
+#include "harness/run/judge/measures.h"
+
 /* Seeds are below this, so that every language can compute with them. */
 #define SEEDS (UINT64_C(1) << 31)
 
@@ -109,8 +111,31 @@ whole_operation(struct arena *arena, const struct history *history, size_t begin
 	return op;
 }
 
+static const struct value *
+messages_between_nodes(struct arena *arena, const struct trace *trace)
+{
+	struct value *all = value_collection(arena, VALUE_VECTOR);
+
+	for (size_t i = 0; i < trace->message_count; i++) {
+		const struct trace_message *m = &trace->messages[i];
+		struct value *object;
+
+		if (!measures_is_between_nodes(trace, m))
+			continue;
+		object = value_collection(arena, VALUE_MAP);
+		value_put_string(arena, object, "src", value_string(arena, trace_name(trace, m->src)));
+		value_put_string(arena, object, "dest", value_string(arena, trace_name(trace, m->dest)));
+		value_put_string(arena, object, "body", m->body);
+		value_put_string(arena, object, "sent_ns", value_int(arena, m->sent_ns));
+		value_put_string(
+		    arena, object, "received_ns", m->copies > 0 ? value_int(arena, m->ended_ns) : &value_nil);
+		value_push(arena, all, object);
+	}
+	return all;
+}
+
 const struct value *
-question_judge(struct arena *arena, const struct history *history)
+question_judge(struct arena *arena, const struct history *history, const struct trace *messages)
 {
 	struct value *object = question(arena, "judge"), *ops = value_collection(arena, VALUE_VECTOR);
 
@@ -118,5 +143,7 @@ question_judge(struct arena *arena, const struct history *history)
 		if (op_is_client(&history->ops[i]) && history->ops[i].type == OP_INVOKE)
 			value_push(arena, ops, whole_operation(arena, history, i));
 	value_put_string(arena, object, "history", ops);
+	if (messages != NULL)
+		value_put_string(arena, object, "messages", messages_between_nodes(arena, messages));
 	return object;
 }

@@ -5,6 +5,7 @@
 #ifndef QUESTIONS_H
 #define QUESTIONS_H
 
+#include "harness/explain/trace.h"
 #include "harness/value/history.h"
 #include "harness/value/random.h"
 
@@ -20,7 +21,7 @@ const struct value *question_reply(struct arena *, const struct op *, const stru
 const struct value *question_first_final(struct arena *);
 /* Which one follows this completed operation of the final phase? */
 const struct value *question_next_final(struct arena *, const struct op *previous);
-/* Is this history right? */
-const struct value *question_judge(struct arena *, const struct history *);
+/* Is this history right? The question has the messages between nodes, unless the trace is NULL. */
+const struct value *question_judge(struct arena *, const struct history *, const struct trace *);
 
 #endif

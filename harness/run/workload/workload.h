@@ -150,11 +150,15 @@ struct opening_op {
 struct run;
 struct trace;
 
-/* Measures what the checker does not look at. A lab's stage can set a bound for it. */
+#define WORKLOAD_FIGURES_KEY "eddy/figures" /* in the checker's result: a map from names to numbers */
+
+/* Measures what the checker does not look at, as a count or a maximum. A budget can set a bound for it. */
 struct workload_figure {
 	const char *name;
 	const char *meaning; /* follows the number in a sentence */
-	/* Gets only valid runs. Unless the figure is 0, it tells of an example: `promised`, `seen` and what shows it.
+	/*
+	 * Gets only valid runs. Unless the figure is 0, it tells of an example: `promised`, `seen` and what shows it.
+	 * NULL: the number is under WORKLOAD_FIGURES_KEY.
 	 */
 	int64_t (*measure)(struct finding *, const struct run *, const struct trace *);
 	bool needs_messages; /* otherwise the trace may be empty */
@@ -302,6 +306,8 @@ struct workload_checker {
 	struct recognition histories;
 	/* What the stages of a lab can bound. Ends with a NULL name. */
 	const struct workload_figure *figures;
+	/* check() looks at the messages of the run, which it finds in its options. */
+	bool needs_messages;
 };
 
 #define WORKLOAD_KINDS_MAX 16 /* kinds and subkinds of operations together */

@@ -77,11 +77,12 @@ try_operation(struct arena *arena, const struct value *answer, const struct desc
 }
 
 static void
-try_judgement(struct arena *arena, const struct value *answer, const struct history *history)
+try_judgement(struct arena *arena, const struct value *answer, const struct description *description,
+    const struct history *history)
 {
 	struct judgement judgement;
 
-	if (!is_accepted(answer_judgement(arena, answer, history, &judgement)))
+	if (!is_accepted(answer_judgement(arena, answer, description, history, &judgement)))
 		return;
 	assert((judgement.verdict == VERDICT_VALID) == value_is_string(value_get(answer, "verdict"), "valid"));
 	if (judgement.verdict != VERDICT_VALID)
@@ -115,7 +116,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		}
 		try_description(&arena, answer, &description);
 		try_operation(&arena, answer, &description);
-		try_judgement(&arena, answer, &history);
+		try_judgement(&arena, answer, &description, &history);
 	}
 	arena_free(&arena);
 	buffer_free(&error);

@@ -13,15 +13,21 @@ is_part() {
 	esac
 }
 
+# builds_alone: it links, and no other file seems to define a function that it has taken from eddy's library.
+builds_alone() {
+	"$EDDY" build --imports -o "$program" "$source" 2>/dev/null &&
+		! sed 's/.*/^([[:alpha:]_].*[ *])?&[(]/' "$program.imports" | grep -q -E -f - --exclude="$source" -- *.c
+}
+
 # A source that builds alone needs no other file, and those may be drafts.
 set --
-if [ "$(echo ./*.c)" != "./$source" ] && ! "$EDDY" build -o "$program" "$source" 2>/dev/null; then
+if [ "$(echo ./*.c)" != "./$source" ] && ! builds_alone; then
 	for file in *.c; do
 		[ "$file" = "$source" ] || ! is_part "$file" || set -- "$@" "./$file"
 	done
 fi
 rm -f "$program"
-"$EDDY" build ${flag:+"$flag"} -o "$program" "$source" "$@" || exit
+"$EDDY" build "${flag:---imports}" -o "$program" "$source" "$@" || exit
 [ -z "$flag" ] || exit 0
 
 needed=$(nm -u "$program" 2>/dev/null)

@@ -1,0 +1,21 @@
+/* A student may hand in several times. If the names of the entries have dates, one of these attempts is graded. */
+#ifndef DEADLINE_H
+#define DEADLINE_H
+
+#include "roster.h"
+
+#define DEADLINE_FORM "a date and perhaps a time, as the names of the submissions have them: '2031-05-17 23:59'"
+
+/* Returns the last second that a deadline includes, in the form of an attempt's date. Returns NULL if it is no date. */
+const char *deadline_parse(struct arena *, const char *text);
+
+struct chosen_attempt {
+	bool is_dated;
+	const char *note;    /* says which attempt was taken; NULL: there was no choice */
+	const char *refusal; /* NULL, or why none was taken */
+};
+
+/* Leaves a student only the entries of the last attempt up to the deadline, which may be NULL. */
+struct chosen_attempt deadline_choose(struct arena *, struct student *, const char *deadline);
+
+#endif

@@ -1,0 +1,13 @@
+/* The folder with a student's results is sent to that student. So it must stand alone, and tell nothing of this
+ * machine. */
+#ifndef FEEDBACK_H
+#define FEEDBACK_H
+
+#include "harness/lab/student/submission.h"
+
+/* Adds what the graded files lack to be a folder in which `eddy lab` works. A teacher's own lab is not among that. */
+void feedback_complete_submission(const struct submission *, const char *folder);
+/* Does that, removes the grader's working files, and takes this machine's paths out of the rest. */
+void feedback_finish(const struct submission *, const char *folder);
+
+#endif
