@@ -18,6 +18,7 @@ feedback_complete_submission(const struct submission *s, const char *folder)
 	graded.noted_lab = s->lab->name;
 	if (folder_type(graded.folder) != S_IFDIR)
 		return;
+	folder_remove(folder_path(s->arena, graded.folder, SUBMISSION_EDITOR_FLAGS));
 	if ((language = kit_language_in(s->arena, kit_languages(s->arena), graded.folder, "node")) != NULL)
 		kit_copy_helper(s->arena, language, graded.folder);
 	if (strchr(s->lab->name, '/') == NULL && !folder_has(s->arena, graded.folder, SUBMISSION_NOTES))

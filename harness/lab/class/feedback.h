@@ -5,7 +5,10 @@
 
 #include "harness/lab/student/submission.h"
 
-/* Adds what the graded files lack to be a folder in which `eddy lab` works. A teacher's own lab is not among that. */
+/*
+ * Adds what the graded files lack to be a folder in which `eddy lab` works, except for a teacher's own lab. It removes
+ * the editor's flags, which name the machine that has handed out the lab.
+ */
 void feedback_complete_submission(const struct submission *, const char *folder);
 /* Does that, removes the grader's working files, and takes this machine's paths out of the rest. */
 void feedback_finish(const struct submission *, const char *folder);

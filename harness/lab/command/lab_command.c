@@ -267,6 +267,8 @@ mark(struct submission *s, const struct arguments *a)
 		s->out = folder_path(s->arena, s->folder, SUBMISSION_RESULTS);
 		folder_remove(s->out);
 	}
+	if (a->lab == NULL && s->confine == NULL)
+		submission_settle(s);
 	if (s->rates > 0)
 		return submission_rates(s) ? 0 : 1;
 	passed = submission_mark(s);

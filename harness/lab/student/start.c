@@ -88,7 +88,7 @@ copy_material(const struct submission *s, const struct language *all)
 	copy(s, kit_path(s->arena, "."), "TASKS", ".md");
 }
 
-/* clangd reads this file. It names folders of this machine, so git ignores it. */
+/* The file names folders of this machine, so git ignores it. */
 static void
 write_compile_flags(const struct submission *s)
 {
@@ -105,8 +105,17 @@ write_compile_flags(const struct submission *s)
 		else if (*flag != '\0')
 			buffer_printf(&lines, "%s\n", flag);
 	}
-	folder_write(s->arena, s->folder, "compile_flags.txt", buffer_string(&lines));
+	folder_write(s->arena, s->folder, SUBMISSION_EDITOR_FLAGS, buffer_string(&lines));
 	buffer_free(&lines);
+}
+
+void
+submission_settle(const struct submission *s)
+{
+	const char *why, *flags = folder_text(s->arena, s->folder, SUBMISSION_EDITOR_FLAGS, &why);
+
+	if (flags != NULL && strstr(flags, folder_absolute(s->arena, home_path(HOME_HEADERS))) == NULL)
+		write_compile_flags(s);
 }
 
 void
@@ -123,7 +132,8 @@ submission_start(struct submission *s, const char *name)
 	copy_sources(s, all, language);
 	if (strcmp(language->suffix, ".c") == 0)
 		write_compile_flags(s);
-	folder_write(s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\ncompile_flags.txt\n");
+	folder_write(
+	    s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\n" SUBMISSION_EDITOR_FLAGS "\n");
 	submission_write_notes(s);
 	shell_words_quote(&quoted, s->folder);
 	printf("Week %d: %s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"

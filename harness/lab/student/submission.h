@@ -6,9 +6,10 @@
 
 #include "harness/lab/lab.h"
 
-#define SUBMISSION_NOTES   "lab.json"     /* which lab it is, where the student stands, and the hints taken */
-#define SUBMISSION_RESULTS "eddy-results" /* the folder that each run makes anew */
-#define SUBMISSION_MARKS   "marks.json"   /* in that folder */
+#define SUBMISSION_NOTES        "lab.json"          /* which lab it is, where the student stands, and the hints taken */
+#define SUBMISSION_EDITOR_FLAGS "compile_flags.txt" /* for clangd, in a lab in C */
+#define SUBMISSION_RESULTS      "eddy-results"      /* the folder that each run makes anew */
+#define SUBMISSION_MARKS        "marks.json"        /* in that folder */
 /* There, too, if the submission is confined: its first failure, for the student. */
 #define SUBMISSION_PAGE     "failure.html"
 #define SUBMISSION_SCENARIO "failure.scenario"
@@ -81,6 +82,8 @@ void submission_hint(struct submission *, bool pay);
 
 /* Creates the folder `out` with the lab's page and tasks, and the skeleton and helper of a language. */
 void submission_start(struct submission *, const char *language);
+/* Makes the editor's flags name this machine's headers, if the folder was created on another one. */
+void submission_settle(const struct submission *);
 
 /* ---- marks.c ---- */
 

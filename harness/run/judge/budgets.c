@@ -227,9 +227,9 @@ read_figure(struct known_figure *about, struct finding *example, const struct te
 		return value_get(value_get(value_get(t->run.results, "workload"), WORKLOAD_FIGURES_KEY), own->name);
 	}
 	if (type != NULL) {
-		*about =
-		    (struct known_figure){.meaning = arena_printf(arena, "messages of the type %s between nodes", type),
-			.trend = TREND_FALLS};
+		*about = (struct known_figure){
+		    .meaning = arena_printf(arena, "of the messages between nodes had the type %s", type),
+		    .trend = TREND_FALLS};
 		return take_measured(example, measures_of_type(&t->trace, type));
 	}
 	*about = place >= 0 ? figures[place] : (struct known_figure){.meaning = budget->name};

@@ -26,7 +26,7 @@ if [ "$(echo ./*.c)" != "./$source" ] && ! builds_alone; then
 		[ "$file" = "$source" ] || ! is_part "$file" || set -- "$@" "./$file"
 	done
 fi
-rm -f "$program"
+rm -f "$program" "$program.imports"
 "$EDDY" build "${flag:---imports}" -o "$program" "$source" "$@" || exit
 [ -z "$flag" ] || exit 0
 

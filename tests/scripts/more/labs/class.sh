@@ -140,14 +140,41 @@ check 'marks.json lists every entry once' python3 -c 'import json, os, sys
 assert sorted(sum((student["entries"] for student in json.load(open(sys.argv[1]))), [])) == sorted(os.listdir("."))' \
 	"$marks/marks.json"
 
+# again STATUS PATTERN CLASS FLAG...: grades into the same folder.
+again() {
+	status=$1 pattern=$2
+	shift 2
+	check "again: $pattern" says "$status" "$pattern" "$eddy" lab grade --lab "$lab" --confine limits --out "$marks" "$@"
+}
+grep -v '^"kimjo' "$marks/marks.csv" >"$scratch/others" && cp "$marks/marks.csv" "$scratch/before"
+begin resubmitted
+cp "$node" kimjoanne_14_106_node.py && cp "$other" leebo_13_107_node.py
+again 254 'update one row with --student' "$PWD"
+again 254 "has no student 'nobody'" "$PWD" --student nobody
+again 254 'a lab with other stages' "$PWD" --student 14 --lab echo
+again 254 "several students called 'leebo'" ../canvas --student leebo
+check 'which leaves the table alone' cmp "$scratch/before" "$marks/marks.csv"
+again 0 '^4 of 4 submissions' "$PWD" --student 14
+row kimjo_14 60
+check 'the other rows stay' test "$(grep -v '^"kimjo' "$marks/marks.csv")" = "$(cat "$scratch/others")"
+check 'and so do their folders' cmp "$node" "$marks/students/leebo_13/submission/node.py"
+
 begin blackboard
 first=attempt_2030-01-30-10-00-00 second=attempt_2030-01-31-10-00-00
 printf 'Name: Ada King (a_king)\r\nAssignment: Lab 1\r\n' >"Lab 1_a_king_$first.txt"
 cp "$node" "Lab 1_a_king_${first}_node.py" && cp "$scenario" "Lab 1_a_king_${first}_break-2.txt"
-cp "$node" "Lab 1_bo_${first}_node.py" && cp "$other" "Lab 1_bo_${second}_node.py"
-grade 2 '^1 of 2 submissions' "$PWD"
-row 'Lab 1_a_king' 100 '"Ada King","a_king",,'
-row 'Lab 1_bo' '' '2030-01-30-10-00-00/node.py and 2030-01-31-10-00-00/node.py differ'
+cp "$node" "Lab 1_bo_${first}_node.py" && cp "$scenario" "Lab 1_bo_${first}_break-2.txt"
+cp "$other" "Lab 1_bo_${second}_node.py" && cp "$node" "Lab 1_cy_${second}_node.py"
+grade 0 '^3 of 3 submissions' "$PWD"
+row 'Lab 1_a_king' 100 '"Ada King","a_king",,""'
+row 'Lab 1_bo' 60 'took attempt 2 of 2, of 2030-01-31 10:00:00, the last one"'
+check 'the student reads that, too' has_line 'took attempt 2 of 2' "$marks/students/Lab 1_bo/report.txt"
+cp "$node" di.py
+grade 2 'does not apply to 1 submission' "$PWD" --deadline '2030-01-31 09:59'
+row 'Lab 1_bo' 100 'took attempt 1 of 2, of 2030-01-30 10:00:00, the last one before the deadline'
+row 'Lab 1_cy' '' 'no attempt met the deadline.*,late,'
+grade 0 '^1 of 1 submissions' "$PWD" --deadline 2030-01-31 --student cy
+grade 254 'deadline takes' "$PWD" --deadline 2030-02-30
 
 begin gradescope
 mkdir assignment_7_export && cp -R "$solved" assignment_7_export/submission_21

@@ -44,6 +44,7 @@ begin echo python
 check 'later stages are locked' says 1 'locked: 2 .* \(30\), 3 ' "$eddy" lab --in "$me" --junit "$scratch/junit.xml"
 check 'and skipped for JUnit' test "$(grep -o -e '<skipped' -e '<failure' "$scratch/junit.xml" | tr -d '\n')" = \
 	'<failure<skipped<skipped<failure'
+check 'unless all are asked for' says 1 '^ 3 .* 0/20 ' "$eddy" lab --in "$me" --all --minimise-budget 0
 check 'a failure has its page' test -s "$me/eddy-results/runs/latest/report.html"
 answer 1 node.py 'does not build' 'def'
 answer 1 node.py '<<crash-exited status=1>> <<crash-while-handling>> an echo' 'import helper' \
@@ -76,6 +77,7 @@ refuses 'not the folder of a lab' --in "$scratch"
 refuses 'from 1 to 4' --in "$me" --stage 5
 refuses 'not for this command' list --pay
 refuses 'needs --lab' grade "$scratch"
+refuses 'needs --run' --in "$me" --stage 1 --with-seed 7
 refuses 'not empty' grade "$scratch" --lab echo --seeds ''
 
 begin broadcast python
@@ -176,13 +178,10 @@ for language in c python; do
 	check "the lab in docs/reference/labs.md runs, in $language" fails_at 1 'n[0-9] ' --in "$me"
 done
 check 'and can be passed' "$eddy" lab --in "$me" --node g-set
+printf '{"lab": "%s"}\n' "$own" >"$me/lab.json" # so that it follows the changes below
 
-# stages LINE...: gives that lab these lines, each stage with its hints.
-stages() {
-	printf '%s\n' 'week 1 Mine' "$@" |
-		awk '/^(build|break|judge|repair) / && seen++ { print hints } { print } END { print hints }' \
-			hints='hint a\nhint b\nhint c' >"$own/stages"
-}
+# stages LINE...: gives that lab these lines.
+stages() { printf '%s\n' 'week 1 Mine' "$@" >"$own/stages"; }
 # mistake PATTERN LINE...: the lab must be refused before any stage runs, although the skeleton fails the first.
 mistake() {
 	mistake_pattern=$1
@@ -190,19 +189,29 @@ mistake() {
 	stages 'build 10 first' 'run -w g-set' "$@"
 	refuses "own/stages:$mistake_pattern" --in "$me"
 }
-mistake '9: expected a number from 1 to 10000' 'build 10 x' 'run -w g-set' 'seeds 10001'
-mistake "8: there is no figure 'mesage-bytes'.* message-bytes" 'build 10 x' 'run -w g-set mesage-bytes<=500'
-refuses 'own/stages:8: ' grade "$scratch" --lab "$own" --out "$scratch/no-marks"
-mistake "8: there is no figure 'term-count'" 'build 10 x' 'run -w g-set lost-count<=0 term-count>=2'
-mistake "8: 'peers' is neither" 'build 10 x' 'run -w g-set peers 3'
+mistake '6: expected a number from 1 to 10000' 'build 10 x' 'run -w g-set' 'seeds 10001'
+mistake "5: there is no figure 'mesage-bytes'.* message-bytes" 'build 10 x' 'run -w g-set mesage-bytes<=500'
+refuses 'own/stages:5: ' grade "$scratch" --lab "$own" --out "$scratch/no-marks"
+mistake "5: there is no figure 'term-count'" 'build 10 x' 'run -w g-set lost-count<=0 term-count>=2'
+mistake "5: 'peers' is neither" 'build 10 x' 'run -w g-set peers 3'
 mistake '4: unknown flag --rat3' 'flags --rat3 5' 'build 10 x' 'run -w g-set'
 mistake "4: there is no figure 'per'" 'flags per<=1' 'build 10 x' 'run -w g-set'
-mistake "9: --nemesis: 'kil' is not one of" 'flags --rate 5' 'build 10 x' 'run -w g-set --nemesis kil'
-mistake '8: leave out --seeds' 'build 10 x' 'run -w g-set --seeds 1..9'
-mistake "10: there is no program 'g-sett'" 'break 10 x' 'run -w g-set' 'most 3' 'programs g-set g-sett'
-mistake '7: eddy has no reference' 'break 10 x' 'run -w g-set' 'most 3'
-mistake '7: there is nothing to repair' 'repair 10 x' 'run -w g-set' 'most 3'
-mistake "9: this model knows no anomaly 'G2-iten'" 'judge 10 x' 'allows -w bank' 'forbids -m list-append G2-iten' 'most 3'
+mistake "6: --nemesis: 'kil' is not one of" 'flags --rate 5' 'build 10 x' 'run -w g-set --nemesis kil'
+mistake '5: leave out --seeds' 'build 10 x' 'run -w g-set --seeds 1..9'
+mistake "7: there is no program 'g-sett'" 'break 10 x' 'run -w g-set' 'most 3' 'programs g-set g-sett'
+mistake '4: eddy has no reference' 'break 10 x' 'run -w g-set' 'most 3'
+mistake '4: there is nothing to repair' 'repair 10 x' 'run -w g-set' 'most 3'
+mistake "6: this model knows no anomaly 'G2-iten'" 'judge 10 x' 'allows -w bank' 'forbids -m list-append G2-iten' 'most 3'
+mistake "4: a lab has one line 'without', before" 'without raft.h'
+mistake '5: leave out --budgets' 'build 10 x' 'run -w g-set --budgets peers=1'
+stages 'without raft.h rafts.h' 'build 10 x' 'run -w g-set'
+refuses "own/stages:2: eddy has no library 'rafts.h'" --in "$me"
+
+stages 'build 10 none' 'run -w g-set --time-limit 1' 'build 10 one' 'run -w g-set --time-limit 1' 'hint Only this.'
+check 'a stage may have no hints' says 1 '^0 of 20 points\.$' "$eddy" lab --in "$me" --minimise-budget 0
+check 'and says so' says 0 'has no hints' "$eddy" lab hint --in "$me"
+check 'or fewer than three' says 0 '1\. Only this' "$eddy" lab hint --in "$me" --stage 2 --pay
+check 'which are free' says 0 '^20 of 20' "$eddy" lab --in "$me" --node g-set
 
 stages 'flags -w register --node-count 3 --time-limit 5' 'build 10 x' 'seeds 2' 'run --nemesis loss' \
 	'run --swarm --nemesis loss' 'seeds 3' 'run --swarm --nemesis partition,kill --latency 5' 'seeds 20'

@@ -22,7 +22,7 @@ programs() {
 # tries STATUS PATTERN WORD: a student sends this word to be echoed.
 tries() {
 	echo "op 1 0 echo \"$3\"" >"$solved/break-1.txt"
-	check "$line, $3: $2" says "$1" "$2" "$eddy" lab --in "$solved"
+	check "$line, $3: $2" says "$1" "$2" "$eddy" lab --in "$solved" --lab "$lab"
 }
 
 # The wrong programs echo "two" for "one".
@@ -70,8 +70,19 @@ chmod +x "$lab/wrong"
 if can_trace; then
 	tries 0 '^100 of 100' one
 fi
-"$eddy" lab start "$lab" --out "$scratch/student" >/dev/null
-check 'students get none of them' test -z "$(find "$scratch/student" -name 'wrong*' -o -name 'right*' -o -name hidden)"
+
+# A student's folder gets the programs of the stages, and no others.
+programs hidden/wrong.py right.py
+rm "$lab/wrong"
+student=$scratch/student
+check 'the teacher hears of sources that are handed out' says 0 'students can read hidden/wrong.py' \
+	"$eddy" lab start "$lab" --out "$student"
+check 'they lie apart' test -z "$(find "$student" -name .lab -prune -o -name 'wrong*' -print -o -name 'right*' -print)"
+check 'without the other sources' test -z "$(find "$student" -name wrong.js)"
+echo 'op 1 0 echo "one"' >"$student/break-1.txt"
+mv "$lab" "$lab.away"
+check 'and run there' says 0 '^100 of 100' "$eddy" lab --in "$student"
+mv "$lab.away" "$lab"
 
 # The teacher's mistakes cost no points.
 programs missing.py right.py
