@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "harness/exit.h"
+#include "harness/explain/finding_run.h"
 #include "harness/explain/words.h"
 #include "harness/run/faults/fault.h"
 #include "harness/run/store/jepsen_log.h"
@@ -59,7 +60,7 @@ static const struct {
     {"liveness", NULL, "milliseconds", "milliseconds"},
     {"liveness", NULL, "probes", "operations"},
     {"liveness", NULL, "failures", "failures"},
-    {"budgets", NULL, "figure", "missed"},
+    {FINDING_BUDGETS_KEY, NULL, "figure", "missed"},
     {"protocol", NULL, "count", "errors"},
     {"protocol", NULL, "warning-count", "warnings"},
     {"protocol", NULL, "late-replies", "replies to clients that had given up"},
@@ -318,6 +319,8 @@ report_verdict(struct arena *arena, const struct run *run)
 	}
 	if (report_is_too_short(run))
 		return "Invalid: the run was too short, but showed no bug. Raise --time-limit or --rate.";
+	if (value_get(run->results, FINDING_BUDGETS_KEY) != NULL)
+		return "Invalid: a budget was missed.";
 	return words_join(arena, "Invalid: a promise was broken.", " ", both);
 }
 

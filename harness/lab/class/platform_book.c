@@ -54,9 +54,8 @@ recognise(struct platform_book *book)
 		for (size_t i = 0; i < sheet->count && i < TITLE_ROWS_MAX; i++) {
 			book->titles = &sheet->rows[i];
 			for (const struct format *f = formats; f->kind != NULL; f++) {
-				const int first = find_column(sheet->arena, book->titles, f->needs[0], 0);
-
-				if (first >= 0 && find_column(sheet->arena, book->titles, f->needs[1], 0) >= 0)
+				if (find_column(sheet->arena, book->titles, f->needs[0], 0) >= 0 &&
+				    find_column(sheet->arena, book->titles, f->needs[1], 0) >= 0)
 					return f;
 			}
 		}
@@ -95,17 +94,21 @@ choose_column(const struct platform_book *book, const struct format *format, con
 	return chosen;
 }
 
-/* Returns the most points as the title or Canvas' row has them, or an empty text. */
+/* Returns the most points as the title has them, or Canvas' last row before the students. It may be empty. */
 static const char *
 possible_for_all(const struct platform_book *book, const struct format *format)
 {
 	const struct spreadsheet *sheet = &book->sheet;
+	const int id = find_column(sheet->arena, book->titles, format->id, 0);
+	const char *possible = name_match(sheet->arena, format->grades, book->titles->cells[book->column].text)[2];
 
-	for (const struct sheet_row *row = book->titles; row < sheet->rows + sheet->count; row++)
-		for (size_t i = 0; book->platform == PLATFORM_CANVAS && i < row->count; i++)
-			if (strcasecmp(row->cells[i].text, "Points Possible") == 0)
-				return spreadsheet_cell(row, book->column);
-	return name_match(sheet->arena, format->grades, book->titles->cells[book->column].text)[2];
+	for (const struct sheet_row *row = book->titles + 1;
+	     book->platform == PLATFORM_CANVAS && row < sheet->rows + sheet->count &&
+	     *spreadsheet_cell(row, id) == '\0';
+	     row++)
+		if (strpbrk(spreadsheet_cell(row, book->column), "0123456789") != NULL)
+			possible = spreadsheet_cell(row, book->column);
+	return possible;
 }
 
 /* The columns that say whose a row is; -1: there is none. */
@@ -146,8 +149,10 @@ student_of(const struct platform_book *book, const struct columns *c, struct she
 		student.last_name = found[1];
 		student.first_name = found[2];
 	}
-	if (book->platform == PLATFORM_MOODLE && (found = name_match(arena, "[0-9]+$", student.id)) != NULL)
-		student.id = found[0];
+	if (book->platform != PLATFORM_BLACKBOARD) { /* Moodle has a word before the number, and spreadsheets add .0 */
+		found = name_match(arena, "^[^0-9]*([0-9]+)([.,]0+)?$", student.id);
+		student.id = found != NULL ? found[1] : "";
+	}
 	for (int i = 0, count = 0; i < BOOK_ACCOUNTS_MAX; i++)
 		if (*spreadsheet_cell(row, c->accounts[i]) != '\0')
 			student.accounts[count++] = spreadsheet_cell(row, c->accounts[i]);

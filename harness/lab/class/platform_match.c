@@ -4,6 +4,12 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "utf8.h"
+
+/* Unicode's combining accents. */
+#define ACCENTS_FROM 0x300
+#define ACCENTS_TO   0x36f
+
 typedef bool fits_fn(struct arena *, const struct book_student *, const struct author *);
 
 /* Without Blackboard's receipt, which has the name, it is not known where the title ends and the username begins. */
@@ -33,16 +39,29 @@ has_account(struct arena *, const struct book_student *student, const struct aut
 	return false;
 }
 
-/* Names of files lose blanks and punctuation. */
+/* Returns the letters and digits of a name. Names of files lose punctuation, and may have their accents apart or none.
+ */
 static const char *
 letters_of(struct arena *arena, const char *first, const char *second)
 {
-	char *letters = arena_printf(arena, "%s%s", first, second), *end = letters;
+	static const char unaccented[] = "aaaaaaaceeeeiiiidnoooooxouuuuyts"
+					 "aaaaaaaceeeeiiiidnoooooxouuuuyty"; /* from U+00C0 on */
+	const char *name = arena_printf(arena, "%s%s", first, second), *end = strchr(name, '\0');
+	char *letters = arena_zero(arena, strlen(name) + 4), *next = letters;
 
-	for (const unsigned char *c = (unsigned char *)letters; *c != '\0'; c++)
-		if (*c >= 0x80 || isalnum(*c))
-			*end++ = (char)tolower(*c);
-	*end = '\0';
+	while (name < end) {
+		const unsigned char byte = (unsigned char)*name;
+		int32_t c = utf8_next_strictly(&name, end);
+
+		if (c == -1) /* a spreadsheet has saved it as Latin-1 */
+			c = byte;
+		if (c >= 0xc0 && c <= 0xff)
+			*next++ = unaccented[c - 0xc0];
+		else if (c < 0x80 && isalnum(c))
+			*next++ = (char)tolower(c);
+		else if (c > 0xff && (c < ACCENTS_FROM || c > ACCENTS_TO))
+			next += utf8_put(next, c);
+	}
 	return letters;
 }
 

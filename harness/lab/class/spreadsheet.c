@@ -12,6 +12,7 @@
 #include "harness/value/text/text_encoding.h"
 #include "utf8.h"
 
+#define BLANKS    " \t\r\n"
 #define UTF8_MARK "\xef\xbb\xbf"
 
 const char *
@@ -39,17 +40,21 @@ spreadsheet_read(struct spreadsheet *sheet, struct arena *arena, const char *pat
 
 /* ---- splitting ---------------------------------------------------------------------- */
 
-/* Spreadsheets also pad with no-break spaces. */
+/* Leaves one blank between words, and none around them. Spreadsheets also have no-break spaces. */
 static const char *
 trimmed(struct arena *arena, struct buffer *text)
 {
-	const char *start;
+	char *words, *end;
 
 	text_tidy(text, "");
-	while (text->length > 0 && strchr(" \t\r\n", text->bytes[text->length - 1]) != NULL)
-		text->length--;
-	start = buffer_string(text);
-	return arena_printf(arena, "%s", start + strspn(start, " \t\r\n"));
+	end = words = arena_printf(arena, "%s", buffer_string(text));
+	for (const char *c = buffer_string(text); *(c += strspn(c, BLANKS)) != '\0'; c += strcspn(c, BLANKS)) {
+		if (end > words)
+			*end++ = ' ';
+		end = (char *)memcpy(end, c, strcspn(c, BLANKS)) + strcspn(c, BLANKS);
+	}
+	*end = '\0';
+	return words;
 }
 
 /* Reads the cell at *at, and moves to the byte behind it. *line counts the ends of lines between its quotes. */

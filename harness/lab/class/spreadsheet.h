@@ -10,7 +10,7 @@
 #define SPREADSHEET_BYTES_MAX (16 << 20)
 
 struct sheet_cell {
-	const char *text; /* without its quotes, and the blanks around it */
+	const char *text; /* without its quotes, and with blanks only singly between words */
 	size_t from, to;  /* its bytes in the file's text */
 };
 

@@ -65,6 +65,8 @@ printf '\357\273\277Student;ID;Section;Lab (1)\r\n  Points Possible;;;1.000,00\r
 fills 'with semicolons, a short row and a mark of its encoding' 0 's/;11/&;;850/'
 printf 'Student,ID,Section,Lab (1)\nPoints Possible,,,"2,50"\nA,11,,' >book.csv
 fills 'with a decimal comma' 0 's/^A.*/&"2,12"/'
+printf 'Student,ID,Section,Lab\302\2401 (1)\nPunkte,,,10.0\nA,11.0,,' >book.csv
+fills 'as a script has saved it' 0 's/^A.*/&8.50/' --column 'Lab 1'
 { echo 'Autumn term' && cat canvas; } >book.csv
 fills 'below a heading' 0 '1d; /aking/s/1.00/85/' --column 510
 
@@ -96,6 +98,10 @@ José,Müller,11,d@example.org,-,-
 END
 fills "Moodle's gradebook, by names" 2 '/a@/s/,-,/,85,/; /d@/s/,-,/,40,/'
 check 'never chooses between namesakes' has_line 'Bo Lee.*several rows fit'
+for name in 'Jose\0314\0201,Mu\0314\0210ller' 'Jos\0351,M\0374ller' 'JOSE,Muller'; do
+	printf "First name,Surname,Lab (Real)\n%b,-\n" "$name" >book.csv
+	fills 'with the accents in another form' 2 's/,-$/,40/'
+done
 
 # ---- Blackboard ---------------------------------------------------------------
 

@@ -234,7 +234,7 @@ stages 'flags -w lin-kv --node-count 3 --concurrency 2n --rate 20 --time-limit 1
 	'run --nemesis partition --partitions one --nemesis-interval 6 stall-ms<=5000' 'seeds 3'
 check 'a single server stalls' says 1 '<<budget-stall-times from=[0-9.]+ s>>' "$eddy" lab --in "$me" --node \
 	broken:lin-kv-forgets
-check 'which is the verdict of its page' has_line 'Failed: [0-9]* <<budget-stall>>' \
+check 'which is the verdict of its page' has_line '[0-9]+ <<budget-stall>>' \
 	"$me/eddy-results/runs/latest/report.html"
 # Clients of a new key hear "no such key" until one of them writes it.
 stages 'build 10 x' 'run -w lin-kv --node-count 1 --concurrency 2 --rate 20 --time-limit 60 stall-ms<=200'
@@ -273,7 +273,7 @@ row() { check "$1 has $2" says 0 "^$2" cat "$scratch/$1/marks.csv"; }
 rows() {
 	row "$1" '"ada",100,100,20,30,20,30,""'
 	row "$1" '"dennis",96,100,16,'
-	row "$1" '"lazy",0,100,0,0,0,0,"<<never-succeeded kind=echo>>: <<got-error operation=an echo node=n0>>'
+	row "$1" '"lazy",0,100,0,0,0,0,"<<echo-refused>>'
 	row "$1" '"link",0,.*links are not followed'
 	row "$1" "\"'=empty, \"\"really\"\"\",0,.*no source"
 }
