@@ -7,6 +7,7 @@
 #include "harness/explain/finding_run.h"
 #include "harness/lab/folder.h"
 #include "harness/report/report.h"
+#include "harness/run/judge/budgets.h"
 #include "harness/run/workload/workload.h"
 #include "harness/scenario/scenario.h"
 #include "harness/screen/screen.h"
@@ -120,6 +121,7 @@ attempt_run(const struct submission *s, const struct stage *stage, struct option
 	attempt_check_workload(test->workload);
 	if (s->confine == NULL) /* a class cannot use a command with this machine's paths */
 		offer_replay(s, stage, options, &footer);
+	s->shared->is_smallest = budgets_need_all(&run);
 	*verdict = run.crashed ? VERDICT_UNKNOWN : run.verdict;
 	if (run.net.all.sent > TRACE_MESSAGES_MAX) {
 		why = arena_printf(s->arena, "the nodes sent more than %d messages", TRACE_MESSAGES_MAX);

@@ -523,7 +523,8 @@ submission_mark(struct submission *s)
 			continue;
 		if (s->runs_all || !sheet.has_failed_build || stage->task != TASK_BUILD)
 			row = run_stage(&sheet, s, stage);
-		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage && !row.has_error_in_c)
+		if (s->minimise_s > 0 && sheet.failures == 0 && s->shared->failed.stage == stage &&
+		    !row.has_error_in_c && !s->shared->is_smallest)
 			find_cause(s, &row);
 		record(&sheet, s, &row);
 	}

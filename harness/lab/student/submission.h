@@ -30,6 +30,7 @@ struct stage_news {
 	struct stage_run checked;    /* the last one that has failed in the checked build */
 	struct stage_run shown;      /* the one for attempt_export(), ... */
 	char shown_folder[PATH_MAX]; /* ... and where it, or what shrinking has left of it, is stored */
+	bool is_smallest;            /* shrinking could take nothing from the run that was stored last */
 	bool uses_library;           /* the node of the last stage has failed for a library that the lab forbids */
 	char warnings[SUBMISSION_WARNINGS_MAX]; /* the lines of totals_warnings() for the last stage */
 };

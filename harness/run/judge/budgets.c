@@ -329,3 +329,11 @@ budgets_judge(struct run *run, const struct test_options *test, const struct tra
 	if (name != NULL)
 		fail_run(run, trace, &first, name, extent);
 }
+
+bool
+budgets_need_all(const struct run *run)
+{
+	const struct value *extent = value_get(value_get(run->results, FINDING_BUDGETS_KEY), "extent");
+
+	return extent != NULL && (run->fault_count == 0 || value_is_string(extent, BUDGETS_OF_WHOLE_RUN));
+}

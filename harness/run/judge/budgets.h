@@ -21,6 +21,8 @@
 bool budgets_need_messages(const struct test_options *);
 /* Judges a run that is valid so far. A figure that the run lacks makes its verdict unknown. */
 void budgets_judge(struct run *, const struct test_options *, const struct trace *);
+/* Returns whether a run has missed a budget for which shrinking must keep all that the run has. */
+bool budgets_need_all(const struct run *);
 /* Returns the test's budgets that a failure signature names, in the arena, or NULL. */
 const char *const *budgets_of_failure(struct arena *, const struct test_options *, const char *failure);
 

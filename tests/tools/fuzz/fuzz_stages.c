@@ -17,7 +17,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (int i = 0; read && i < lab.stage_count; i++) {
 		const struct stage *stage = &lab.stages[i];
 
-		assert(stage->points > 0 && stage->hints[LAB_HINTS - 1] != NULL);
+		assert(stage->points > 0 && stage->hint_count <= LAB_HINTS);
 		assert(stage->task == TASK_JUDGE ? stage->allows != NULL && stage->forbids != NULL
 						 : stage->line_count > 0);
 		for (int k = 0; k < stage->line_count; k++)

@@ -102,7 +102,7 @@ gradescope() {
 	check 'a nosy node' hand_in "$scratch/nosy"
 	check 'gets no points for it' holds "$results" 'r["score"] == 40 and r["tests"][0]["status"] == "failed"'
 	check 'and past no guard' grep 'could: \.' "$scratch/stdout"
-	seed=$(sed -n 's/.*--seed \([0-9]*\).*/\1/p' "$scratch/stdout" | head -n 1)
+	seed=$(sed -n 's/.*--with-seed \([0-9]*\).*/\1/p' "$scratch/stdout" | head -n 1)
 	check 'the seed is from the secret' says 1 "--seed $seed " \
 		"$eddy" lab -v --lab "$lab" --in "$started" --out "$scratch/again" --seeds $secret
 	check 'students see it only later' holds "$results" \
