@@ -16,7 +16,7 @@ is_part() {
 # builds_alone: it links, and no other file seems to define a function that it has taken from eddy's library.
 builds_alone() {
 	"$EDDY" build --imports -o "$program" "$source" 2>/dev/null &&
-		! sed 's/.*/^([[:alpha:]_].*[ *])?&[(]/' "$program.imports" | grep -q -E -f - --exclude="$source" -- *.c
+		! grep -q -E --exclude="$source" -e "$(sed 's/.*/^([[:alpha:]_].*[ *])?&[(]/' "$program.imports")" ./*.c
 }
 
 # A source that builds alone needs no other file, and those may be drafts.

@@ -34,6 +34,9 @@ row() { check "$1 has $2" has_line "^\"$1\",$2" marks/marks.csv; }
 # replay FOLDER RESULTS: runs the command of a report in a folder.
 replay() (cd "$1" && sed -n 's/^Replay  *//p' "$2/report.txt" | sh)
 
+# simulate FOLDER SCENARIO
+simulate() (cd "$1" && eddy sim "$2")
+
 # sent STUDENT OTHER: moves the student's results home, where they must stand alone.
 sent() {
 	results=$homes/results-of-$1
@@ -50,8 +53,7 @@ repeats() {
 	check 'it is the same shrunk run' test "$(grep -v '^run' "$results/eddy-results/failure.scenario")" = \
 		"$(grep -v '^run' "$homes/$1"/eddy-results/runs/scenario-*)"
 	check 'which has one operation' test "$(grep -c '^op ' "$results/eddy-results/failure.scenario")" -eq 1
-	check 'and is a scenario for that folder' says 1 "$2" \
-		sh -c 'cd "$1" && eddy sim "$2/eddy-results/failure.scenario"' sh "$homes/$1" "$results"
+	check 'and is a scenario for that folder' says 1 "$2" simulate "$homes/$1" "$results/eddy-results/failure.scenario"
 }
 
 # ---- a built-in lab ---------------------------------------------------------
@@ -125,6 +127,7 @@ check "a budget may bound the judge's figure" says 1 '^[0-9]+ words never arrive
 	--budgets 'lost-words<=0' --store store
 check 'a history alone is not enough for such a judge' says 2 'needs the messages' \
 	eddy check -w ./relay store/latest/history.edn
+# shellcheck disable=SC2016 # it is a script
 mv relay/workload.py relay/model.py && printf '#!/bin/sh\nexec "${0%%/*}/model.py"\n' >relay/workload
 chmod +x relay/workload
 check 'a lab whose copy lacks a file is not handed out' says 254 'names begin with "workload"' \
