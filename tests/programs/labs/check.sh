@@ -26,10 +26,34 @@ start() {
 		"$student/eddy-results/marks.json"
 }
 
+# check_repair SUFFIX: the program to repair in $student must fail its stage by a run, and pass with the fix.
+check_repair() {
+	for stage in $(stages repair); do
+		check "repair.$1 is the only one" test "$(cd "$student" && echo repair.*)" = "repair.$1"
+		check "repair.$1 fails stage $stage" fails_at "$stage" 'in the program repair: ' --in "$student" --stage "$stage"
+		check 'and not by a crash' lacks 'does not build|<<crash-exited>>|signal'
+		sed -f "tests/programs/labs/$lab/repair.sed" "$folder/repair.$1" >"$student/repair.$1"
+		check 'and passes with the fix' "$eddy" lab --in "$student" --stage "$stage"
+		check 'without a warning' lacks '^Warning: '
+		cp "$folder/repair.$1" "$student"
+	done
+}
+
+# Folders of earlier releases have repair.py beside node.c.
+check_repair_in_python() {
+	[ -n "$(stages repair)" ] || return 0
+	cp -R "$student" "$student-old" && student=$student-old
+	rm "$student/repair.c" && cp "$folder/repair.py" workloads/lab-kit/python/helper*.py "$student"
+	check_repair py
+	student=${student%-old}
+}
+
 # shellcheck disable=SC2013 # numbers
 check_sample() {
 	start python
 	start c --stage 1
+	check_repair c
+	check_repair_in_python
 	solve "$lab" c "$student"
 	for stage in $(stages 'break|judge'); do
 		check "the answer to stage $stage passes" "$eddy" lab --in "$student" --stage "$stage"
@@ -44,6 +68,7 @@ check_sample() {
 check_whole() {
 	start python
 	start c
+	check_repair c
 	solve "$lab" c "$student"
 	check 'the solution in C has all points' says 0 '^100 of 100 points' "$eddy" lab --in "$student"
 	for secret in $(seq "${SECRETS:-10}"); do

@@ -13,11 +13,12 @@ is_part() {
 	esac
 }
 
-# A source that builds alone needs no other file, and those may be drafts.
+# A source that builds alone needs no other file, and those may be drafts. One that defines a program is no part.
 set --
-if [ "$(echo ./*.c)" != "./$source" ] && ! "$EDDY" build -o "$program" "$source" 2>/dev/null; then
+others=$(grep -L '^const struct program ' ./*.c)
+if [ -n "$others" ] && [ "$others" != "./$source" ] && ! "$EDDY" build -o "$program" "$source" 2>/dev/null; then
 	for file in *.c; do
-		[ "$file" = "$source" ] || ! is_part "$file" || set -- "$@" "./$file"
+		[ "$file" = "$source" ] || grep -q '^const struct program ' "./$file" || ! is_part "$file" || set -- "$@" "./$file"
 	done
 fi
 rm -f "$program"

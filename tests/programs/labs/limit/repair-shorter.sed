@@ -1,1 +1,2 @@
 s/KEEP_MS = 1500/KEEP_MS = 300/
+s/KEEP_MS    1500/KEEP_MS    300/

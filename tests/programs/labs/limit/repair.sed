@@ -1,1 +1,2 @@
 /= (helper.now, value)/d
+/slot->since = node_now_ms/d
