@@ -104,7 +104,7 @@ lab_list(struct arena *arena)
 	find_all(&all, arena);
 	for (int i = 0; i < all.count; i++)
 		labs[i] = read_lab(arena, all.names[i], all.folders[i]);
-	printf("week  %-15s %-36s tasks\n", "lab", "topic");
+	printf("   #  %-15s %-36s tasks\n", "lab", "topic");
 	for (int week = 1; week <= LAB_NUMBER_MAX; week++)
 		for (int i = 0; i < all.count; i++)
 			if (labs[i]->week == week)

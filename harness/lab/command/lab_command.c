@@ -32,7 +32,7 @@
 #define SEARCH_S          20
 
 static const char usage[] =
-    "usage: eddy lab list                   the labs, week by week\n"
+    "usage: eddy lab list                   the labs, in a possible order\n"
     "       eddy lab start LAB              makes a folder with the page, a skeleton and a helper\n"
     "       eddy lab                        in that folder: runs the stages, and gives points\n"
     "       eddy lab hint                   a hint for the stage that has failed\n"

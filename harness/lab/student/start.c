@@ -4,6 +4,7 @@
 #include <string.h>
 #include <toolchain.h>
 
+#include "chapter.h"
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
 #include "harness/os/home.h"
@@ -42,33 +43,28 @@ copy(const struct submission *s, const char *from, const char *stem, const char 
 		errx(EXIT_CRASH, "%s/%s", from, why);
 }
 
-/* A lab without a skeleton in this language gives the empty node, and its program to repair in Python if it can. */
+/* A lab without a skeleton in this language gives the empty node. */
 static void
-copy_sources(const struct submission *s, const struct language *all, const struct language *language)
+copy_skeleton(const struct submission *s, const struct language *language)
 {
 	const char *lab = s->lab->folder;
 
 	copy(s, kit_language_in(s->arena, language, lab, "node") == language ? lab : language->folder, "node",
 	    language->suffix);
 	kit_copy_helper(s->arena, language, s->folder);
-	if (kit_language_in(s->arena, language, lab, "repair") != language)
-		language = folder_has(s->arena, lab, "repair.py") ? kit_language_of(all, "repair.py")
-								  : kit_language_in(s->arena, all, lab, "repair");
-	if (language != NULL) {
-		copy(s, lab, "repair", language->suffix);
-		kit_copy_helper(s->arena, language, s->folder);
-	}
 }
 
-/* Every student gets the naive programs, whatever their language, and can give them to `eddy sim --bin`. */
+/* A script becomes executable, so that a student can give it to `eddy sim --bin`. */
 static void
-copy_naive(const struct submission *s, const struct language *language, const char *name)
+copy_program(const struct submission *s, const struct language *language, const char *name)
 {
-	const char *path = folder_path(s->arena, s->folder, name);
+	const char *path = folder_path(s->arena, s->folder, name), *why;
 	struct stat status;
 
 	copy(s, s->lab->folder, name, "");
 	kit_copy_helper(s->arena, language, s->folder);
+	if (strncmp(folder_text(s->arena, s->folder, name, &why), "#!", 2) != 0)
+		return;
 	if (stat(path, &status) == -1 || chmod(path, (status.st_mode & ACCESSPERMS) | S_IXUSR) == -1)
 		err(EXIT_CRASH, "%s", path);
 }
@@ -84,18 +80,42 @@ is_mystery(const struct lab *lab, const char *name)
 	return false;
 }
 
-/* Copies the lab's page with all that it needs, and the files for its tasks. */
-static void
-copy_material(const struct submission *s, const struct language *all)
+/* Copies one version of each naive program and of the one to repair. Returns the chapter with their names in it. */
+static const char *
+copy_programs(const struct submission *s, const struct language *all, const struct language *own, const char *chapter)
 {
 	for (char **file = folder_names(s->arena, s->lab->folder, S_IFREG); *file != NULL; file++) {
-		const struct language *language = kit_language_of(all, *file);
+		const struct language *language = kit_language_of(all, *file), *chosen;
+		const char *stem;
 
-		if (language == NULL && strcmp(*file, "stages") != 0 && !is_mystery(s->lab, *file))
-			copy(s, s->lab->folder, *file, "");
-		else if (language != NULL && strncmp(*file, NAIVE, strlen(NAIVE)) == 0)
-			copy_naive(s, language, *file);
+		if (language == NULL)
+			continue;
+		stem = arena_copy(s->arena, *file, strlen(*file) - strlen(language->suffix));
+		if (strncmp(stem, NAIVE, strlen(NAIVE)) != 0 && strcmp(stem, "repair") != 0)
+			continue;
+		chosen = chapter_language(s->arena, all, own, s->lab->folder, stem);
+		if (language == chosen)
+			copy_program(s, language, *file);
+		else
+			chapter = chapter_rename(
+			    s->arena, chapter, *file, arena_printf(s->arena, "%s%s", stem, chosen->suffix));
 	}
+	return chapter;
+}
+
+/* Copies the lab's chapter with all that it needs, and the files for its tasks. */
+static void
+copy_material(const struct submission *s, const struct language *all, const struct language *own)
+{
+	const char *why, *text = folder_text(s->arena, s->lab->folder, CHAPTER, &why);
+	const char *chapter = copy_programs(s, all, own, text != NULL ? text : "");
+
+	for (char **file = folder_names(s->arena, s->lab->folder, S_IFREG); *file != NULL; file++)
+		if (kit_language_of(all, *file) == NULL && strcmp(*file, "stages") != 0 && !is_mystery(s->lab, *file))
+			copy(s, s->lab->folder, *file, "");
+	chapter = chapter_rename(s->arena, chapter, "../../lab-kit/TASKS.md", "TASKS.md");
+	if (text != NULL)
+		folder_write(s->arena, s->folder, CHAPTER, chapter_choose_blocks(s->arena, all, own, chapter));
 	copy(s, kit_path(s->arena, "."), "TASKS", ".md");
 }
 
@@ -129,17 +149,17 @@ submission_start(struct submission *s, const char *name)
 	s->folder = s->out;
 	s->stuck = 1;
 	folder_create(s->folder, 0777);
-	copy_material(s, all);
-	copy_sources(s, all, language);
+	copy_material(s, all, language);
+	copy_skeleton(s, language);
 	if (strcmp(language->suffix, ".c") == 0)
 		write_compile_flags(s);
 	folder_write(s->arena, s->folder, ".gitignore", SUBMISSION_RESULTS "/\n__pycache__/\ncompile_flags.txt\n");
 	submission_write_notes(s);
 	shell_words_quote(&quoted, s->folder);
-	printf("Week %d: %s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"
+	printf("%s. Read README.md, write node%s, and let eddy test it:\n\n    cd %s\n    eddy lab\n\n"
 	       "For another language, start the lab in a new folder with --lang, which takes one of%s.\n"
 	       "eddy's manual is in %s.\n",
-	    s->lab->week, s->lab->title, language->suffix, buffer_string(&quoted), language_names(s->arena, all),
+	    s->lab->title, language->suffix, buffer_string(&quoted), language_names(s->arena, all),
 	    home_path(HOME_DOCS));
 	buffer_free(&quoted);
 }

@@ -317,7 +317,7 @@ done
 begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"
-check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.py" --cooperative --time-limit 2
+check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.c" --cooperative --time-limit 2
 check 'its bugs run under numbers' fails_at 3 '<<missing-value how=acknowledged>>' --in "$me" --node lab:broadcast --bug 3
 check 'its public nodes run' "$eddy" sim -q -w broadcast --node broadcast
 check 'and so does a C file' "$eddy" sim -q -w broadcast --node "$me/node.c"
