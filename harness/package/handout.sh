@@ -1,9 +1,9 @@
 #!/bin/sh
 #
 # `make handout`: handout.sh BUILD OBJECT... packs an installation for students into BUILD/eddy-handout.tar.gz. The
-# nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions and the tutorial.
-# So eddy is linked anew, from the objects and a registry without those nodes. The Makefile sets what install.sh needs,
-# and:
+# nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions, the tutorial,
+# and all sources and scenarios but those of the labs. So eddy is linked anew, from the objects and a registry without
+# those nodes. The Makefile sets what install.sh needs, and:
 #
 #	LINK			the command, with its flags
 #	PROGRAM_LIBS		the libraries that eddy needs
@@ -23,6 +23,12 @@ harness/package/install.sh "$build" "$handout" ''
 (cd "$handout" && rm -rf lib/pkgconfig share/bash-completion share/zsh)
 
 rm -r "$handout/lib/eddy/broken" "$handout/share/eddy/docs/tutorial"
+(cd "$handout/share/eddy" && rm -rf .github harness tests && find . -name '*.c' ! -path './*/lab*' -exec rm {} +)
+# Of a link to what is left out, only its words remain.
+harness/package/dead_links.sh "$handout/share/eddy" | while read -r page link _; do
+	page=$handout/share/eddy/$page target="($link\(#[^)]*\)\{0,1\})"
+	sed -e "s|\[\([^][]*\)\]$target|\1|g" -e "s|\]$target|]|g" "$page" >"$page.new" && mv "$page.new" "$page"
+done
 left_out='broken:[^ "]*'
 for node in $SOLUTIONS; do
 	node=${node##*/}

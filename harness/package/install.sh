@@ -86,10 +86,24 @@ install_headers() {
 	done
 }
 
-# The pages, the examples, and the cases and labs of the workloads. The C files of a workload itself are part of eddy.
+# Prints the files of this tree that installed pages link to, and that are not installed yet.
+linked_files() {
+	harness/package/dead_links.sh "$to/share/eddy" | while read -r _ _ path; do
+		[ ! -e "$path" ] || echo "$path"
+	done | sort -u
+}
+
+# The pages, the examples, the cases and labs of the workloads, and the nodes' sources and scenarios. eddy's own sources
+# and tests come only where a page links to them.
 install_data() {
-	copy "$to/share/eddy" README.md CHANGELOG.md examples workloads/README.md $(find nodes -name README.md) \
-		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')
+	files="README.md CHANGELOG.md common examples nodes workloads/README.md
+		tests/scenarios tests/broken/raft $(echo tests/broken/*.[ch])
+		$(printf '%s\n' docs/* workloads/*/* | grep -v -e '\.[ch]$' -e '^docs/man$')"
+	earlier=
+	while [ -n "$files" ] && [ "$files" != "$earlier" ]; do
+		copy "$to/share/eddy" $files
+		earlier=$files files=$(linked_files)
+	done
 }
 
 # generate WHAT PATH: writes a manual page or a completion to this path under the prefix.

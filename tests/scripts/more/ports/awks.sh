@@ -14,7 +14,8 @@ users() {
 		xargs grep -l -E "(^|[^-a-z.])awk +[-'\"]" Makefile harness/make/*.mk | LC_ALL=C sort | xargs
 }
 check 'awks: each script that uses awk is known' test "$(users)" = "harness/make/registry.sh harness/make/uses.sh \
-harness/package/deb.sh harness/package/describe.sh harness/package/install.sh harness/package/node_library.sh"
+harness/package/dead_links.sh harness/package/deb.sh harness/package/describe.sh harness/package/install.sh \
+harness/package/node_library.sh"
 
 # Makes the tables of this build once more.
 registers() {
@@ -30,6 +31,7 @@ lists_uses() {
 
 # Other tests use the build meanwhile, so it is taken as it is.
 installs() { ${MAKE:-make} -s -o all BUILD="$build" install PREFIX="$work/prefix" STRIP=:; }
+has_linked_files() { ls "$work/prefix/share/eddy/harness/README.md"; }
 
 # Stand-ins take the place of the programs that need time: only the script itself runs.
 names_the_maintainer() {
@@ -65,6 +67,7 @@ for awk in original-awk mawk gawk; do
 	check 'the libraries of the nodes' lists_uses
 	check 'the Debian packages' names_the_maintainer
 	check 'make install' installs
+	check 'with the files that its pages link to' has_linked_files
 	check 'the manual has the flags' grep -F '.It Fl -seeds Ar N|A..B' "$work/prefix/share/man/man1/eddy.1"
 	for made in gen prefix/share/man prefix/share/zsh prefix/share/bash-completion; do
 		[ -z "$first" ] || check "$made is as with $first" diff -r "$scratch/$first/$made" "$work/$made"

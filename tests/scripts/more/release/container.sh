@@ -25,9 +25,9 @@ has_the_packages_of_the_build() {
 	done
 }
 
-# Each folder of tests/ whose files `make` compiles by default, and all that .dockerignore lets in, must be there.
+# `make install` needs files of these folders, too. All that .dockerignore lets in must be there.
 has_the_sources() {
-	for folder in tests/broken tests/programs/labs; do
+	for folder in tests .github; do
 		grep -x -F "!$folder" .dockerignore || return
 	done
 	sed -n 's/^!//p' .dockerignore | xargs ls -d
