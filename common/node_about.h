@@ -46,6 +46,11 @@ struct node_break {
 	const char *flags;   /* the rest of the command `eddy sim -w WORKLOAD --node NODE ...` */
 	const char *says;    /* a part of eddy's finding */
 	const char *finding; /* in place of `says`, in a built-in node: the name of the finding's sentence */
+	/*
+	 * In a built-in node: the path of a scenario from the root of the project, or NULL. The command is then
+	 * `eddy sim --replay SCENARIO ...`, and `flags` may be NULL.
+	 */
+	const char *scenario;
 };
 
 struct node_about {

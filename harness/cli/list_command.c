@@ -14,8 +14,10 @@
 #include "harness/run/workload/registry.h"
 #include "harness/run/workload/workload.h"
 #include "harness/screen/screen.h"
+#include "harness/shell/shell_words.h"
 #include "node.h"
 #include "node_facts.h"
+#include "node_files.h"
 
 #define WIDTH  100 /* the columns of wrapped text */
 #define MARGIN 20  /* the columns before the text of a row */
@@ -23,7 +25,7 @@
 static const char usage[] = "usage: eddy list [NAME]\n"
 			    "Shows the workloads and their nodes. A pipe gets all tables.\n"
 			    "NAME is a node or a workload, a word to search for, such as raft,\n"
-			    "or one of the tables: workloads, nodes, models.\n"
+			    "or one of the tables: workloads, nodes, models, failures.\n"
 			    "  --json  prints the facts of all nodes as JSON\n";
 
 /* ---- the tables, which scripts read ---------------------------------------------- */
@@ -146,11 +148,12 @@ print_row(const char *label, const char *text)
 	buffer_free(&plain);
 }
 
-/* A command stays on one line, so that it can be copied. */
+/* A command or a path stays on one line, so that it can be copied. NULL prints nothing. */
 static void
 print_command(const char *label, const char *command)
 {
-	printf("  %-*s %s\n", MARGIN - 3, label, command);
+	if (command != NULL)
+		printf("  %-*s %s\n", MARGIN - 3, label, command);
 }
 
 static const char *
@@ -197,6 +200,49 @@ fact(const json_t *facts, const char *name)
 	return json_string_value(json_object_get(facts, name));
 }
 
+/* Returns a command that takes the scenario of a break, in any folder. NULL: this eddy has come without that file. */
+static const char *
+scenario_command(struct arena *arena, const char *command, const struct node_break *b)
+{
+	const char *path = node_files_path(arena, b->scenario);
+	struct buffer line = {0};
+
+	if (path == NULL)
+		return NULL;
+	buffer_printf(&line, "%s ", command);
+	shell_words_quote(&line, path);
+	return words_join(arena, words_take(arena, &line), " ", b->flags);
+}
+
+static void
+print_breaks(struct arena *arena, const char *node)
+{
+	const struct node_about *about = promise_of_node(node);
+
+	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++) {
+		print_row("assumes", b->assumes);
+		if (b->scenario == NULL) {
+			print_command("break it", node_facts_break_command(arena, node, b));
+		} else {
+			print_command("break it", scenario_command(arena, "eddy sim --replay", b));
+			print_command("watch it break", scenario_command(arena, "eddy play", b));
+		}
+	}
+}
+
+static void
+print_files(struct arena *arena, const char *node)
+{
+	const char *label = "scenarios";
+
+	print_command("code", node_files_source(arena, node));
+	for (char **path = node_files_scenarios(arena, promise_of_node(node)->workload, node); *path != NULL; path++) {
+		print_command(label, *path);
+		label = "";
+	}
+	print_command("program", bare_word_node(arena, node).bin);
+}
+
 static void
 print_node(struct arena *arena, const char *node)
 {
@@ -219,17 +265,12 @@ print_node(struct arena *arena, const char *node)
 	    {"limit of state", "state_limit"},
 	};
 	json_auto_t *facts = node_facts(node);
-	json_t *one;
-	size_t i;
 
 	printf("Node %s\n", words_join(arena, node, ": ", registry_find(node)->summary));
-	for (i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		print_row(rows[i].label, fact(facts, rows[i].name));
-	json_array_foreach (json_object_get(facts, "breaks"), i, one) {
-		print_row("assumes", fact(one, "assumes"));
-		print_command("break it", fact(one, "command"));
-	}
-	print_command("program", bare_word_node(arena, node).bin);
+	print_breaks(arena, node);
+	print_files(arena, node);
 	print_command("test it", arena_printf(arena, "eddy sim %s --swarm --seeds 100", node));
 	print_command("watch it", arena_printf(arena, "eddy play %s", node));
 }
@@ -240,9 +281,38 @@ has_word(const char *text, const char *word)
 	return text != NULL && strcasestr(text, word) != NULL;
 }
 
+/* Every node matches an empty word. */
+static bool
+matches(const char *node, const char *word)
+{
+	const struct node_about *about = promise_of_node(node);
+
+	return has_word(node, word) || has_word(registry_find(node)->summary, word) ||
+	       (about != NULL && (has_word(about->algorithm, word) || has_word(about->title, word)));
+}
+
+/* Prints the breaks that have a scenario, for the nodes that match the word. */
+static void
+print_failures(struct arena *arena, const char *word)
+{
+	for (const char **node = promise_nodes(arena, NULL); *node != NULL; node++) {
+		const struct node_about *about = promise_of_node(*node);
+		const char *command;
+
+		for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++) {
+			if (b->scenario == NULL || !matches(*node, word) ||
+			    (command = scenario_command(arena, "eddy play", b)) == NULL)
+				continue;
+			printf("Failure of %s (%s)\n", about->title != NULL ? about->title : *node, *node);
+			print_row("assumes", b->assumes);
+			print_command("watch it break", command);
+		}
+	}
+}
+
 /* Returns whether anything has the word. */
 static bool
-print_matches(const char *word)
+print_matches(struct arena *arena, const char *word)
 {
 	const struct check_model *model = check_model_find(word);
 	bool found = model != NULL;
@@ -250,13 +320,12 @@ print_matches(const char *word)
 	if (model != NULL)
 		printf("Model %s, for `eddy check`: %s\n", model->name, model->summary);
 	for (const struct registered *r = registry; r->name != NULL; r++) {
-		const struct node_about *about = promise_of_node(r->name);
-
-		if (has_word(r->name, word) || (about != NULL && has_word(about->algorithm, word))) {
+		if (matches(r->name, word)) {
 			printf("%-32s %s\n", r->name, r->program->summary != NULL ? r->program->summary : "");
 			found = true;
 		}
 	}
+	print_failures(arena, word);
 	return found;
 }
 
@@ -274,7 +343,7 @@ print_named(struct arena *arena, const char *name)
 		putchar('\n');
 	if (is_node)
 		print_node(arena, name);
-	return workload != NULL || is_node || print_matches(name);
+	return workload != NULL || is_node || print_matches(arena, name);
 }
 
 /* ---- the command ----------------------------------------------------------------- */
@@ -294,6 +363,8 @@ print_wanted(struct arena *arena, const char *word)
 		print_programs();
 	else if (strcmp(word, "models") == 0)
 		print_models();
+	else if (strcmp(word, "failures") == 0)
+		print_failures(arena, "");
 	else
 		return word[0] != '-' && print_named(arena, word);
 	return true;

@@ -89,17 +89,28 @@ reach(struct arena *arena, const struct node_about *about)
 }
 
 /* The long form of the command gives the node neither its own model nor a disk. */
+const char *
+node_facts_break_command(struct arena *arena, const char *node, const struct node_break *b)
+{
+	if (b->scenario != NULL)
+		return words_join(arena, arena_printf(arena, "eddy sim --replay %s", b->scenario), " ", b->flags);
+	if (b->flags == NULL)
+		return NULL;
+	return arena_printf(arena, "eddy sim -w %s --node %s %s", promise_of_node(node)->workload, node, b->flags);
+}
+
 static json_t *
 breaks(struct arena *arena, const char *node, const struct node_about *about)
 {
 	json_t *all = json_array();
 
 	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++)
-		if (b->assumes != NULL && b->flags != NULL && (b->says != NULL || b->finding != NULL))
-			json_array_append_new(all,
-			    json_pack("{s:s, s:s*, s:s*, s:s}", "assumes", b->assumes, "says", b->says, "finding",
-				b->finding, "command",
-				arena_printf(arena, "eddy sim -w %s --node %s %s", about->workload, node, b->flags)));
+		if (b->assumes != NULL && (b->flags != NULL || b->scenario != NULL) &&
+		    (b->says != NULL || b->finding != NULL))
+			json_array_append_new(
+			    all, json_pack("{s:s, s:s*, s:s*, s:s, s:s*}", "assumes", b->assumes, "says", b->says,
+				     "finding", b->finding, "command", node_facts_break_command(arena, node, b),
+				     "scenario", b->scenario));
 	return all;
 }
 

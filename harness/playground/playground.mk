@@ -15,9 +15,10 @@ wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cli/cases lab os/linux run/
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
 include harness/playground/editor.mk
-# The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons replay.
+# The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons and records replay.
 page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
-	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' $(nodes_c)))
+	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' $(nodes_c)) \
+	$(shell grep -r -h -o --include=catalogue.h 'tests/scenarios/[a-z0-9/-]*' nodes))
 tutorial_c	:= $(sort $(shell grep -h -o 'docs/tutorial/steps/[^ ]*' $(page_runs)))
 # The sources that it shows.
 shown_c		:= $(sort $(nodes_c) $(algorithms_c) \

@@ -27,8 +27,12 @@ static const struct node_about consensus_catalogue[] = {
 	.state_limit = "none: it assumes that what it must send fits into a message",
 	.play = "--opening 3000",
 	.breaks = {{.assumes = "that a forwarded command arrives once",
-	    .flags = "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
-	    .finding = "register-read"}},
+		       .flags =
+			   "--seed 7 --node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis duplicate",
+		       .finding = "register-read"},
+	    {.assumes = "that a leader counts copies only for entries of its own term (Figure 8)",
+		.scenario = "tests/scenarios/lin-kv/figure-8",
+		.finding = "crash-exited status=1"}},
     },
     {
 	.row = NODE_ROW("lin-kv"),

@@ -25,7 +25,15 @@
  * Assumes: a node that is restarted has a --data-dir. For termination, two round trips usually take
  * no longer than RETRY_MS.
  *
- * The lesson: no deterministic algorithm that tolerates a crash decides under every schedule (Fischer,
+ * The first lesson is on safety: a proposer must take over the value that an acceptor reports. With
+ * --ignore-accepted it keeps its own, and replaces a value that was chosen:
+ *
+ *	$ build/bin/eddy sim --replay tests/scenarios/consensus/two-values -- --ignore-accepted
+ *	...
+ *	Invalid: a promise was broken.
+ *	...
+ *
+ * The second lesson: no deterministic algorithm that tolerates a crash always decides (Fischer,
  * Lynch and Paterson). --fixed-retry makes this node deterministic. Two proposers then take turns to
  * complete phase 1, each just in time to spoil the other's phase 2. No node fails, and every message
  * arrives. Proposers that give way for a random time get through:
@@ -104,6 +112,7 @@ MAP_BY_NUMBER(instances, instance, number);
 struct paxos {
 	struct tables tables; /* the struct stable of each instance */
 	int64_t fixed_retry_ms;
+	bool ignore_accepted;
 	struct instances instances;
 };
 
@@ -313,8 +322,9 @@ retry(struct node *n, void *arg)
 static void
 issue(struct node *n, struct instance *in)
 {
+	const struct paxos *paxos = node_state(n);
 	int64_t ballot = in->stable.tried;
-	int value = in->highest.ballot > 0 ? in->highest.value : in->input;
+	int value = in->highest.ballot > 0 && !paxos->ignore_accepted ? in->highest.value : in->input;
 	uint64_t claim = (uint64_t)value + 1;
 
 	if (node_claim(n, "issued", in->number, ballot, claim) != claim)
@@ -391,10 +401,11 @@ on_accepted(struct node *n, struct instance *in, int from, const struct fields *
 static void
 on_chosen(struct node *n, struct instance *in, int from, const struct fields *m)
 {
+	const struct paxos *paxos = node_state(n);
 	uint64_t claim = (uint64_t)m->value + 1;
 
 	(void)from;
-	if (node_claim(n, "chosen", in->number, 0, claim) != claim)
+	if (!paxos->ignore_accepted && node_claim(n, "chosen", in->number, 0, claim) != claim)
 		node_broken("two values are chosen: in instance %d", in->number);
 	decision_make(&in->decision, m->value);
 	node_cancel(n, in->timer);
@@ -477,6 +488,10 @@ static const struct route routes[] = {
 static const struct option_spec options[] = {
     {"fixed-retry", "begin a ballot every so many ms, and never give way or up; 0: wait at random", OPTION_INT,
 	offsetof(struct paxos, fixed_retry_ms), 0, 0, 60000, NULL},
+    {.name = "ignore-accepted",
+	.help = "propose the node's own value, whatever the acceptors report: two values may be chosen",
+	.type = OPTION_FLAG,
+	.offset = offsetof(struct paxos, ignore_accepted)},
     {0},
 };
 

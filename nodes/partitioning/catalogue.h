@@ -54,8 +54,9 @@ static const struct node_about partitioning_catalogue[] = {
 	.state_limit = "1 MiB for a request. The state has no limit, because nodes hand it over in parts",
 	.play = "--latency 50",
 	.breaks = {{.assumes = "that something merges rings after a partition",
-	    .flags = "--consistency-models eventual --rate 20 --time-limit 20 --nemesis partition -- --no-merge",
-	    .finding = "register/overwritten-value"}},
+	    .scenario = "tests/scenarios/register/two-rings",
+	    .flags = "-- --no-merge",
+	    .finding = "register/diverged"}},
     },
     {
 	.row = NODE_ROW("register-kademlia"),
@@ -112,7 +113,7 @@ static const struct node_about partitioning_catalogue[] = {
 	    "must not be restarted, because it would forget its stripes and which disk has failed",
 	.play = "--node-count 4",
 	.breaks = {{.assumes = "that the controller does not die during a write",
-	    .flags = "--replay tests/scenarios/register/write-hole",
+	    .scenario = "tests/scenarios/register/write-hole",
 	    .finding = "register-read key=1 value=15"}},
     },
     {

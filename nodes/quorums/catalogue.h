@@ -22,9 +22,13 @@ static const struct node_about quorums_catalogue[] = {
 	    "the node must not be restarted, because it would answer without the data that it had acknowledged",
 	.state_limit = "none: it never sends its whole state",
 	.play = "--node-count 3",
-	.breaks = {{.assumes = "a disk",
-	    .flags = "--node-count 3 --rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 0.5",
-	    .finding = "register-read"}},
+	.breaks = {{.assumes = "that a read writes back what it returns",
+		       .scenario = "tests/scenarios/register/new-then-old",
+		       .flags = "-- --no-write-back",
+		       .finding = "register-read key=0 value=1"},
+	    {.assumes = "a disk",
+		.flags = "--node-count 3 --rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 0.5",
+		.finding = "register-read"}},
     },
     {
 	.row = NODE_ROW("register-dynamo"),
@@ -47,9 +51,9 @@ static const struct node_about quorums_catalogue[] = {
 	.state_limit =
 	    "63 MiB for all versions of a key. A key has up to 32 versions, so one write may have a 32nd of that",
 	.play = "--node-count 4",
-	.breaks = {{.assumes = "that clients can bear an old value",
-	    .flags = "--rate 50 --time-limit 10 --nemesis partition --nemesis-interval 2",
-	    .finding = "register-read"}},
+	.breaks = {{.assumes = "that clients can bear an old value, since sloppy quorums need not meet",
+	    .scenario = "tests/scenarios/register/sloppy-quorum",
+	    .finding = "register-read key=0 value=1"}},
     },
     {
 	.row = NODE_ROW("lin-kv-chain"),
@@ -77,10 +81,15 @@ static const struct node_about quorums_catalogue[] = {
 	    "the node joins again; if it was the last member, the data is lost and all requests get error 11",
 	.state_limit = "32 MiB",
 	.play = "--node-count 4 --opening 2100",
-	.breaks = {{.assumes = "a disk, or a member that survives",
-	    .flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 "
-		     "--liveness 20",
-	    .finding = "not-live"}},
+	.breaks = {{.assumes = "that a removed tail stops answering reads",
+		       .scenario = "tests/scenarios/lin-kv/old-tail",
+		       .flags = "-- --no-lease",
+		       .finding = "register-read key=0 value=1"},
+	    {.assumes = "a disk, or a member that survives",
+		.flags =
+		    "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 "
+		    "--liveness 20",
+		.finding = "not-live"}},
     },
     {
 	.row = NODE_ROW("kafka-isr"),

@@ -19,6 +19,7 @@
 
 struct store {
 	int64_t lease_ms; /* option */
+	bool no_lease;    /* option */
 	struct chain *chain;
 };
 
@@ -43,6 +44,8 @@ start(struct node *n)
 	struct store *store = node_state(n);
 
 	store->chain = chain_new(n, register_apply, store->lease_ms);
+	if (store->no_lease)
+		chain_read_without_lease(store->chain);
 }
 
 static const struct route routes[] = {KV_SHELL_ROUTES, CHAIN_ROUTES(handle_peer), {NULL, NULL}};
@@ -56,6 +59,10 @@ static const struct option_spec options[] = {
 	.initial = 1000,
 	.min = 40,
 	.max = 60000},
+    {.name = "no-lease",
+	.help = "as in the paper: assume that a removed member has stopped. If it has not, its reads are stale",
+	.type = OPTION_FLAG,
+	.offset = offsetof(struct store, no_lease)},
     {.name = NULL},
 };
 

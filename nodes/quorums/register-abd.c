@@ -15,6 +15,14 @@
  * read must update, too. The version that it has found may be on a few nodes only,
  * and the next read might miss it.
  *
+ * The lesson: with --no-write-back a read skips its update. One read then returns a
+ * new value, and a later read the old one:
+ *
+ *	$ build/bin/eddy sim --replay tests/scenarios/register/new-then-old -- --no-write-back
+ *	...
+ *	Invalid: a promise was broken.
+ *	...
+ *
  * Promises: linearizable reads and writes at every node that reaches a majority.
  * Keys and values are any JSON. There is no compare-and-set: that takes consensus.
  *
@@ -36,6 +44,11 @@
 #include "shapes.h"
 #include "tables.h"
 #include "task.h"
+
+struct abd {
+	struct tables tables; /* first; it has the versions */
+	bool no_write_back;
+};
 
 /* ---- versions ----------------------------------------------------------------------- */
 
@@ -203,6 +216,7 @@ write_register(struct node *n, json_t *operation)
 static json_t *
 read_register(struct node *n, json_t *operation)
 {
+	const struct abd *abd = node_state(n);
 	const char *key = json_string_value(json_object_get(operation, "key"));
 	json_auto_t *answers = query_majority(n, key);
 	struct version newest = newest_version(n, key, answers);
@@ -210,7 +224,7 @@ read_register(struct node *n, json_t *operation)
 
 	if (answers == NULL)
 		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
-	if (!all_have(answers, newest) && !update_majority(n, key, newest))
+	if (!abd->no_write_back && !all_have(answers, newest) && !update_majority(n, key, newest))
 		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "no majority answers");
 	return json_pack("{s:s, s:O?}", "type", "read_ok", "value", value);
 }
@@ -275,13 +289,22 @@ static const struct route routes[] = {
     {NULL, NULL},
 };
 
+static const struct option_spec options[] = {
+    {.name = "no-write-back",
+	.help = "a read skips its second round: a later read may return an older value",
+	.type = OPTION_FLAG,
+	.offset = offsetof(struct abd, no_write_back)},
+    {.name = NULL},
+};
+
 const struct program register_abd_program = {
     .name = "register-abd",
     .summary = "linearizable registers by majorities, without consensus",
-    .state_size = sizeof(struct tables),
+    .state_size = sizeof(struct abd),
     .start = tables_start,
     .stop = tables_stop,
     .routes = routes,
+    .options = options,
     .describe = describe,
     .about = NODE_CATALOGUE("register-abd"),
 };

@@ -22,9 +22,12 @@ static const struct node_about transactions_catalogue[] = {
 	.without_disk =
 	    "the node must not be restarted, because it would answer without the data that it had acknowledged",
 	.play = "--node-count 3",
-	.breaks = {{.assumes = "that votes and decisions are on a disk",
-	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
-	    .finding = "bank/wrong-balance"}},
+	.breaks = {{.assumes = "that the coordinator does not stay dead after the votes",
+		       .scenario = "tests/scenarios/bank/blocked",
+		       .finding = "too-few-succeeded"},
+	    {.assumes = "that votes and decisions are on a disk",
+		.flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+		.finding = "bank/wrong-balance"}},
     },
     {
 	.row = NODE_ROW("bank-3pc"),

@@ -53,6 +53,11 @@ typedef json_t *chain_apply_fn(const json_t *command, json_t *value, json_t **ch
  * machine is only a function: the values that it makes belong to the engine.
  */
 struct chain *chain_new(struct node *, chain_apply_fn *, int64_t lease_ms);
+/*
+ * Lets this member answer reads without a lease, as in the paper, which assumes that a removed member has stopped. One
+ * that was only cut off then returns stale values.
+ */
+void chain_read_without_lease(struct chain *);
 /* Ends it, in the program's stop(). Requests are left unanswered. NULL is ignored. */
 void chain_free(struct chain *);
 

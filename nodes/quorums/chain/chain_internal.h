@@ -118,6 +118,7 @@ struct chain {
 	int64_t epoch;                   /* of the configuration in which this process is a member; -1: none */
 	int head, tail;                  /* of that one */
 	struct chain_neighbour predecessor, successor;
+	bool has_no_lease;   /* it answers reads for as long as it takes itself for a member */
 	int64_t lease_until; /* no later configuration commits anything before then */
 	int64_t wait_until;  /* leases of earlier configurations may last until then */
 	struct rtt polls;    /* how long the service takes to answer */

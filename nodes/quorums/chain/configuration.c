@@ -48,7 +48,13 @@ chain_is_tail(const struct chain *c)
 bool
 chain_may_read(const struct chain *c, int64_t came_ms)
 {
-	return chain_is_member(c) && chain_has_copy(c) && came_ms < c->lease_until;
+	return chain_is_member(c) && chain_has_copy(c) && (came_ms < c->lease_until || c->has_no_lease);
+}
+
+void
+chain_read_without_lease(struct chain *c)
+{
+	c->has_no_lease = true;
 }
 
 bool

@@ -135,6 +135,8 @@ check "only eddy's commands are in bin" test "$(cd "$prefix/bin" && echo *)" = '
 check 'eddy list has the path of a node' answers_init "$(eddy list lin-kv | sed -n 's/^  program  *//p')"
 check 'pkg-config adds one folder of ours' \
 	test "$(pkg-config --cflags eddy-node | grep -o "${prefix}[^ ]*" | sort -u)" = "$prefix/include/eddy"
+has python3 && check 'its links resolve, and it has what lectures need' \
+	"$tree/tests/scripts/more/core/lectures.py" "$prefix" "$scratch"
 check 'it takes at most 40 MB' test "$(du -s -k "$prefix" | cut -f 1)" -le 39000
 check 'an installation may be moved' moved
 check 'make uninstall leaves no file' uninstalls

@@ -13,16 +13,17 @@ eddy=$build/bin/eddy
 
 check 'the catalogue agrees with the records' tests/tools/catalogue.py "$eddy"
 
-# One line for each command: what eddy says|its arguments.
+# One line for each command: its node|what eddy says|its arguments.
 "$eddy" list --json | python3 -c '
 import json, sys
 for node in json.load(sys.stdin):
     for run in node["breaks"]:
         says = "<<" + run["finding"] + ">>" if "finding" in run else run["says"]
-        print(says + "|" + run["command"].removeprefix("eddy"))' >"$scratch/commands"
+        print(node["name"], says, run["command"].removeprefix("eddy"), sep="|")' >"$scratch/commands"
 
 breaks() { # WORDS ARGUMENTS
-	expect 1 "$eddy" sim --minimise-budget 0 ${2# sim} >"$scratch/report" && [ -n "$1" ] &&
+	case $1 in '<<crash-'*) status=255 ;; *) status=1 ;; esac
+	expect $status "$eddy" sim --minimise-budget 0 ${2# sim} >"$scratch/report" && [ -n "$1" ] &&
 		grep -v '^ ' "$scratch/report" | grep_sentences -F "$1" - && return
 	cat "$scratch/report"
 	return 1
@@ -54,7 +55,7 @@ compares_truly() { # FILE
 }
 
 can_be_broken() { # NODE
-	grep -q -F -e " --node $1 " "$scratch/commands" && return
+	grep -q "^$1|" "$scratch/commands" && return
 	echo "$1 needs a record with .breaks, as common/node_about.h describes it"
 	return 1
 }
@@ -68,8 +69,7 @@ done
 for node in broadcast g-counter kafka txn-rw-register; do
 	check "$node-plain compares itself with its sibling" compares_truly "nodes/$node-plain.c"
 done
-while IFS='|' read -r says arguments; do
-	node=${arguments#* --node }
-	check "${node%% *}: $says" breaks "$says" "$arguments"
+while IFS='|' read -r node says arguments; do
+	check "$node: $says" breaks "$says" "$arguments"
 done <"$scratch/commands"
 finish
