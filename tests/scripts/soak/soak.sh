@@ -129,7 +129,7 @@ part_labs() {
 	glomers/) ALL=1 tests/scripts/more/languages/glomers.sh ;;
 	one-verdict/) ALL=1 tests/scripts/more/languages/one-verdict.sh ;;
 	causes/) tests/scripts/more/verdicts/causes.py "$build" '^broken:' ;;
-	*/whole) WHOLE=1 tests/programs/labs/check.sh "$1" ;;
+	*/whole) WHOLE=1 tests/programs/labs/check.sh "$1" && WHOLE=1 tests/scripts/more/labs/chapters.sh "$1" ;;
 	*/right | */wrong) tests/programs/labs/prove.sh "$1" "$(line_of "${@:2}")" ;;
 	*/cause) tests/programs/labs/prove.sh --causes "$1" "$(line_of wrong "${@:3}")" ;;
 	esac
