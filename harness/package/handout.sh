@@ -25,8 +25,8 @@ harness/package/install.sh "$build" "$handout" ''
 rm -r "$handout/lib/eddy/broken" "$handout/share/eddy/docs/tutorial"
 (cd "$handout/share/eddy" && rm -rf .github harness tests && find . -name '*.c' ! -path './*/lab*' -exec rm {} +)
 # Of a link to what is left out, only its words remain.
-harness/package/dead_links.sh "$handout/share/eddy" | while read -r page link _; do
-	page=$handout/share/eddy/$page target="($link\(#[^)]*\)\{0,1\})"
+harness/package/dead_links.sh "$handout/share/eddy" | while read -r page address _; do
+	page=$handout/share/eddy/$page target="($address\(#[^)]*\)\{0,1\})"
 	sed -e "s|\[\([^][]*\)\]$target|\1|g" -e "s|\]$target|]|g" "$page" >"$page.new" && mv "$page.new" "$page"
 done
 left_out='broken:[^ "]*'

@@ -106,5 +106,20 @@ for folder in workloads/*/lab workloads/*/lab-*; do
 	case " ${*:-$lab} " in *" $lab "*) check_chapter ;; esac
 done
 about='chapters: '
+
+# The example of a task in C.md, as a node of the workload unique-ids: each visit must get a count of its own.
+counts_visits() {
+	{
+		printf '#include "%s.h"\n' kv node task
+		cut_out c workloads/lab-kit/c/C.md 'count_visit' |
+			sed -e 's/json_object_get(request, "key")/json_object_get(request, "type")/' \
+				-e 's/"visit_ok", "count"/"generate_ok", "id"/'
+		echo 'static const struct route routes[] = {{"generate", handle_visit}, {NULL, NULL}};'
+		echo 'const struct program visits_program = {.name = "visits", .routes = routes};'
+	} >"$scratch/visits.c"
+	"$eddy" sim -w unique-ids --bin "$scratch/visits.c" --cooperative --rate 50 --latency 5 --time-limit 2 --availability total
+}
+
+[ $# -gt 0 ] || check 'the task in C.md works' counts_visits
 [ $((passed + failed)) -gt 0 ] || fail "there is no lab called $*"
 finish
