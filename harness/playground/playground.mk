@@ -15,7 +15,7 @@ wasm_absent := $(patsubst %,$(BUILD)/obj/harness/%/%,cli/cases lab os/linux run/
 # Only the server has this page in it. So a change of the page needs no linking.
 wasm_absent += $(BUILD)/gen/play_html.o
 include harness/playground/editor.mk
-# The runs that the page offers: puzzles, the failures of the tutorial, and those that the nodes' lessons and records replay.
+# The runs that the page offers: puzzles, the failures of the tutorial, and those of the nodes' lessons and records.
 page_runs	:= $(sort $(wildcard harness/playground/*/*.scenario) \
 	$(shell sed -n 's,.*--replay \(tests/scenarios/[a-z0-9/-]*\).*,\1,p' $(nodes_c)) \
 	$(shell grep -r -h -o --include=catalogue.h 'tests/scenarios/[a-z0-9/-]*' nodes))

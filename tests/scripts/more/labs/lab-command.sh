@@ -307,6 +307,7 @@ check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-han
 	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes -o \
 		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'nor the tutorial, whose pages have solutions' test -z "$(find "$scratch/eddy-handout" -name tutorial)"
+check 'no link leads to what it leaves out' test -z "$(harness/package/dead_links.sh "$scratch/eddy-handout/share/eddy")"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \
 	"$scratch/eddy-handout/bin" "$scratch/eddy-handout/lib"
 for node in broadcast-plain kafka-plain txn-rw-register-plain txn-list-append-plain; do
