@@ -19,11 +19,12 @@ builds_alone() {
 		! grep -q -E --exclude="$source" -e "$(sed 's/.*/^([[:alpha:]_].*[ *])?&[(]/' "$program.imports")" ./*.c
 }
 
-# A source that builds alone needs no other file, and those may be drafts.
+# A source that builds alone needs no other file, and those may be drafts. One that defines a program is no part.
 set --
-if [ "$(echo ./*.c)" != "./$source" ] && ! builds_alone; then
+others=$(grep -L '^const struct program ' ./*.c)
+if [ -n "$others" ] && [ "$others" != "./$source" ] && ! builds_alone; then
 	for file in *.c; do
-		[ "$file" = "$source" ] || ! is_part "$file" || set -- "$@" "./$file"
+		[ "$file" = "$source" ] || grep -q '^const struct program ' "./$file" || ! is_part "$file" || set -- "$@" "./$file"
 	done
 fi
 rm -f "$program" "$program.imports"

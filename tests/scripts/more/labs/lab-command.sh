@@ -316,6 +316,7 @@ check 'it has no sources but those of the labs' test -z "$(cd "$scratch/eddy-han
 	find . -name nodes ! -path ./include/eddy/nodes ! -path ./share/eddy/nodes -o \
 		-name tests -o -name broken -o -name '*.c' ! -path '*/lab*')"
 check 'nor the tutorial, whose pages have solutions' test -z "$(find "$scratch/eddy-handout" -name tutorial)"
+check 'no link leads to what it leaves out' test -z "$(harness/package/dead_links.sh "$scratch/eddy-handout/share/eddy")"
 check 'no bug has a name in it' expect 1 grep -r -l -e BUG_GIVES_UP -e broken:broadcast-once \
 	"$scratch/eddy-handout/bin" "$scratch/eddy-handout/lib"
 for node in broadcast-plain kafka-plain txn-rw-register-plain txn-list-append-plain; do
@@ -326,7 +327,7 @@ done
 begin broadcast c && solve broadcast c "$me"
 check 'a lab can be done with it' says 0 '^100 of 100' "$eddy" lab --in "$me"
 check 'its chapters have their figures' cmp workloads/broadcast/lab/lost.svg "$me/lost.svg"
-check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.py" --cooperative --time-limit 2
+check 'and their naive programs' says 0 '^Valid' "$eddy" sim -w broadcast --bin "$me/naive.c" --cooperative --time-limit 2
 check 'its bugs run under numbers' fails_at 3 '<<missing-value how=acknowledged>>' --in "$me" --node lab:broadcast --bug 3
 check 'its public nodes run' "$eddy" sim -q -w broadcast --node broadcast
 check 'and so does a C file' "$eddy" sim -q -w broadcast --node "$me/node.c"
