@@ -1,6 +1,7 @@
 /* Cuts out the middle of long text. */
 #include "excerpt.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "utf8.h"
@@ -14,9 +15,24 @@ is_short(size_t length, size_t max)
 	return length <= max + strlen(ELLIPSIS);
 }
 
+/* Returns whether a cut before this byte, which is not the first, would go through a number such as -12.5. */
+static bool
+is_within_number(const char *text, size_t length, size_t at)
+{
+	const unsigned char before = (unsigned char)text[at - 1], after = (unsigned char)text[at];
+
+	if (isdigit(after))
+		return isdigit(before) || before == '.' || before == '-';
+	return isdigit(before) && after == '.' && at + 1 < length && isdigit((unsigned char)text[at + 1]);
+}
+
 static void
 append_ends(struct buffer *to, const char *text, size_t length, size_t head, size_t tail)
 {
+	while (head > 0 && is_within_number(text, length, head))
+		head--;
+	while (tail > 0 && is_within_number(text, length, length - tail))
+		tail--;
 	buffer_append(to, text, head);
 	buffer_append_string(to, ELLIPSIS);
 	buffer_append(to, text + length - tail, tail);

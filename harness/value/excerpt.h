@@ -6,7 +6,7 @@
 
 /*
  * Appends `length` bytes of text. If that is more than `max`, it appends the beginning and the end,
- * together about `max` bytes. Characters are never cut in two.
+ * together about `max` bytes. Characters and numbers are never cut in two.
  */
 void excerpt_text(struct buffer *, const char *text, size_t length, size_t max);
 /* The same for text like JSON. It cuts between words, numbers and members where it can, so none seems shorter. */

@@ -506,6 +506,7 @@ excerpts_keep_items_whole(void **state)
 	is_cut_to("[1000,2000,3000,4000,5000,6000,7000]", "[1000,2000, ... 6000,7000]");
 	is_cut_to("the quick brown fox jumps over a lazy dog", "the quick ... a lazy dog");
 	is_cut_to("abcdefghijklmnopqrstuvwxyz0123456789", "abcdefghijkl ... yz0123456789");
+	is_cut_to("abcdefg=-12.3456;zzzzzzzz=1234567890.25;y", "abcdefg= ... ;y");
 }
 
 static void
