@@ -22,7 +22,8 @@
 #define RESULTS_MAX 65536 /* bytes of a results.edn that is read for its warnings */
 #define ENDING_MAX  24    /* bytes at the end of a results.edn, which have only one verdict */
 
-#define RUNS "/*/[0-9]*T*[0-9Z]" /* the zone is Z, or like +0100 */
+#define RUN  "/[0-9]*T*[0-9Z]" /* the zone is Z, or like +0100 */
+#define RUNS "/*" RUN
 
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
@@ -163,8 +164,9 @@ by_time(const void *a, const void *b)
 	return strcmp(other, one);
 }
 
+/* The patterns are relative to the store, and end with NULL. */
 static void
-find_runs(const char *store, bool with_shrunk, glob_t *runs)
+find_runs(const char *store, const char *const *patterns, glob_t *runs)
 {
 	struct buffer pattern = {0};
 	size_t length;
@@ -172,13 +174,11 @@ find_runs(const char *store, bool with_shrunk, glob_t *runs)
 	for (const char *c = store; *c != '\0'; c++)
 		buffer_printf(&pattern, "%s%c", strchr("*?[\\", *c) != NULL ? "\\" : "", *c);
 	length = pattern.length;
-	buffer_append_string(&pattern, RUNS);
 	*runs = (glob_t){0};
-	glob(buffer_string(&pattern), GLOB_NOSORT, NULL, runs);
-	if (with_shrunk) {
+	for (size_t i = 0; patterns[i] != NULL; i++) {
 		pattern.length = length;
-		buffer_append_string(&pattern, "/" INDEX_SHRUNK RUNS);
-		glob(buffer_string(&pattern), GLOB_NOSORT | GLOB_APPEND, NULL, runs);
+		buffer_append_string(&pattern, patterns[i]);
+		glob(buffer_string(&pattern), GLOB_NOSORT | (i > 0 ? GLOB_APPEND : 0), NULL, runs);
 	}
 	if (runs->gl_pathc > 0)
 		qsort(runs->gl_pathv, runs->gl_pathc, sizeof(*runs->gl_pathv), by_time);
@@ -188,16 +188,22 @@ find_runs(const char *store, bool with_shrunk, glob_t *runs)
 void
 index_find_runs(const char *store, glob_t *runs)
 {
-	find_runs(store, false, runs);
+	find_runs(store, (const char *const[]){RUNS, NULL}, runs);
 }
 
 /* A run of the list. All texts may be empty. */
 struct listed {
-	const char *path; /* relative to the store: <workload>/<time>, after INDEX_SHRUNK for a shrunk one */
+	const char *path; /* relative to the folder that is listed */
 	const char *workload, *node, *seed, *original_seed, *verdict, *outcome, *findings;
 	bool is_shrunk, has_page;
 	const struct listed *original;
 };
+
+static const char *
+last_part(const char *path)
+{
+	return strchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+}
 
 static struct listed
 read_run(struct arena *arena, const char *directory, const char *path, bool is_served)
@@ -205,17 +211,16 @@ read_run(struct arena *arena, const char *directory, const char *path, bool is_s
 	struct arena scratch = {0};
 	const struct value *entry = index_entry_read(&scratch, directory);
 	struct listed run = {.path = path, .is_shrunk = strchr(path, '/') != strrchr(path, '/')};
-	const char *workload = run.is_shrunk ? strchr(path, '/') + 1 : path, *warnings, *seed;
+	const char *parent = arena_copy(arena, directory, (size_t)(strrchr(directory, '/') - directory));
+	const char *warnings, *seed;
 
 	if (entry == NULL)
 		entry = guess_entry(&scratch, directory);
 	seed = value_get(entry, "seed") != NULL ? evidence_text(entry, "seed")
 						: flag_in_log(&scratch, evidence_text(entry, "command"), "--seed");
 	warnings = evidence_text(entry, value_get(entry, "overlooked") != NULL ? "overlooked" : "warnings");
-	run.workload = arena_copy(arena, workload, strcspn(workload, "/"));
-	run.node = arena_printf(arena, "%s", evidence_text(entry, "node"));
-	if (strchr(run.node, '/') != NULL)
-		run.node = strrchr(run.node, '/') + 1;
+	run.workload = last_part(parent);
+	run.node = arena_printf(arena, "%s", last_part(evidence_text(entry, "node")));
 	run.seed = arena_printf(arena, "%s", seed != NULL ? seed : "");
 	run.original_seed = arena_printf(arena, "%s", evidence_text(entry, "original-seed"));
 	run.outcome = run.verdict = arena_printf(arena, "%s", evidence_text(entry, "verdict"));
@@ -228,6 +233,10 @@ read_run(struct arena *arena, const char *directory, const char *path, bool is_s
 		run.outcome = "crashed, or not finished";
 	else if (*warnings != '\0' && strcmp(run.verdict, verdict_name(VERDICT_VALID)) == 0)
 		run.outcome = "valid, with warnings";
+	if (access(arena_printf(&scratch, "%s/" STORE_CANCELLED, directory), F_OK) == 0) {
+		run.outcome = "cancelled";
+		run.verdict = run.findings = "";
+	}
 	run.has_page = access(arena_printf(&scratch, "%s/report.html", directory), R_OK) == 0 ||
 		       (is_served && maelstrom_run_is_in(directory));
 	arena_free(&scratch);
@@ -260,7 +269,7 @@ write_run(FILE *out, const struct listed *run)
 {
 	write_between(out, run->original != NULL ? "<tr class=\"shrunk\"><td><a href=\"" : "<tr><td><a href=\"",
 	    run->path, run->has_page ? "/report.html\">" : "/\">");
-	write_between(out, "", strrchr(run->path, '/') + 1, run->is_shrunk ? " (shrunk)</a></td>" : "</a></td>");
+	write_between(out, "", last_part(run->path), run->is_shrunk ? " (shrunk)</a></td>" : "</a></td>");
 	write_between(out, "<td>", run->workload, "</td>");
 	write_between(out, "<td>", run->seed, "</td>");
 	write_between(out, "<td>", run->node, "</td>");
@@ -303,7 +312,7 @@ index_serve(const char *store, FILE *out)
 {
 	glob_t runs;
 
-	find_runs(store, true, &runs);
+	find_runs(store, (const char *const[]){RUN, RUNS, "/" INDEX_SHRUNK RUNS, NULL}, &runs);
 	write_runs(out, store, &runs, true);
 	globfree(&runs);
 }
@@ -319,7 +328,7 @@ index_write(const char *store, struct buffer *error)
 
 	buffer_printf(&path, "%s/index.html", store);
 	buffer_printf(&fresh, "%s.%ld", buffer_string(&path), (long)getpid());
-	find_runs(store, true, &runs);
+	find_runs(store, (const char *const[]){RUNS, "/" INDEX_SHRUNK RUNS, NULL}, &runs);
 	out = fopen(buffer_string(&fresh), "we");
 	if (out != NULL)
 		write_runs(out, store, &runs, false);

@@ -21,7 +21,10 @@ const char *index_verdict(struct arena *, const char *run);
  * results.edn and its log, as are Maelstrom's.
  */
 bool index_write(const char *store, struct buffer *error);
-/* Writes that list for `eddy serve`, which also has a page for each of Maelstrom's runs. */
+/*
+ * Writes that list for `eddy serve`, which also has a page for each of Maelstrom's runs. The folder of one workload may
+ * take the place of the store.
+ */
 void index_serve(const char *store, FILE *);
 /* Finds the folders of all runs in the store but the shrunk ones, the newest first. Free them with globfree(3). */
 void index_find_runs(const char *store, glob_t *runs);

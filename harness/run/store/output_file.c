@@ -44,10 +44,22 @@ output_close(FILE *out, const char *folder, const char *name, struct buffer *err
 	return reason == 0 || output_complain(error, folder, name);
 }
 
+static bool
+make_folder(const char *path, struct buffer *error)
+{
+	return mkdir(path, 0777) == 0 || errno == EEXIST || output_complain(error, path, "");
+}
+
 bool
 output_folder(const char *path, struct buffer *error)
 {
-	return mkdir(path, 0777) == 0 || errno == EEXIST || output_complain(error, path, "");
+	struct arena arena = {0};
+	bool is_there = true;
+
+	for (const char *slash = path; is_there && *slash != '\0' && (slash = strchr(slash + 1, '/')) != NULL;)
+		is_there = make_folder(arena_copy(&arena, path, (size_t)(slash - path)), error);
+	arena_free(&arena);
+	return is_there && make_folder(path, error);
 }
 
 bool

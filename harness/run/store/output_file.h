@@ -20,7 +20,7 @@ bool output_close(FILE *, const char *folder, const char *name, struct buffer *e
 bool output_text(const char *folder, const char *name, const char *text, struct buffer *error);
 bool output_json(const char *folder, const char *name, const struct value *, struct buffer *error);
 
-/* Both return whether the folder, or the symbolic link, is there now. */
+/* Both return whether the folder, or the symbolic link, is there now. A folder gets its parents, too. */
 bool output_folder(const char *path, struct buffer *error);
 bool output_link(const char *path, const char *target, struct buffer *error);
 

@@ -47,17 +47,9 @@ static struct {
 	int folder;
 } last_linked;
 
-/* ---- directories and links ---------------------------------------------------- */
+static char *noted_name; /* see store_note_names() */
 
-/* Creates a directory and all its parents. */
-static bool
-make_directories(struct arena *arena, const char *path, struct buffer *error)
-{
-	for (const char *slash = path; (slash = strchr(slash + 1, '/')) != NULL;)
-		if (!output_folder(arena_copy(arena, path, (size_t)(slash - path)), error))
-			return false;
-	return output_folder(path, error);
-}
+/* ---- directories and links ---------------------------------------------------- */
 
 /* Writes a time like Jepsen: 20260102T030405.678+0100, with Z for UTC. */
 static void
@@ -122,6 +114,23 @@ store_point_at(const struct test_options *options, const char *name, struct buff
 	return is_done;
 }
 
+void
+store_note_names(char name[STORE_NAME_MAX])
+{
+	noted_name = name;
+}
+
+bool
+store_cancel(const struct test_options *options, const char *name, struct buffer *error)
+{
+	struct arena arena = {0};
+	const char *folder = arena_printf(&arena, "%s/%s/%s", options->store, options->workload->name, name);
+	const bool is_done = output_text(folder, STORE_CANCELLED, "", error);
+
+	arena_free(&arena);
+	return is_done;
+}
+
 /* ---- opening -------------------------------------------------------------------- */
 
 static bool
@@ -153,10 +162,12 @@ open_in(struct store *store, const struct test_options *options, struct buffer *
 {
 	struct arena *arena = &store->arena;
 	const char *parent = arena_printf(arena, "%s/%s", options->store, options->workload->name);
-	char time[48];
+	char time[STORE_NAME_MAX];
 
-	if (!make_directories(arena, parent, error) || !make_run_directory(store, parent, time, sizeof(time), error))
+	if (!output_folder(parent, error) || !make_run_directory(store, parent, time, sizeof(time), error))
 		return false;
+	if (noted_name != NULL)
+		strlcpy(noted_name, time, STORE_NAME_MAX);
 	if (!server_is_simulated(&options->cluster.node) && !write_variables(store, error))
 		return false;
 	return output_folder(arena_printf(arena, "%s/node-logs", store->path), error) &&

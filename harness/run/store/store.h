@@ -23,6 +23,8 @@
 #define STORE_UNDECIDED "undecided"
 /* The names of the variables that real nodes had, and that a simulation would withhold (withheld_list()). */
 #define STORE_VARIABLES "variable-names.txt"
+#define STORE_CANCELLED "cancelled" /* an empty file: a sweep has begun this run, but ended without counting it */
+#define STORE_NAME_MAX  48          /* bytes of the name of a run's folder */
 
 struct store;
 
@@ -33,6 +35,10 @@ struct store;
 struct store *store_open(const struct test_options *, struct buffer *error);
 /* Moves the links to the run whose folder has this name. It reports failure alike. */
 bool store_point_at(const struct test_options *, const char *name, struct buffer *error);
+/* From now on, store_open() in this process copies the name of each new folder to this place, unless it is NULL. */
+void store_note_names(char name[STORE_NAME_MAX]);
+/* Puts STORE_CANCELLED into the folder of this name. It reports failure alike. */
+bool store_cancel(const struct test_options *, const char *name, struct buffer *error);
 /* Returns the path of the run's directory, which lives as long as the store. */
 const char *store_path(const struct store *);
 /* Return messages.jsonl, states.jsonl, jepsen.log and history.txt, which store_finish() closes. */

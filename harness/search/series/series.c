@@ -12,11 +12,25 @@
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
 #include "harness/report/record_json.h"
+#include "harness/report/store_index.h"
 #include "harness/run/budget.h"
+#include "harness/run/child/in_child.h"
+#include "harness/run/store/store.h"
 #include "memory.h"
 
 #define AHEAD_MAX    1024 /* seeds that may be started before the first one in flight is done */
 #define FLOOD_WORK_S 2    /* a series ends once its runs with too many messages have cost so much (budget_work()) */
+
+/* A ring with the folders of the runs that have begun, and do not count yet. An empty name stands for none. */
+struct series_folders {
+	char names[AHEAD_MAX][STORE_NAME_MAX];
+};
+
+static char *
+folder_of(const struct series *s, uint64_t seed)
+{
+	return s->folders->names[(seed - s->totals.first_seed) % AHEAD_MAX];
+}
 
 bool
 series_open(const struct series *s, uint64_t seed, enum shown_origin origin, struct series_seed *one)
@@ -47,10 +61,12 @@ run_seed(void *arg, const struct buffer *task, struct buffer *answer)
 	bool has_passed;
 
 	status_mute();
+	store_note_names(folder_of(s, seed_of(task)));
 	if (series_open(s, seed_of(task), SHOWN_SWEEP, &one)) {
 		s->run(s->arg, &one.shown, &record);
 		shown_run_free(&one.shown);
 	}
+	store_note_names(NULL);
 	record.seed = seed_of(task);
 	record.results = NULL;
 	if (record.cut != CUT_NONE || record.is_unchecked)
@@ -143,6 +159,8 @@ take(struct series *s)
 	if (*slot == NULL)
 		return;
 	if (!totals_are_final(&s->totals)) {
+		if ((*slot)->cut != CUT_TIME || (*slot)->stored != NULL) /* it was not given up */
+			*folder_of(s, (*slot)->seed) = '\0';
 		if (s->take != NULL)
 			s->take(s->arg, *slot);
 		totals_add(&s->totals, *slot);
@@ -150,6 +168,22 @@ take(struct series *s)
 	record_free(*slot);
 	free(*slot);
 	*slot = NULL;
+}
+
+/* Call it once the workers have ended. */
+static void
+cancel_folders(const struct series *s)
+{
+	const struct test_options *test = &s->options->test;
+	struct buffer error = {0};
+	bool has_any = false;
+
+	for (size_t i = 0; i < AHEAD_MAX && test->store != NULL && error.length == 0; i++)
+		if (*s->folders->names[i] != '\0')
+			has_any |= store_cancel(test, s->folders->names[i], &error);
+	if (error.length > 0 || (has_any && !index_write(test->store, &error)))
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
 }
 
 bool
@@ -162,6 +196,7 @@ series_run(struct series *s)
 
 	s->totals.outgrown_messages_max = budget_messages_for(&s->options->test, FLOOD_WORK_S);
 	s->ahead = memory_zero(AHEAD_MAX * sizeof(struct record *));
+	s->folders = in_child_memory(sizeof(*s->folders));
 	/* Unlike _exit(), exit() lets a sanitizer look for leaks. */
 	s->workers =
 	    (struct worker_pool){.run = run_seed, .end = exit, .count = span < (uint64_t)jobs ? (int)span + 1 : jobs};
@@ -190,6 +225,8 @@ series_run(struct series *s)
 	is_clean = workers_close(&s->workers, &complaints);
 	fputs(buffer_string(&complaints), stdout);
 	buffer_free(&complaints);
+	cancel_folders(s);
+	in_child_free(s->folders, sizeof(*s->folders));
 	status_clear(STATUS_RUN);
 	children_take_signals(&s->workers.children, false);
 	return is_clean;

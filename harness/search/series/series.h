@@ -32,11 +32,13 @@ struct series {
 	int signal;
 	struct worker_pool workers;
 	struct record **ahead;
+	struct series_folders *folders; /* the workers share it */
 };
 
 /*
  * Runs until all seeds are done, the totals are final, the time of budget.h is used up, or a signal comes. Seeds that
- * are given up then have a record with CUT_TIME. Returns what workers_close() does. The caller frees the totals.
+ * are given up then have a record with CUT_TIME. Their folders in the store are marked as cancelled, and so are those
+ * of seeds that came after the last one that counts. Returns what workers_close() does. The caller frees the totals.
  */
 bool series_run(struct series *);
 
