@@ -4,8 +4,11 @@
  */
 #include "check_command.h"
 
+#include <dirent.h>
+#include <err.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -17,6 +20,7 @@
 #include "harness/exit.h"
 #include "harness/explain/finding.h"
 #include "harness/os/status_line.h"
+#include "harness/report/page.h"
 #include "harness/run/child/in_child.h"
 #include "harness/run/store/output_file.h"
 #include "harness/run/workload/workload.h"
@@ -247,6 +251,35 @@ tell_crash(const struct options *options, const char *path, int status)
 	history_free(&none);
 }
 
+static bool
+is_numbered_page(const char *name)
+{
+	const size_t start = strlen("report-");
+
+	return strncmp(name, "report-", start) == 0 &&
+	       strcmp(name + start + strspn(name + start, "0123456789"), ".html") == 0;
+}
+
+/* Removes the pages of earlier checks, since only an invalid history replaces one. The page of a run stays. */
+static void
+remove_pages(const char *folder)
+{
+	struct arena arena = {0};
+	DIR *entries = opendir(folder);
+
+	for (const struct dirent *entry; entries != NULL && (entry = readdir(entries)) != NULL;) {
+		const char *path = arena_printf(&arena, "%s/%s", folder, entry->d_name);
+		const bool has_name = is_numbered_page(entry->d_name) ||
+				      (strcmp(entry->d_name, "report.html") == 0 && !check_run_is_own(folder));
+
+		if (has_name && page_is_in(path) && unlink(path) == -1)
+			warn("%s", path);
+	}
+	if (entries != NULL)
+		closedir(entries);
+	arena_free(&arena);
+}
+
 int
 check_command(const struct options *options)
 {
@@ -256,6 +289,8 @@ check_command(const struct options *options)
 
 	if (options->test.check.directory != NULL && !output_folder(options->test.check.directory, &error))
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	else if (options->test.check.directory != NULL)
+		remove_pages(options->test.check.directory);
 	buffer_free(&error);
 	for (const char *const *path = options->histories; *path != NULL; path++) {
 		struct job job = {.options = options, .path = *path, .number = (int)(path - options->histories) + 1};

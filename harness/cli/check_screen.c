@@ -6,6 +6,7 @@
 
 #include "check_words.h"
 #include "harness/cluster/claims.h"
+#include "harness/explain/fault_words.h"
 #include "harness/explain/finding_run.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/page.h"
@@ -24,6 +25,7 @@ struct view {
 	const char *reading; /* how the history was judged; NULL: it was not */
 
 	/* Of a failure. */
+	const struct history *history; /* the judged one, after fault_name_bare() */
 	struct trace trace;
 	struct explanation e;
 	struct screen screen;
@@ -50,7 +52,7 @@ explainer_of(const struct view *v)
 static const struct history *
 timed_history(struct view *v)
 {
-	const struct history *history = v->judgement->history;
+	const struct history *history = v->history;
 	struct op *ops;
 
 	for (size_t i = 0; i < history->count; i++)
@@ -86,14 +88,15 @@ read_trace(struct view *v)
 static bool
 find(struct view *v)
 {
-	const struct evidence evidence = {
+	struct evidence evidence = {
 	    .explainer = explainer_of(v),
-	    .history = v->maelstrom != NULL ? &v->maelstrom->run.history : timed_history(v),
 	    .results = v->judgement->results,
 	    .refusals = v->workload != NULL ? v->workload->liveness.answers : NULL,
 	    .check = &v->run->options.test.check,
 	};
 
+	v->history = fault_name_bare(&v->arena, v->judgement->history);
+	evidence.history = v->maelstrom != NULL ? &v->maelstrom->run.history : timed_history(v);
 	if (v->maelstrom == NULL &&
 	    (evidence.explainer == NULL || evidence.history == NULL || verdict_of(evidence.results) != VERDICT_INVALID))
 		return false;
@@ -197,7 +200,8 @@ take_reasons(struct view *v)
 	const struct value *cycle = NULL, *anomalies = evidence_field(result, "anomalies");
 
 	explanation_free(&v->e);
-	explanation_begin(&v->e, timed != NULL ? timed : v->judgement->history, &v->trace);
+	explanation_begin(&v->e, timed != NULL ? timed : v->history, &v->trace);
+	v->e.transcript.shows_indices = v->trace.message_count == 0;
 	for (size_t i = 1; anomalies->type == VALUE_MAP && i < anomalies->count && cycle == NULL; i += 2)
 		if (value_get(evidence_item(anomalies->items[i], 0), "cycle") != NULL)
 			cycle = evidence_item(anomalies->items[i], 0);

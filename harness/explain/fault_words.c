@@ -22,6 +22,46 @@ or_nothing(const char *words)
 	return words != NULL ? words : "";
 }
 
+static bool
+is_by_nemesis(const struct op *op, const char *f)
+{
+	return op->process == PROCESS_NEMESIS && strcmp(op->f, f) == 0;
+}
+
+/* The end of a kill has a keyword or a map as its value. */
+static bool
+has_bare_faults(const struct history *history)
+{
+	bool has = false;
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
+		if (is_by_nemesis(op, faults[FAULT_KILL].start_f))
+			return false;
+		has |= is_by_nemesis(op, "stop") ||
+		       (is_by_nemesis(op, "start") && (op->value->type == VALUE_STRING || value_is_pair(op->value)));
+	}
+	return has;
+}
+
+const struct history *
+fault_name_bare(struct arena *arena, const struct history *history)
+{
+	struct op *ops;
+
+	if (!has_bare_faults(history))
+		return history;
+	ops = history_copy_ops(arena, history);
+	for (struct op *op = ops; op < ops + history->count; op++) {
+		if (op->pair > op - ops && strcmp(ops[op->pair].f, op->f) == 0) /* it is only the intent */
+			continue;
+		if (is_by_nemesis(op, "start"))
+			op->f = FAULT_BARE_START;
+		else if (is_by_nemesis(op, "stop"))
+			op->f = FAULT_BARE_STOP;
+	}
+	return history_derive(arena, history, ops, history->count);
+}
+
 const struct value *
 fault_targets(const struct op *op)
 {
@@ -31,7 +71,7 @@ fault_targets(const struct op *op)
 bool
 fault_is_stop(const struct op *op)
 {
-	return fault_is_ended_by(op, op);
+	return is_by_nemesis(op, FAULT_BARE_STOP) || fault_is_ended_by(op, op);
 }
 
 bool
@@ -41,6 +81,8 @@ fault_is_start(const struct op *op)
 
 	if (single_form_of(op) != FORM_OTHER)
 		return !single_is_stop(op);
+	if (is_by_nemesis(op, FAULT_BARE_START))
+		return true;
 	if (fault_of(op) == NULL || fault_is_stop(op) || (targets = fault_targets(op))->type != VALUE_MAP)
 		return false;
 	for (size_t i = 0; i < targets->count; i += 2)
@@ -63,6 +105,8 @@ fault_is_ended_by(const struct op *start, const struct op *op)
 {
 	const struct fault *fault = fault_of(start);
 
+	if (is_by_nemesis(start, FAULT_BARE_START))
+		return is_by_nemesis(op, FAULT_BARE_STOP);
 	return fault != NULL && fault->stop_f != NULL && strcmp(fault->stop_f, op->f) == 0;
 }
 
@@ -131,6 +175,11 @@ fault_words(struct arena *arena, const struct history *history, const struct op 
 
 	if (single_form_of(op) != FORM_OTHER)
 		return single_words(arena, op);
+	if (is_by_nemesis(op, FAULT_BARE_START))
+		return words_join(
+		    arena, "a fault starts", ": ", op->value->type != VALUE_NIL ? words_value(arena, op->value) : NULL);
+	if (is_by_nemesis(op, FAULT_BARE_STOP))
+		return "the fault stops";
 	if (fault_is_stop(op))
 		return fault->words.healing;
 	/* Only the intent, which is its partner, says that a partition lets some messages through. */

@@ -4,6 +4,16 @@
 
 #include "harness/value/history.h"
 
+/* The functions that fault_name_bare() gives to a fault whose kind the history does not name. */
+#define FAULT_BARE_START "start-fault"
+#define FAULT_BARE_STOP  "stop-fault"
+
+/*
+ * The nemesis of Jepsen's older tests has only :start and :stop, while :start otherwise ends a kill. For such a history
+ * it returns a copy in the arena, in which their outcomes have the two functions above. It returns any other as it is.
+ */
+const struct history *fault_name_bare(struct arena *, const struct history *);
+
 /* Whether an operation says that a fault has begun at some node or link. */
 bool fault_is_start(const struct op *);
 /* Whether it stops the faults of some kind. There may be none to stop. */

@@ -60,7 +60,7 @@ finding_cite(struct finding *finding, const struct op *op)
 	    op != NULL && finding->transcript != NULL ? finding_row(finding, finding->transcript, op) : 0;
 
 	finding_op(finding, op);
-	return row != 0 ? arena_printf(finding->arena, " (row %zu)", row) : "";
+	return row != 0 ? arena_printf(finding->arena, " (row %zu)", transcript_number(finding->transcript, row)) : "";
 }
 
 const char *

@@ -273,7 +273,6 @@ word_operation(struct wording *w, struct explanation_row *words)
 	words->who = words_join(w->arena, arena_printf(w->arena, "process %" PRId64, op->process), " -> ", op->node);
 	words->what = words_join(w->arena, op->f, " ", abridge_value(&w->e->finding, op->value, w->body_bytes));
 	words->outcome = "no reply";
-	words->is_untimed = op->time < 0;
 	if (end == NULL)
 		return;
 	if (w->t->history->lacks_end && end->type == OP_INFO && end->error == NULL) {
@@ -312,6 +311,7 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 
 	if (is_question(&w, CHECK_QUESTION_KEY) || is_question(&w, CHECK_SURVIVORS_KEY))
 		note(&w, "inspection");
+	words.is_untimed = row->message == NULL && row->op->time < 0;
 	if (row->kind == TRANSCRIPT_MESSAGE)
 		word_message(&w, &words);
 	else if (row->kind == TRANSCRIPT_OPERATION)

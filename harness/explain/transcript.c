@@ -16,6 +16,17 @@ transcript_entry(const struct transcript *t, const struct trace_message *m)
 	return &t->entries[m - t->trace->messages];
 }
 
+size_t
+transcript_number(const struct transcript *t, size_t row)
+{
+	const struct op *op = t->shows_indices ? t->rows[row].op : NULL, *end;
+
+	if (op == NULL)
+		return row;
+	end = op_is_client(op) ? op_partner(t->history, op) : NULL;
+	return (size_t)(end != NULL && end->type != OP_INFO ? end : op)->index;
+}
+
 bool
 transcript_is_background(const struct transcript *t, size_t row)
 {

@@ -48,6 +48,7 @@ struct transcript {
 	struct transcript_row *rows; /* by their numbers, from 1 to `count`. The number 0 means no row */
 	size_t count;
 	struct transcript_entry *entries; /* by the indices of the messages */
+	bool shows_indices; /* the owner may set it if the rows are all from the history: see transcript_number() */
 };
 
 /* Makes a transcript in the arena. It borrows the history and the trace, which may be empty but not brief. */
@@ -58,6 +59,11 @@ void transcript_pair(struct arena *, const struct transcript *);
 
 /* Returns what it knows of a message of its trace. */
 struct transcript_entry *transcript_entry(const struct transcript *, const struct trace_message *);
+/*
+ * Returns the number that people see for a row. That is the row itself, unless it `shows_indices`. Then it is the index
+ * by which checkers name the row's operation: that of its completion, or of its invocation if the outcome is unknown.
+ */
+size_t transcript_number(const struct transcript *, size_t row);
 /*
  * Returns the row of an operation, or 0. Of several requests the last one counts, unless the operation has succeeded
  * and a request is called as it.

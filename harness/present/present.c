@@ -367,6 +367,8 @@ present_run(struct shown_run *shown, struct record *record)
 		presented = PRESENTED_WHOLE;
 	if (presented == PRESENTED_SHRUNK && shown->has_run && shown->only_screen) /* no report has written its pages */
 		report_explain(&shown->run, &shown->options->test, &shown->context, NULL);
+	if (presented == PRESENTED_SHRUNK)
+		present_link_shrunk(shown);
 	fflush(stdout);
 	scenario_settle_copy(shown->path, &shown->older);
 	present_ask_valgrind(shown);

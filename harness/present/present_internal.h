@@ -42,6 +42,8 @@ enum rendered {
  */
 enum rendered present_render_whole(struct shown_run *, const struct report_context *);
 enum rendered present_render_shrunk(struct shown_run *, struct report_context);
+/* Links the stored page of the whole run to that of the shrunk one. Call it once both are written. */
+void present_link_shrunk(struct shown_run *);
 /* Sets only `heading`, to the verdict of this run. */
 void present_set_heading(struct shown_run *, const struct run *);
 /* Prints what they have rendered. */

@@ -1,13 +1,18 @@
 /* Observes a failed run, and renders its explanation as a screen. */
 #include "present_internal.h"
 
+#include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
 #include "harness/os/trouble.h"
+#include "harness/report/page.h"
 #include "harness/run/budget.h"
 #include "harness/run/child/in_child.h"
+#include "harness/run/store/store.h"
+#include "harness/run/workload/workload.h"
 #include "harness/scenario/stored_test.h"
 #include "harness/shrink/cause/observation.h"
 
@@ -196,4 +201,34 @@ present_render_shrunk(struct shown_run *shown, struct report_context context)
 		index_write(given->store, &ignored);
 	buffer_free(&ignored);
 	return rendered;
+}
+
+/* Returns WORKLOAD/TIME of a store's latest run, or NULL if that run is not about this seed. */
+static const char *
+latest_run(struct shown_run *shown, const char *store, const char *seed_key)
+{
+	const struct test_options *test = &shown->given->test;
+	const char *link = arena_printf(&shown->arena, "%s/%s/latest", store, test->workload->name);
+	char name[STORE_NAME_MAX] = "";
+
+	if (!value_is_string(value_get(index_entry_read(&shown->arena, link), seed_key),
+		arena_printf(&shown->arena, "%" PRIu64, test->seed)) ||
+	    readlink(link, name, sizeof(name) - 1) == -1)
+		return NULL;
+	return arena_printf(&shown->arena, "%s/%s", test->workload->name, name);
+}
+
+void
+present_link_shrunk(struct shown_run *shown)
+{
+	const char *store = shown->given->test.store, *original, *shrunk;
+	struct buffer error = {0};
+
+	if (store == NULL || shown->store == NULL || (original = latest_run(shown, store, "seed")) == NULL ||
+	    (shrunk = latest_run(shown, shown->store, "original-seed")) == NULL)
+		return;
+	if (!page_link_shrunk(arena_printf(&shown->arena, "%s/%s", store, original),
+		arena_printf(&shown->arena, "../../" STORED_TEST_SHRUNK "/%s", shrunk), &error))
+		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
+	buffer_free(&error);
 }

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "harness/explain/fault_words.h"
 #include "harness/network/loop.h"
 #include "harness/run/faults/fault.h"
 
@@ -18,18 +19,21 @@ history_end(const struct history *history)
 size_t
 bands_find(const struct history *history, struct band bands[BANDS_MAX])
 {
-	struct band *open[FAULT_KINDS] = {0};
+	static const struct fault bare = {.name = "fault", .start_f = FAULT_BARE_START, .stop_f = FAULT_BARE_STOP};
+	struct band *open[FAULT_KINDS + 1] = {0};
 	int64_t end = history_end(history);
 	size_t count = 0;
 
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 
-		for (int kind = 0; kind < FAULT_KINDS && op->process == PROCESS_NEMESIS; kind++) {
-			if (strcmp(op->f, faults[kind].start_f) == 0 && open[kind] == NULL && count < BANDS_MAX) {
+		for (int kind = 0; kind <= FAULT_KINDS && op->process == PROCESS_NEMESIS; kind++) {
+			const struct fault *fault = kind < FAULT_KINDS ? &faults[kind] : &bare;
+
+			if (strcmp(op->f, fault->start_f) == 0 && open[kind] == NULL && count < BANDS_MAX) {
 				open[kind] = &bands[count++];
-				*open[kind] = (struct band){faults[kind].name, op->time, end};
-			} else if (strcmp(op->f, faults[kind].stop_f) == 0 && open[kind] != NULL) {
+				*open[kind] = (struct band){fault->name, op->time, end};
+			} else if (strcmp(op->f, fault->stop_f) == 0 && open[kind] != NULL) {
 				open[kind]->to = op->time;
 				open[kind] = NULL;
 			}

@@ -136,7 +136,7 @@ choose(struct drawing *d, size_t most)
 	add_nearest(d, witnesses, most, key = find_key(d), NULL);
 	for (size_t i = 0; i < d->count; i++)
 		last = MAX(last, d->bars[i].end);
-	add_nearest(d, witnesses, most / 2, NULL, last);
+	add_nearest(d, witnesses, MAX(most / 2, 2), NULL, last);
 	return key;
 }
 
@@ -149,7 +149,7 @@ words_of(struct drawing *d, const struct bar *bar, size_t bytes)
 	const size_t number = cycle_figure_number(d->e, bar->row);
 	struct buffer text = {0};
 
-	buffer_printf(&text, "%zu: ", bar->row);
+	buffer_printf(&text, "%zu: ", transcript_number(&d->e->transcript, bar->row));
 	if (number > 0)
 		buffer_printf(&text, "T%zu, ", number);
 	if (!op_is_client(op)) {
@@ -235,7 +235,7 @@ draw_bar(struct drawing *d, const struct bar *bar, FILE *out)
 	fprintf(out, "<a class=\"%s%s\"", op_is_client(bar->begin) ? op_type_name(bar->end->type) : "fault",
 	    bar->is_witness ? " told" : "");
 	if (is_listed)
-		fprintf(out, " href=\"#row=%zu\"", bar->row);
+		fprintf(out, " href=\"#row=%zu\"", transcript_number(&d->e->transcript, bar->row));
 	fputs("><title>", out);
 	markup_text(out, words_of(d, bar, TOOLTIP_BYTES));
 	fprintf(out, ", indices %" PRId64 " to %" PRId64, bar->begin->index, bar->end->index);
@@ -267,9 +267,12 @@ history_figure_write(const struct explanation *e, FILE *out)
 	for (int i = 0; i < d.track_count; i++)
 		fprintf(out, "<text y=\"%d\">%s</text>\n", i * TRACK + 17,
 		    d.tracks[i] >= 0 ? arena_printf(&d.arena, "process %" PRId64, d.tracks[i]) : "faults");
+	/* A narrow page squeezes the picture before it hides a part of it. */
 	fprintf(out,
-	    "</svg><svg width=\"%d\" viewBox=\"%d 0 %d %d\" aria-label=\"The operations around the failure\">\n",
-	    d.width - LEFT + 2, LEFT - 2, d.width - LEFT + 2, d.track_count * TRACK);
+	    "</svg><svg width=\"%d\" height=\"%d\" viewBox=\"%d 0 %d %d\" preserveAspectRatio=\"none\" "
+	    "style=\"min-width:%dpx\" aria-label=\"The operations around the failure\">\n",
+	    d.width - LEFT + 2, d.track_count * TRACK, LEFT - 2, d.width - LEFT + 2, d.track_count * TRACK,
+	    (d.width - LEFT) * 2 / 3);
 	for (int i = 0; i < d.track_count; i++)
 		fprintf(out, "<path d=\"M0 %dH%d\"/>", i * TRACK + TRACK / 2, d.width);
 	for (size_t i = 0; i < d.count; i++)
@@ -279,6 +282,7 @@ history_figure_write(const struct explanation *e, FILE *out)
 		fputs(", on the key ", out);
 		markup_value(out, key, VALUE_BYTES);
 	}
-	fputs(", with the numbers of their rows. Time goes to the right, not to scale.</p>\n", out);
+	fprintf(out, ", with %s. Time goes to the right, not to scale.</p>\n",
+	    e->transcript.shows_indices ? "their indices in the history" : "the numbers of their rows");
 	arena_free(&d.arena);
 }

@@ -8,7 +8,12 @@
 #include "charts.h"
 #include "cycle_figure.h"
 #include "harness/network/loop.h"
+#include "harness/options/options.h"
+#include "harness/os/file_read.h"
+#include "harness/os/os.h"
+#include "harness/run/store/output_file.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/shell_words.h"
 #include "harness/shell/variables.h"
 #include "history_figure.h"
 #include "markup.h"
@@ -20,6 +25,12 @@
 #include "waterfall.h"
 
 #define PICTURES_OPEN 3 /* further ones are folded */
+
+#define SHRUNK_PLACE "<!-- shrunk -->" /* where page_link_shrunk() adds its link */
+
+static const char head[] = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\">"
+			   "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+			   "<link rel=\"icon\" href=\"data:,\"><title>";
 
 /* Beside the page, for those who want to know all. */
 static const char *const files[] = {"history.edn", "results.edn", "results.json", "messages.jsonl", "messages.svg",
@@ -70,22 +81,19 @@ write_handler(const struct explanation *e, FILE *out)
 static void
 write_explanation(const struct recording *r, FILE *out)
 {
-	fputs("<div class=\"explanation\">", out);
-	write_lines(out, r->screen, SCREEN_CAVEAT, "<p>", "</p>\n");
+	fputs("<div class=\"explanation\"><dl id=\"needs\">", out);
+	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
+	fputs("</dl><div id=\"finding\">", out);
 	write_lines(out, r->screen, SCREEN_TITLE, "<h2>", "</h2>\n");
 	fputs("<dl>\n", out);
-	write_lines(out, r->screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_SEEN, "<dt>Actual</dt><dd>", "</dd>\n");
-	write_lines(out, r->screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_EXPECTED, "<dt>Expected</dt><dd>", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_TRAIL, "<dt>Trail</dt><dd>", "</dd>\n");
-	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
-	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
+	write_lines(out, r->screen, SCREEN_PRINTED, "<dt>Printed</dt><dd class=\"code printed\">", "</dd>\n");
 	write_lines(out, r->screen, SCREEN_HINT, "<dt>Hint</dt><dd>", "</dd>\n");
 	write_handler(r->explanation, out);
-	fputs("</dl></div>\n", out);
-	cycle_figure_write(r->explanation, out);
-	if (r->trace->message_count == 0)
-		history_figure_write(r->explanation, out);
+	fputs("</dl></div></div>\n", out);
 }
 
 /* A tab separates a row's text from its place in the source. */
@@ -113,6 +121,9 @@ write_transcript(const struct recording *r, FILE *out)
 	size_t count, index = 0;
 	const struct screen_line *lines = screen_lines(&arena, r->screen, &count);
 
+	fputs("<div id=\"evidence\">", out);
+	if (r->explanation != NULL)
+		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
 	write_lines(out, r->screen, SCREEN_EXTENT, "<p>", "</p>\n");
 	fputs("<div id=\"transcript\" class=\"code\">\n", out);
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
@@ -133,7 +144,7 @@ write_transcript(const struct recording *r, FILE *out)
 		write_row(&arena, line->text, out);
 		fputs("</button>\n", out);
 	}
-	fputs("</div>\n", out);
+	fputs("</div></div>\n", out);
 	arena_free(&arena);
 }
 
@@ -197,41 +208,63 @@ write_extent(const struct recording *r, const struct page_extent *extent, FILE *
 static void
 write_head(const struct recording *r, FILE *out)
 {
-	fputs("<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\">"
-	      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<link rel=\"icon\" "
-	      "href=\"data:,\"><title>",
-	    out);
+	fputs(head, out);
 	markup_text(out, subject_of(r));
 	fprintf(out, ": %s</title>\n<style>\n%s</style></head>\n", verdict_name(recording_verdict(r)), page_css);
 }
 
+/* The screen's commands may name the store's latest run. Those of a page must still mean its own run later. */
+static void
+write_commands(const struct recording *r, FILE *out)
+{
+	struct arena arena = {0};
+	struct buffer command = {0};
+	const char *repeat = r->command != NULL ? r->command : screen_text(&arena, r->screen, SCREEN_REPLAY);
+
+	if (r->scenario != NULL) {
+		options_scenario_command(r->scenario, NULL, &command);
+		repeat = words_take(&arena, &command);
+	}
+	write_text(out, repeat, "<p id=\"repeat\">Repeat this run: <code>", "</code></p>\n");
+	if (r->explanation != NULL && r->folder != NULL && screen_has(r->screen, SCREEN_DEBUG)) {
+		shell_words_quote(&command, os_arguments[0]);
+		shell_words_quote_all(&command, (const char *const[]){"debug", r->folder, NULL});
+		write_text(out, words_take(&arena, &command), "<p id=\"debug\">Debug: <code>", "</code></p>\n");
+	}
+	arena_free(&arena);
+}
+
+/* The parts are in the order of a terminal's screen. */
 static void
 write_first_screen(const struct recording *r, const struct page_extent *extent, FILE *out)
 {
+	const char *verdict = verdict_name(recording_verdict(r));
 	struct arena arena = {0};
 
-	fprintf(out, "<main%s><div class=\"summary\"><header><h1>", r->explanation != NULL ? " class=\"failed\"" : "");
+	fprintf(out, "<main data-verdict=\"%s\"%s><div class=\"summary\"><header><h1>", verdict,
+	    r->explanation != NULL ? " class=\"explained\"" : "");
 	markup_text(out, subject_of(r));
 	if (r->program != NULL) {
 		fputs(": ", out);
 		markup_text(out, r->program);
 	}
-	fprintf(out, "</h1>\n<p class=\"verdict %s\">", verdict_name(recording_verdict(r)));
+	fprintf(out, "</h1>\n<p class=\"verdict %s\">", verdict);
 	markup_text(out, r->verdict);
-	fputs("</p></header>\n", out);
+	fputs("</p>" SHRUNK_PLACE "</header>\n", out);
 	if (recording_verdict(r) == VERDICT_VALID)
 		write_text(out, record_warnings_of(&arena, r->results), "<div id=\"warnings\">", "</div>\n");
 	write_text(out, r->figures, "<div id=\"figures\">", "</div>\n");
 	if (r->explanation != NULL)
-		write_explanation(r, out);
+		write_lines(out, r->screen, SCREEN_CAVEAT, "<div id=\"caveat\">", "</div>\n");
 	if (recording_rows(r) != NULL)
 		write_transcript(r, out);
-	write_text(out, r->command != NULL ? r->command : screen_text(&arena, r->screen, SCREEN_REPLAY),
-	    "<p id=\"repeat\">Repeat this run: <code>", "</code></p>\n");
 	if (r->explanation != NULL) {
-		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
-		write_lines(out, r->screen, SCREEN_DEBUG, "<p id=\"debug\">Debug: <code>", "</code></p>\n");
+		cycle_figure_write(r->explanation, out);
+		if (r->trace->message_count == 0)
+			history_figure_write(r->explanation, out);
+		write_explanation(r, out);
 	}
+	write_commands(r, out);
 	write_extent(r, extent, out);
 	fprintf(out, "</div>\n%s</main>\n", page_html);
 	arena_free(&arena);
@@ -335,4 +368,37 @@ page_write(const struct scene *scene, FILE *out)
 	markup_json(out, &json);
 	fprintf(out, "</script>\n<script>\n%s</script>\n</body></html>\n", page_js);
 	buffer_free(&json);
+}
+
+bool
+page_is_in(const char *path)
+{
+	struct buffer text = {0};
+	const bool is_page =
+	    file_is_regular(path) && file_read(&text, path, strlen(head)) && strcmp(buffer_string(&text), head) == 0;
+
+	buffer_free(&text);
+	return is_page;
+}
+
+/* The link goes through a symbolic one, since a browser may have come to the page by `latest`. */
+bool
+page_link_shrunk(const char *folder, const char *shrunk, struct buffer *error)
+{
+	struct arena arena = {0};
+	struct buffer text = {0};
+	const char *place;
+	bool is_done = true;
+
+	if (file_read(&text, arena_printf(&arena, "%s/report.html", folder), FILE_READ_ALL) &&
+	    (place = strstr(buffer_string(&text), SHRUNK_PLACE)) != NULL)
+		is_done =
+		    output_link(arena_printf(&arena, "%s/shrunk", folder), shrunk, error) &&
+		    output_text(folder, "report.html",
+			arena_printf(&arena, "%.*s<a id=\"shrunk\" href=\"shrunk/report.html\">The shrunk run</a>%s",
+			    (int)(place - text.bytes), text.bytes, place + strlen(SHRUNK_PLACE)),
+			error);
+	buffer_free(&text);
+	arena_free(&arena);
+	return is_done;
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "bands.h"
 #include "caption.h"
@@ -389,7 +390,8 @@ add_rows(struct writer *w)
 		const struct trace_message *m = message_of(w, row);
 
 		begin_row(w);
-		add_number(w, row->shown != NULL ? (int64_t)row->shown->number : 0);
+		add_number(
+		    w, row->shown != NULL ? (int64_t)transcript_number(&w->listed->transcript, row->shown->number) : 0);
 		add_time(w, row->time_ns);
 		add_number(w, m != NULL ? (int64_t)w->numbers[m - w->recording->trace->messages] : -1);
 		if (explanation_is_witness(row))
@@ -410,11 +412,13 @@ find_extent(struct writer *w)
 	int64_t last = scene->end > 0 ? trace->events[scene->end - 1].time_ns : 0,
 		end = history_end(w->recording->history);
 	bool to_the_end = scene->end == trace->event_count && w->recording->sent <= trace->message_count;
+	const struct remarks *remarks = w->recording->remarks;
 
 	w->extent.from_ns = scene->first > 0 ? trace->events[scene->first].time_ns : 0;
 	w->extent.to_ns = to_the_end && end > last ? end : last;
-	w->extent.lacks_lines = w->recording->remarks->full &&
-				w->recording->remarks->items[w->recording->remarks->count - 1].at.place <= scene->end;
+	if (to_the_end && remarks->count > 0) /* a timer may make a claim long after the last message */
+		w->extent.to_ns = MAX(w->extent.to_ns, remarks->items[remarks->count - 1].at.time - remarks->origin);
+	w->extent.lacks_lines = remarks->full && remarks->items[remarks->count - 1].at.place <= scene->end;
 }
 
 struct page_extent

@@ -15,6 +15,7 @@ struct recording {
 	const char *model;                    /* the name of that model */
 	const char *program;                  /* what was tested; NULL: unknown */
 	const char *command;                  /* repeats the run; NULL: unknown */
+	const char *scenario;                 /* the path of the run's own scenario, which repeats it; NULL: none */
 	const char *verdict;                  /* a sentence */
 	const char *figures;                  /* sentences that follow it, as on a terminal; NULL: none */
 	const char *folder;                   /* whose files the page may link to; NULL: it stands alone */

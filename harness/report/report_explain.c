@@ -377,17 +377,20 @@ static bool
 write_pages(
     const struct run *run, const struct test_options *options, const char *scenario, struct recording *recording)
 {
-	struct buffer command = {0}, error = {0}, path = {0};
+	struct arena arena = {0};
+	struct buffer command = {0}, error = {0};
 	const char *directory;
 	bool written;
 
 	if (run->store_path.length == 0)
 		return false;
-	buffer_append(&path, run->store_path.bytes, run->store_path.length);
-	recording->folder = directory = buffer_string(&path);
+	recording->folder = directory = arena_copy(&arena, run->store_path.bytes, run->store_path.length);
+	if (scenario != NULL)
+		recording->scenario = arena_printf(&arena, "%s/" STORED_SCENARIO, directory);
 	if (test_repeat(options, REPEAT_STORED, &command))
 		recording->command = buffer_string(&command);
-	written = pages_write(recording, directory, &error) &&
+	written = (scenario == NULL || output_text(directory, STORED_SCENARIO, scenario, &error)) &&
+		  pages_write(recording, directory, &error) &&
 		  (!options->called_maelstrom || pages_write_as_maelstrom(recording, directory, &error)) &&
 		  (recording->explanation == NULL || store_explanation(recording, directory, &error));
 	if (!written || (recording->simulated && !store_replay(run, options, scenario, recording, directory, &error)) ||
@@ -395,7 +398,7 @@ write_pages(
 		printf("%s\n", buffer_string(&error));
 	buffer_free(&command);
 	buffer_free(&error);
-	buffer_free(&path);
+	arena_free(&arena);
 	return written;
 }
 

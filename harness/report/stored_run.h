@@ -6,8 +6,9 @@
 #include "harness/explain/trace.h"
 #include "harness/run/workload/workload.h"
 
-#define STORED_CAUSE  "cause.txt"   /* only of a run with which experiments were made */
-#define STORED_REPLAY "replay.json" /* only of a simulation */
+#define STORED_CAUSE    "cause.txt"   /* only of a run with which experiments were made */
+#define STORED_REPLAY   "replay.json" /* only of a simulation */
+#define STORED_SCENARIO "scenario"    /* only of a run from a scenario: a copy that no later run replaces */
 
 /* Zero-initialise before use. */
 struct stored_run {

@@ -36,7 +36,8 @@ padded(struct arena *arena, const char *text, int width)
 static struct columns
 measure(const struct explanation *e)
 {
-	struct columns widths = {.number = snprintf(NULL, 0, "%2zu", e->transcript.count)};
+	struct columns widths = {.number = snprintf(NULL, 0, "%2zu",
+				     e->transcript.shows_indices ? e->transcript.history->count : e->transcript.count)};
 
 	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		if (width_of(row->who) <= WHO_WIDTH)
@@ -67,8 +68,8 @@ short_place(struct arena *arena, const struct explanation_row *row, const char *
 }
 
 static void
-add_row(struct screen *screen, struct arena *arena, const struct explanation_row *row, struct columns widths,
-    const char *place)
+add_row(struct screen *screen, struct arena *arena, const struct transcript *t, const struct explanation_row *row,
+    struct columns widths, const char *place)
 {
 	const bool is_marked = explanation_is_witness(row), is_event = *row->who == '\0';
 	const char *notes = *row->notes != '\0' ? arena_printf(arena, "(%s)", row->notes) : "";
@@ -81,7 +82,7 @@ add_row(struct screen *screen, struct arena *arena, const struct explanation_row
 		text = arena_printf(arena, "%s  %s", padded(arena, row->who, widths.who),
 		    padded(arena, row->what, *rest != '\0' ? widths.what : 0));
 	line = arena_printf(arena, "%c %*s %9s  %s", is_marked ? '>' : ' ', widths.number,
-	    row->shown != NULL ? arena_printf(arena, "%zu", row->shown->number) : "",
+	    row->shown != NULL ? arena_printf(arena, "%zu", transcript_number(t, row->shown->number)) : "",
 	    row->time_ns >= 0 ? words_time(arena, row->time_ns)
 	    : row->is_untimed ? ""
 			      : "set-up",
@@ -123,7 +124,7 @@ add_rows(struct screen *screen, struct arena *arena, const struct explanation *e
 
 	for (const struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		add_gap(screen, arena, row->shown != NULL ? row->shown->gap : 0, widths);
-		add_row(screen, arena, row, widths, short_place(arena, row, &last_place));
+		add_row(screen, arena, &e->transcript, row, widths, short_place(arena, row, &last_place));
 		for (const struct explanation_change *change = row->changes; change != NULL; change = change->next)
 			add_indented(screen, arena, (struct screen_line){SCREEN_CHANGE, row->time_ns, change->text},
 			    CHANGE_MARGIN, change->place);

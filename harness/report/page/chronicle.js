@@ -33,7 +33,7 @@ function toldEntries() {
       if (told) entries.push(entryAt("told", step, `${lanes[step.lane]}: ${shorten(text, 130)}`));
   }
   if (interval) {
-    const text = `The failure begins here, and lasts until ${seconds(interval.to)}.`;
+    const text = `The ${FINDING} begins here, and lasts until ${seconds(interval.to)}.`;
     entries.push({ step: failureStep, time: interval.from, kind: "told", text });
   }
   return entries;
@@ -116,8 +116,8 @@ function briefEntries() {
  */
 function search(filter) {
   const around = (/** @type {string} */ text) => {
-    const from = Math.max(text.toLowerCase().indexOf(filter.text) - 50, 0);
-    return shorten(from > 0 ? `…${text.slice(from)}` : text, 150);
+    const from = Math.max(text.search(filter.sought ?? "") - 50, 0);
+    return shorten(from > 0 ? `…${text.slice(from).replace(/^[\d.]+/, "")}` : text, 150);
   };
   return steps.flatMap((step) => {
     const appears = step.changes.filter(({ before, json }) => matches(filter, json) && !matches(filter, before));
@@ -157,7 +157,7 @@ function showChronicle(whole = false) {
   const entries = whole ? chronicle : briefEntries();
   const toggle = button(whole ? "Show fewer" : `Show all ${chronicle.length}`, () => showChronicle(!whole));
   toggle.hidden = !whole && entries.length === chronicle.length;
-  const title = interval ? "Events around the failure" : run.focus ? "Events up to the failure" : "What happened";
+  const title = interval ? `Events around the ${FINDING}` : run.focus ? `Events up to the ${FINDING}` : "What happened";
   // Beside the rows, the list is worth its room only for what they lack.
   const isIdle = !interval && entries.every(({ kind }) => kind === "told" || kind === "fault");
   byId("events").classList.toggle("idle", isIdle);

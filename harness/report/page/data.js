@@ -105,3 +105,6 @@ const decisive = run.decisive !== undefined ? messages[run.decisive] : undefined
 
 /** The failure's interval, if it lasts. */
 const interval = run.focus && run.focus.from < run.focus.to ? run.focus : undefined;
+
+/** The page's word for what its explanation is about. A run without a verdict has not failed. */
+const FINDING = document.querySelector("main")?.dataset.verdict === "unknown" ? "finding" : "failure";

@@ -4,8 +4,10 @@
  * Decides which steps and messages the diagram shows. eddy has marked the messages that only repeat earlier ones. They
  * fold away, with what nodes habitually print or change on such occasions.
  *
- * @typedef {{ type: string, node: string, text: string, fold: boolean, echoes: boolean, opened: Set<number> }} Filter
- *   `text` is in lower case; `echoes` shows the lines that only repeat a message;
+ * @typedef {{
+ *   type: string, node: string, sought?: RegExp, fold: boolean, echoes: boolean, opened: Set<number>,
+ * }} Filter
+ *   `echoes` shows the lines that only repeat a message;
  *   `opened` has the steps that the reader has unfolded
  */
 
@@ -37,10 +39,22 @@ const routine = (() => {
 })();
 
 /**
+ * Returns the pattern for a search. Rows, captions and JSON differ in the signs between their words, as in `key: 7`,
+ * `key 7` and `"key":7`. So any such signs stand for any others, unless there is nothing else to search for.
+ * @param {string} typed
+ */
+function patternOf(typed) {
+  const between = /[\s":,{}]+/;
+  const words = /\w/.test(typed) ? typed.split(between) : [typed];
+  const literal = (/** @type {string} */ word) => word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  return typed === "" ? undefined : new RegExp(words.map(literal).join(between.source), "i");
+}
+
+/**
  * @param {Filter} filter
  * @param {string} text
  */
-const matches = (filter, text) => filter.text !== "" && text.toLowerCase().includes(filter.text);
+const matches = (filter, text) => filter.sought?.test(text) ?? false;
 
 /**
  * Whether a search finds the line. It leaves out an echo if it finds the message itself.

@@ -23,17 +23,53 @@ function showRow(number) {
   return row;
 }
 
-/** @param {Element} tracks the picture of a history */
-function showLastWitness(tracks) {
-  const ends = [...tracks.querySelectorAll(".told")].map((bar) => bar.getBoundingClientRect().right);
-  tracks.scrollLeft += Math.max(...ends, 0) + 30 - tracks.getBoundingClientRect().right;
+/** Returns the number of the row that the address names, or undefined. */
+function linkedRow() {
+  const digits = /^#row=(\d+)$/.exec(location.hash)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
-for (const part of document.querySelectorAll(".explanation, #transcript")) linkRows(part);
+/** Brings the witnesses into view: their rows, and their bars in the picture of a history. */
+function showWitnesses() {
+  if (document.querySelector("#transcript .witness")) pinWitnesses(byId("evidence"), byId("transcript"));
+  const tracks = document.querySelector(".tracks");
+  const bars = [...document.querySelectorAll(".tracks .told")].map((bar) => bar.getBoundingClientRect());
+  if (!tracks || bars.length === 0) return;
+  const { right, bottom } = tracks.getBoundingClientRect();
+  tracks.scrollLeft += Math.max(...bars.map((bar) => bar.right)) + 30 - right;
+  tracks.scrollTop += Math.max(...bars.map((bar) => bar.bottom)) + 4 - bottom;
+}
+
+/** In a frame, this script may run before the page has a size, and the window then gets no resize event. */
+function keepWitnessesInView() {
+  let width = innerWidth;
+  showWitnesses();
+  new ResizeObserver(() => {
+    if (width !== innerWidth) showWitnesses();
+    width = innerWidth;
+  }).observe(document.documentElement);
+}
+
+/** A frame would hide a dropped file from the playground around it. */
+function passOnDrops() {
+  document.addEventListener("dragover", (event) => event.preventDefault());
+  document.addEventListener("drop", (event) => {
+    event.preventDefault();
+    parent.postMessage(event.dataTransfer?.files[0], "*");
+  });
+}
+
+if (location.protocol === "about:") passOnDrops();
+for (const part of document.querySelectorAll(".explanation, #transcript")) {
+  linkRows(part);
+  breakAtCommas(part);
+}
 (() => {
   if (messages.length === 0) {
-    const tracks = document.querySelector(".tracks");
-    if (tracks) new ResizeObserver(() => showLastWitness(tracks)).observe(tracks);
+    const followLink = () => showRow(linkedRow() ?? NaN);
+    keepWitnessesInView();
+    followLink();
+    window.addEventListener("hashchange", followLink);
     return followRows(document.body, showRow);
   }
   byId("view").hidden = byId("events").hidden = false;
@@ -45,7 +81,7 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
   const filter = () => ({
     type: type.value,
     node: node.value,
-    text: text.value.toLowerCase(),
+    sought: patternOf(text.value),
     fold: fold.checked,
     echoes: echoes.checked,
     opened,
@@ -92,17 +128,16 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
 
   /** What leads up to a failure is above it, but what happens in an interval is below its beginning. */
   function goToFailure() {
-    overview.lookAtFailure();
     go(failureStep, run.focus && !interval ? 0.9 : 0.2, true);
   }
 
   /** Shows the decisive message, with as much as fits of the rest of the explanation and of the faults at that time. */
   function goHome() {
+    overview.lookAtAll();
     if (!decisive) return goToFailure();
     const told = messages.filter((message) => message.told).flatMap(({ sent, ends }) => [sent, ...ends]);
     const faults = spells.filter(({ firstStep, lastStep }) => firstStep <= homeStep && homeStep <= lastStep);
     told.sort((a, b) => Math.abs(a - homeStep) - Math.abs(b - homeStep));
-    overview.lookAtFailure();
     go(homeStep, 0.5, true);
     diagram.showAlso([decisive.sent, ...told, failureStep, ...faults.map(({ firstStep }) => firstStep)]);
   }
@@ -145,11 +180,6 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
     if (location.protocol !== "about:") history.replaceState(null, "", `${location.href.split("#")[0]}#step=${chosen}`);
   }
 
-  /** If not all of their rows fit, the last ones stay in view. */
-  function showWitnesses() {
-    for (const row of document.querySelectorAll("#transcript .witness")) row.scrollIntoView({ block: "nearest" });
-  }
-
   function followLink() {
     const numbered = Number(/^#step=(\d+)$/.exec(location.hash)?.[1]);
     if (numbered < steps.length) goAndUnfold(numbered);
@@ -157,8 +187,8 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
       byId("note").textContent = `There is no step ${numbered}: the last one is ${steps.length - 1}.`;
       remember();
     }
-    const row = /^#row=(\d+)$/.exec(location.hash)?.[1];
-    if (row) goToNumber(Number(row));
+    const row = linkedRow();
+    if (row !== undefined) goToNumber(row);
     const [, name, time, place] = /^#at=([^,]+),(-?\d+),(\d+)$/.exec(location.hash) ?? [];
     if (name === undefined) return;
     const step = steps
@@ -173,7 +203,6 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
   function goToStart() {
     goHome();
     if (!run.focus && document.body.dataset.time) goToTime(Number(document.body.dataset.time));
-    if (run.focus && document.body.dataset.time) showWitnesses();
     if (document.body.dataset.row) goToNumber(Number(document.body.dataset.row));
     followLink();
     hasStarted = diagram.scroller.clientHeight > 0;
@@ -197,7 +226,10 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
     "+": () => overview.zoom(0.5),
     "-": () => overview.zoom(2),
     Home: goHome,
-    f: goToFailure,
+    f() {
+      overview.lookAtFailure();
+      goToFailure();
+    },
     End: () => goAndUnfold(steps.length - 1),
   };
 
@@ -228,7 +260,10 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
   }
   followRows(document.body, goToNumber);
   document.getElementById("handler")?.addEventListener("click", () => (follow.checked = run.source !== undefined));
-  byId("wide").addEventListener("input", () => document.querySelector("main")?.classList.toggle("wide"));
+  byId("wide").addEventListener("input", () => {
+    document.querySelector("main")?.classList.toggle("wide");
+    showWitnesses();
+  });
   follow.addEventListener("input", () => visit(chosen));
   diagram.scroller.addEventListener("keyup", remember);
   text.addEventListener("keydown", ({ key }) => {
@@ -252,11 +287,13 @@ for (const part of document.querySelectorAll(".explanation, #transcript")) linkR
   byId("home").textContent = !run.focus ? "Beginning" : decisive?.dropped ? "Lost message" : "Start of explanation";
   byId("home").hidden = run.focus !== undefined && homeStep === failureStep;
   byId("failure").hidden = !run.focus;
+  byId("failure").textContent = FINDING[0].toUpperCase() + FINDING.slice(1);
   byId("echoes-label").textContent = `show ${echoCount} send/receive logs`;
   echoes.parentElement?.toggleAttribute("hidden", echoCount === 0);
   follow.parentElement?.toggleAttribute("hidden", !run.source);
   follow.checked = run.source !== undefined && biographies.every(({ members }) => members.size === 0);
   showChronicle();
+  keepWitnessesInView();
   overview.redraw();
   arrange(diagram.layout);
   goToStart();

@@ -1,6 +1,7 @@
 // @ts-check
 
 const ABSENT = "not on this page";
+const TICK_LABEL = 50; // pixels that the time of a tick needs
 
 /** The strip above the diagram: time to scale, with the clients' operations, each node's phases and the faults. */
 class Overview {
@@ -12,7 +13,7 @@ class Overview {
     this.bottom = this.top + nodeNames.length * this.rowHeight;
     this.first = Math.min(run.from, operations[0]?.start ?? run.from);
     this.ending = Math.max(run.to, operations[operations.length - 1]?.end ?? 0, interval?.to ?? 0);
-    this.last = this.ending + (this.ending - this.first) / 100;
+    this.last = this.ending + (this.ending - this.first) / 10; // room for the names of the last phases
     this.from = this.first;
     this.to = this.last;
     this.width = 0;
@@ -45,6 +46,10 @@ class Overview {
     this.redraw();
   }
 
+  lookAtAll() {
+    this.look(this.first, this.last);
+  }
+
   /** Shows the time of the events that the first screen lists. */
   lookAtFailure() {
     const times = briefEntries().map(({ time }) => time);
@@ -68,19 +73,23 @@ class Overview {
   }
 
   /**
-   * Draws a bar, with the first of the labels that fits. The longest one is its tooltip.
+   * Draws a bar, with the first of the labels that fits right of `free`. The longest one is its tooltip. Returns where
+   * a further label may begin.
    * @param {string} style
    * @param {{ from: number, to: number }} span
    * @param {number} y
    * @param {number} height
    * @param {string[]} labels
    */
-  bar(style, { from, to }, y, height, labels) {
-    if (to < this.from || from > this.to) return;
+  bar(style, { from, to }, y, height, labels, free = 0) {
+    if (to < this.from || from > this.to) return free;
     const [x, width] = [this.x(from), Math.max(this.x(to) - this.x(from) - 0.5, 2)];
     draw(draw(this.svg, "rect", { class: style, x, y, width, height }), "title", {}, labels[0]);
-    const label = labels.find((text) => 6 * text.length + 6 < width);
-    if (label && height >= 12) draw(this.svg, "text", { x: x + 3, y: y + 11 }, label);
+    const left = Math.max(x, free);
+    const label = labels.find((text) => left + 6 * text.length + 6 < x + width);
+    if (!label || height < 12) return free;
+    draw(this.svg, "text", { x: left + 3, y: y + 11 }, label);
+    return left + 6 * label.length + 12;
   }
 
   /** Each outcome has a thin row. Operations that would cover the same pixels are drawn once. */
@@ -100,8 +109,7 @@ class Overview {
 
   /** @param {string} name */
   static styleOf(name) {
-    const rank = [...phaseNames.notable, ...phaseNames.passing].indexOf(name);
-    return `phase phase${rank < 0 ? 0 : 1 + (rank % 4)}`;
+    return `phase phase${name === phaseNames.resting ? 0 : tintOfName(name)}`;
   }
 
   drawNodes() {
@@ -114,11 +122,14 @@ class Overview {
     });
     for (const phase of phases) {
       const text = phaseText(phase);
-      const labels = [roleMember === undefined ? `sends ${text}` : text, text, phase.epoch || phase.name];
-      this.bar(Overview.styleOf(phase.name), phase, this.y(phase.lane), height, labels);
+      const labels = [roleMember === undefined ? `sends ${text}` : text, text, phase.name];
+      const isLast = roleMember !== undefined && phase.to === this.ending;
+      const span = { from: phase.from, to: isLast ? this.last : phase.to };
+      this.bar(Overview.styleOf(phase.name), span, this.y(phase.lane), height, labels);
     }
+    let free = 0; // cuts overlap each other, but their labels must not
     for (const spell of spells) {
-      if (spell.lane < 0) this.bar("fault", spell, this.top - 15, 14, [spell.begins, spell.kind]);
+      if (spell.lane < 0) free = this.bar("fault", spell, this.top - 15, 14, [spell.begins, spell.kind], free);
       else if (spell.stops) this.bar("stopped", spell, this.y(spell.lane), height, [spell.begins]);
       else this.bar("stopped", spell, this.y(spell.lane) + height - 1, 2, [spell.begins]);
     }
@@ -134,7 +145,7 @@ class Overview {
     const rough = (this.to - this.from) / Math.max(this.width / 130, 2);
     const power = 10 ** Math.floor(Math.log10(rough));
     const tick = Math.max(power * ([1, 2, 5].find((factor) => power * factor >= rough) ?? 10), 1000);
-    for (let time = Math.ceil(this.from / tick) * tick; time < this.to; time += tick) {
+    for (let time = Math.ceil(this.from / tick) * tick; this.x(time) < this.width - TICK_LABEL; time += tick) {
       draw(this.svg, "path", { class: "life", d: `M${this.x(time)} ${this.bottom}v10` });
       draw(this.svg, "text", { class: "time", x: this.x(time) + 3, y: this.bottom + 11 }, `${time / 1e6} s`);
     }
@@ -149,7 +160,7 @@ class Overview {
     }
     const x = this.x(run.focus.time);
     const [side, anchor] = x > this.left + 50 ? [-4, "end"] : [4, "start"];
-    draw(this.svg, "text", { class: "failure-label", x: x + side, y: this.top - 4, "text-anchor": anchor }, "failure");
+    draw(this.svg, "text", { class: "failure-label", x: x + side, y: this.top - 4, "text-anchor": anchor }, FINDING);
   }
 
   redraw() {

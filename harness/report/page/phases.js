@@ -154,5 +154,5 @@ const phaseNames = (() => {
   const others = ranked(lengths).filter((name) => name !== resting);
   const least = Math.max(Math.min(...others.map((name) => leadsOn.get(name) ?? 0)), 0);
   const passes = (/** @type {string} */ name) => (leadsOn.get(name) ?? 0) > least;
-  return { resting, notable: others.filter((name) => !passes(name)), passing: others.filter(passes) };
+  return { resting, notable: others.filter((name) => !passes(name)) };
 })();

@@ -71,6 +71,12 @@ function tintOf(value) {
 }
 
 /**
+ * The number of a role's tint follows from its name alone, so it is the same in each run. It is never the plain tint 0.
+ * @param {string} role
+ */
+const tintOfName = (role) => 1 + ([...role].reduce((hash, c) => (5 * hash + c.charCodeAt(0)) % 997, 0) % (TINTS - 1));
+
+/**
  * @param {number} index
  * @param {unknown} item
  * @param {boolean} isOpen it is not committed

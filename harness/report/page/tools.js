@@ -11,10 +11,15 @@
 const seconds = (time) => `${(Math.round(time / 1000) / 1000).toFixed(3)} s`;
 
 /**
+ * A number that does not fit is left out as a whole, since a part of it would read as another number.
  * @param {string} text
  * @param {number} length
  */
-const shorten = (text, length) => (text.length > length ? `${text.slice(0, length - 1)}…` : text);
+function shorten(text, length) {
+  if (text.length <= length) return text;
+  const [kept, rest] = [text.slice(0, length - 1), text.slice(length - 1)];
+  return `${/^\.?\d/.test(rest) ? kept.replace(/-?(\d+\.?\d*)?$/, "") : kept}…`;
+}
 
 /**
  * Returns undefined for a text that was cut. An integer that a double would round becomes the string of its digits.
@@ -106,6 +111,8 @@ const ranked = (counts) => [...counts].sort((a, b) => b[1] - a[1]).map(([key]) =
 
 // ---- elements
 
+const OTHER_ROWS_MIN = 50; // pixels beside the witnesses in a list of rows
+
 /** @param {string} id */
 function byId(id) {
   const found = document.getElementById(id);
@@ -158,6 +165,18 @@ function linkRows(element) {
 }
 
 /**
+ * Lets the texts of an element break after each comma. A long list would otherwise break within a number.
+ * @param {Element} element
+ */
+function breakAtCommas(element) {
+  for (const child of [...element.childNodes]) {
+    if (child instanceof Element) breakAtCommas(child);
+    const parts = child instanceof Text ? child.data.split(/(?<=,)(?=\S)/) : [];
+    if (parts.length > 1) child.replaceWith(...parts.flatMap((part, i) => (i > 0 ? [html("wbr", ""), part] : part)));
+  }
+}
+
+/**
  * Takes the clicks on such links, and on those in the pictures of the page, in an element.
  * @param {Element} element
  * @param {(row: number) => unknown} show
@@ -169,6 +188,29 @@ function followRows(element, show) {
     event.preventDefault();
     show(Number(link.getAttribute("href")?.slice("#row=".length)));
   });
+}
+
+/**
+ * Makes each witness in a list of rows stick to the edge of the box in which the list scrolls, so that all are in view
+ * however far apart they are. Witnesses that would fill half of the window are only scrolled to.
+ * @param {HTMLElement} box
+ * @param {Element} list
+ */
+function pinWitnesses(box, list) {
+  const all = /** @type {HTMLElement[]} */ ([...list.children]);
+  const heights = all.map((row) => (row.matches(".witness") ? row.getBoundingClientRect().height : 0));
+  const total = heights.reduce((sum, height) => sum + height, 0);
+  const fit = total < innerHeight / 2;
+  box.style.minHeight = `${Math.min(list.scrollHeight, total + OTHER_ROWS_MIN, innerHeight / 2)}px`;
+  let above = 0;
+  all.forEach((row, i) => {
+    const [top, bottom] = fit ? [above, total - above - heights[i]].map((pixels) => `${pixels}px`) : ["", ""];
+    if (heights[i] > 0) Object.assign(row.style, { position: fit ? "sticky" : "", top, bottom });
+    else row.style.scrollMargin = fit ? `${top} 0 ${bottom}` : "";
+    above += heights[i];
+  });
+  if (total > 0) box.scrollTop = box.scrollHeight;
+  if (!fit) for (const row of list.querySelectorAll(".witness")) row.scrollIntoView({ block: "nearest" });
 }
 
 /**

@@ -96,6 +96,14 @@ def has_finding(page: Page, screen: str) -> None:
     assert page.text(".explanation h2"), screen
 
 
+def has_witnesses_in_view(page: Page) -> None:
+    """No box cuts off a witness or the title of the finding, and no other row covers one."""
+    parts = "#transcript .witness, .explanation h2"
+    equal(len(page.browser.sees(parts)), len(page.each(parts)))
+    corner = "e.getBoundingClientRect().x + 2, e.getBoundingClientRect().y + 2"
+    assert all(page.each(parts, f"contains(document.elementFromPoint({corner}))")), page.text("h1")
+
+
 def show(page: Page, file: str | Path) -> None:
     page.browser.open("about:blank")
     page.browser.open(Path(file).resolve().as_uri())
@@ -139,6 +147,7 @@ def test_each_planted_bug_has_the_words_of_the_terminal(page: Page) -> None:
         if done.returncode != 1:
             continue
         has_finding(page, done.stdout)
+        has_witnesses_in_view(page)
         title = page.text(".explanation h2")
         show(page, "store/index.html")
         equal(page.each("tr:nth-child(2) td")[4:6], ["invalid", title])
@@ -286,7 +295,9 @@ def test_the_list_has_seeds_verdicts_and_warnings(page: Page) -> None:
     equal([rows[place - 1][2], rows[place - 1][4]], ["8", "invalid"])
     del rows[place]
     assert {"valid, with warnings", "invalid"} <= {row[4] for row in rows}, rows
-    for _, _, seed, node, verdict, _, _ in rows:
+    counted = [row for row in rows if row[4] != "cancelled"]
+    equal(sorted(int(row[2]) for row in counted), list(range(8, 8 + len(counted))))
+    for _, _, seed, node, verdict, _, _ in counted:
         screen = printed_by("sim", "broadcast", ROOT / ONCE, *flags, "--seed", seed, "--minimise-budget", "0")
         said = found(r"broadcast: (INVALID|UNKNOWN|VALID.*)", screen)
         words = said.lower() if said in ("INVALID", "UNKNOWN", "VALID") else "valid, with warnings"
@@ -316,14 +327,14 @@ def test_a_run_of_maelstrom(page: Page) -> None:
 def draws_a_history(page: Page) -> None:
     contains(printed_by("check", "--directory", "new", written("stale.edn", STALE)), "new/report.html")
     show(page, "new/report.html")
-    equal(page.browser.sees(".tracks .told text"), ['3: write "<evil>"', "5: read 1"])
+    equal(page.browser.sees(".tracks .told text"), ['5: write "<evil>"', "9: read 1"])
     page.shows_as_text(".tracks", "<evil>")
     contains(page.browser.sees(".tracks .fault text")[0], "partition")
     edges = page.each(".tracks .ok rect", "getBoundingClientRect().toJSON()")
     write, read, other, stale = sorted((edge["left"], edge["right"]) for edge in edges)
     assert read[0] < write[1] < read[1] < other[0] and other[1] < stale[0], edges
     page.browser.click_at(*page.aim(".tracks .told text", "read", 0))
-    contains(page.browser.sees("#transcript .chosen")[0], "> 5")
+    contains(page.browser.sees("#transcript .chosen")[0], "> 9")
     fits_a_phone(page)
 
 
@@ -348,6 +359,7 @@ def test_every_rejected_history_gets_a_page(page: Page) -> None:
     for number in rejected:
         page.browser.open(Path(f"all/report-{number}.html").resolve().as_uri())
         assert page.text(".explanation h2") and page.each(".tracks rect"), files[number - 1]
+        has_witnesses_in_view(page)
 
 
 # ---- eddy play
