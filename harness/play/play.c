@@ -92,6 +92,7 @@ describe_cluster(struct play_request *r)
 	answer_value(a, "mayLie",
 	    value_bool(promise_includes(promise, "lie") || (test->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0));
 	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));
+	answer_value(a, "claimsKills", value_bool(promise_includes(promise, "kill")));
 	answer_value(a, "disclaimsKills",
 	    value_bool(linked != NULL && promise != &promise_unlisted && !promise_includes(promise, "kill")));
 	answer_value(a, "hasChoices", value_bool(test->scheduler != NULL));
@@ -134,7 +135,7 @@ read_command(struct play_request *r, const char *line, size_t length)
 static bool
 is_event(const char *line)
 {
-	static const char *const words[] = {"op", "final", "fault", "end", "conclude"};
+	static const char *const words[] = {"op", "final", "fault", "end", "conclude", "demand"};
 	const size_t length = strcspn(line, " \t\n");
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
@@ -154,7 +155,7 @@ read_scenario(struct play_request *r, const char *head, const char *events, stru
 		return arena_printf(arena, "the scenario has more than %zu bytes: shorten the run", PLAY_REQUEST_MAX);
 	for (const char *at = events; *at != '\0'; at = strchrnul(at + 1, '\n'))
 		if (!is_event(at + 1))
-			return "a request may have only events: op, final, fault, end and conclude";
+			return "a request may have only events: op, final, fault, end, conclude and demand";
 	text = arena_printf(arena, "%s%s", head, events);
 	if (!scenario_parse(&r->scenario, text, strlen(text), NULL, error))
 		return buffer_string(error);

@@ -3,8 +3,8 @@
  * click adds a line to it, and each request runs it again from the start. A line for the time t changes nothing before
  * t, so that looks like one cluster that goes on running.
  *
- * A request is a command on one line, and then the scenario's events: lines that begin with op, final, fault, end or
- * conclude. Times in commands are nanoseconds, counted as in scenarios.
+ * A request is a command on one line, and then the scenario's events: lines that begin with op, final, fault, end,
+ * conclude or demand. Times in commands are nanoseconds, counted as in scenarios.
  *
  *	open		checks the scenario, and describes the cluster
  *	record		runs the flags from their seed, and lists the events of that run

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "harness/cluster/checked_node.h"
+#include "harness/explain/single_words.h"
 #include "harness/os/trouble.h"
 #include "harness/report/record.h"
 #include "harness/report/report.h"
@@ -13,9 +14,20 @@
 static bool
 has_violation(const struct run *run)
 {
-	if (run->crashed)
+	if (run->crashed && run->undecided == NULL)
 		return run->mishap.node != NULL && run->leak == NULL;
 	return run->verdict == VERDICT_INVALID && !report_is_too_short(run);
+}
+
+/* Returns a sentence about the first line of the scenario that has found nothing to act on, or NULL. */
+static const char *
+missed_click(struct arena *arena, const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (single_form_of(op) == FORM_NO_EFFECT)
+			return arena_printf(arena, "The click at %s has hit nothing: %s.", words_time(arena, op->time),
+			    op->value->text);
+	return NULL;
 }
 
 /* The page knows an operation by its worker and its time. */
@@ -75,9 +87,13 @@ add_doubts(struct answer_writer *a, const struct run *run)
 {
 	const struct value *stats = value_get(run->results, "stats");
 	const char *in_c = checked_warnings_end(&a->arena, "Warning: ", run->verdict == VERDICT_INVALID);
-	const bool gave_up = run->cut != CUT_NONE || value_get(value_get(run->results, "workload"), "error") != NULL;
+	const bool gave_up =
+	    run->cut != CUT_NONE ||
+	    (history_has_clients(&run->history) && value_get(value_get(run->results, "workload"), "error") != NULL);
 
-	if (run->verdict == VERDICT_UNKNOWN)
+	if (run->crashed)
+		answer_text(a, "obstacle", run->undecided);
+	else if (run->verdict == VERDICT_UNKNOWN)
 		answer_text(a, gave_up ? "obstacle" : "doubt", results_unknown_reason(run->results));
 	answer_text(a, "warning", *in_c != '\0' ? in_c : record_warnings_of(&a->arena, run->results));
 	answer_value(a, "lacksSuccess",
@@ -98,8 +114,10 @@ tell_verdict(struct play_request *r, const struct run *run, bool explains)
 		failure_of_run(failure, run);
 	else
 		add_doubts(a, run);
+	answer_value(a, "fails", value_bool(has_violation(run)));
 	answer_text(a, "failure", failure);
-	if (explains && has_violation(run))
+	answer_text(a, "missed", missed_click(&a->arena, &run->history));
+	if (explains && (has_violation(run) || run->crashed))
 		add_finding(r, run);
 	answer_end(a);
 }
@@ -111,7 +129,7 @@ judge(struct play_request *r, bool explains)
 
 	answer_say(r->answer, "file", scenario_text(&r->scenario.arena, &r->scenario));
 	run_test(&run, r->test);
-	if (run.results == NULL && !has_violation(&run))
+	if (run.results == NULL && run.undecided == NULL && !has_violation(&run))
 		answer_say(r->answer, "error", buffer_string(&run.report));
 	else
 		tell_verdict(r, &run, explains);
@@ -130,10 +148,23 @@ play_explain(struct play_request *r)
 	judge(r, true);
 }
 
+/* Returns the sentence for the page of such a run. A run in which a click has hit nothing loses its verdict. */
+static const char *
+verdict_without_failure(struct arena *arena, struct run *run)
+{
+	const char *missed = missed_click(arena, &run->history);
+
+	if (missed == NULL || run->results == NULL)
+		return run->verdict == VERDICT_UNKNOWN ? report_verdict(arena, run) : "No violation so far.";
+	run->results = check_with(arena, run->results, "valid?", value_keyword(arena, "unknown"));
+	return arena_printf(arena, "No verdict. %s", missed);
+}
+
 void
 play_report(struct play_request *r)
 {
 	struct queued_lines queued = {0};
+	const char *verdict = NULL;
 	struct run run;
 
 	if ((r->test->messages = tmpfile()) == NULL)
@@ -141,10 +172,12 @@ play_report(struct play_request *r)
 	r->test->keeps_remarks = true;
 	r->test->onlooker = queued_onlooker(&queued);
 	run_test(&run, r->test);
-	r->test->transcript = !has_violation(&run);
+	if (!has_violation(&run) && !run.crashed)
+		verdict = verdict_without_failure(&r->scenario.arena, &run);
+	r->test->transcript = verdict != NULL;
 	answer_begin(r->answer, "report");
 	report_page(&run, r->test, &(struct report_context){.source = queued_source(&queued, run.remarks.origin)},
-	    has_violation(&run) ? NULL : "No violation so far.", answer_open_text(r->answer));
+	    verdict, answer_open_text(r->answer));
 	answer_close_text(r->answer, "text");
 	answer_end(r->answer);
 	queued_free(&queued);

@@ -69,9 +69,10 @@ class Card {
 
   /** @param {ReturnType<Film["statusAt"]>} status */
   drawStatus(status) {
-    const { lacksDisks, disclaimsKills } = this.player.cluster;
+    const { lacksDisks, claimsKills, disclaimsKills } = this.player.cluster;
     const kept = `It keeps only what it has stored${disclaimsKills ? ", and does not claim to tolerate a kill" : ""}.`;
-    const killed = `Killed. ${lacksDisks ? "It has no --data-dir, so it has lost all of this." : kept}`;
+    const lost = `It has ${claimsKills ? "no --data-dir, so it has " : ""}lost all of this.`;
+    const killed = `Killed. ${lacksDisks ? lost : kept}`;
     return status === "running"
       ? ""
       : html("b", "status wide", { killed, paused: "Paused.", crashed: "Crashed." }[status]);

@@ -57,17 +57,19 @@ function setSlider(slider, wanted) {
 
 /**
  * Fills an element anew, unless it shows these facts already. The focus stays at its place in the element.
+ * Returns whether it has filled it.
  * @param {HTMLElement | SVGElement} element
  * @param {unknown[]} facts
  * @param {() => (Node | string)[]} makeContent
  */
 function refill(element, facts, makeContent) {
-  if (areSame(facts, shownFacts.get(element))) return;
+  if (areSame(facts, shownFacts.get(element))) return false;
   const controls = () => /** @type {HTMLElement[]} */ ([...element.querySelectorAll("button, input")]);
   const focused = controls().findIndex((control) => control === document.activeElement);
   shownFacts.set(element, facts);
   element.replaceChildren(...makeContent());
   if (focused >= 0) (controls()[focused] ?? element).focus({ preventScroll: true });
+  return true;
 }
 
 /**

@@ -29,7 +29,7 @@ function showEvents(player) {
   const past = countWhile(scenario.events, ({ time }) => time <= now);
   const remove = (/** @type {ScenarioEvent} */ event) =>
     player.edit(() => [player.scenario.with(player.scenario.events.filter((one) => one !== event)), player.now]);
-  refill(byId("events"), [scenario, past], () =>
+  const isNew = refill(byId("events"), [scenario, past], () =>
     scenario.events.slice(Math.max(past - EVENTS_SHOWN, 0), past + EVENTS_SHOWN).map((event) => {
       const go = button(timeInWords(event.time), () => player.seek(event.time), "Go there");
       const row = html("li", event.time > now ? "dim" : "", go, drawWords(player.phrasebook.event(event.line)));
@@ -37,4 +37,9 @@ function showEvents(player) {
       return row;
     }),
   );
+  if (!isNew) return;
+  // Long lines wrap, so the list may scroll. The present stays in its middle.
+  const list = byId("events");
+  const present = list.querySelector(".dim")?.getBoundingClientRect().top ?? Infinity;
+  list.scrollTop += Math.min(present - list.getBoundingClientRect().top - list.clientHeight / 2, list.scrollHeight);
 }

@@ -47,7 +47,7 @@ function keepShortcutsFree() {
   document.addEventListener("pointerdown", () => (usesPointer = true), true);
   document.addEventListener("keydown", () => (usesPointer = false), true);
   document.addEventListener("click", release("button"));
-  document.addEventListener("change", release("select, #time"));
+  document.addEventListener("change", release("select:not(dialog *), #time"));
 }
 
 /** The first click of a double click may bring another button under the pointer. Nobody has meant to press that one. */

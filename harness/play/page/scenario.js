@@ -8,6 +8,7 @@
  */
 
 const SECOND = 1e9;
+const DEMAND = "demand successes";
 
 /** @param {number} time */
 const timeInFile = (time) => `${Math.floor(time / SECOND)}.${String(time % SECOND).padStart(9, "0")}`;
@@ -34,9 +35,10 @@ class Scenario {
   /**
    * @param {string} head the lines that choose the program and the flags
    * @param {ScenarioEvent[]} events by ascending time
-   * @param {{ end?: number, isExact: boolean, concludes: boolean }} ending what the lines `end` and `conclude` say
+   * @param {{ end?: number, isExact: boolean, concludes: boolean, demands?: boolean }} ending what the lines `end`,
+   *   `conclude` and `demand` say
    */
-  constructor(head, events, { end, isExact, concludes }) {
+  constructor(head, events, { end, isExact, concludes, demands }) {
     this.head = head;
     this.events = events;
     this.isExact = isExact;
@@ -46,6 +48,7 @@ class Scenario {
     this.body = [
       ...(end === undefined ? [] : [`end ${timeInFile(end)}${isExact ? " exactly" : ""}`]),
       ...(concludes ? ["conclude"] : []),
+      ...(demands ? [DEMAND] : []),
       ...events.map(({ line }) => line),
     ].join("\n");
   }
@@ -64,12 +67,13 @@ class Scenario {
       end: having("end").pop()?.time,
       isExact: having("end").some(({ line }) => line.endsWith("exactly")),
       concludes: having("conclude").length > 0,
+      demands: having("demand").length > 0,
     });
   }
 
   /**
    * Returns one with other events. What was recorded after the main phase depended on the old ones, so the workload
-   * makes that anew.
+   * makes that anew. It demands no successes, since the user may ask too little for them.
    * @param {ScenarioEvent[]} events
    */
   with(events, end = this.end) {

@@ -52,7 +52,7 @@ async function* programStates() {
 
 /** @param {Program} program */
 function showBuild({ problem, edited }) {
-  if (problem === undefined) showVerdict("unknown", `${edited ? `${edited} has changed. ` : ""}Starting…`, []);
+  if (problem === undefined) showVerdict("open", `${edited ? `${edited} has changed. ` : ""}Starting…`, []);
   else if (!edited) showVerdict("invalid", "✗ The program cannot start", ["Edit it, and this page will follow."]);
   else showVerdict("invalid", `✗ ${edited} has changed, and the program cannot start`, ["Your clicks are kept."]);
   setText(problemBox, problem ?? "");
@@ -62,7 +62,7 @@ function showBuild({ problem, edited }) {
 async function showProgram({ version = 0, edited }) {
   shownVersion = version;
   problemBox.remove();
-  showVerdict("unknown", "Starting…", []);
+  showVerdict("open", "Starting…", []);
   const tab = new TabState(page, await post("/scenario"), version);
   const cause = edited ? `${edited} has changed` : "eddy play was started again";
   await tab.restore();

@@ -23,7 +23,7 @@ class Session {
 
     showIntro(player);
     inputById("speed").value = String(player.speed);
-    showVerdict("unknown", "Checking…", []);
+    showVerdict("open", "Checking…", []);
     this.showCluster();
   }
 

@@ -5,17 +5,17 @@
  *
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
- *   mayLie: boolean, lacksDisks: boolean, disclaimsKills: boolean, hasChoices: boolean,
+ *   mayLie: boolean, lacksDisks: boolean, claimsKills: boolean, disclaimsKills: boolean, hasChoices: boolean,
  *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[], unique: Phrase[],
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
- * `failure` is the signature of a violation, or "". `doubt` says what the checker has yet to see, and `obstacle` why it
- * has given up.
+ * A run that `fails` may have a signature in `failure`, which is otherwise "". `doubt` says what the checker has yet to
+ * see, and `obstacle` why it has given up. `missed` is about a click that has hit nothing.
  * @typedef {{
  *   failure: string, hash?: string, doubt?: string, obstacle?: string, warning?: string, lacksSuccess?: boolean,
  *   title?: string, seen?: string, printed?: string, caveat?: string, wrong?: WrongAnswer[], duration?: number,
- *   isJoint?: boolean,
+ *   isJoint?: boolean, missed?: string, fails: boolean,
  * }} Verdict
  *
  * If a failure `isJoint`, its answers are only wrong together.
@@ -91,9 +91,12 @@ class Simulator {
     return { cluster, scenario: scenario.body === "" && !cluster.hasChoices ? await this.record(scenario) : scenario };
   }
 
-  /** @param {Scenario} flags */
+  /**
+   * Until its first edit, the run is judged as `eddy sim` judges these flags.
+   * @param {Scenario} flags
+   */
   async record(flags) {
-    return (await this.ask("record", flags)).scenario(flags.head);
+    return (await this.ask("record", flags)).scenario(`${flags.head}\n${DEMAND}`);
   }
 
   /**
@@ -129,7 +132,8 @@ class Simulator {
   async judge(scenario, command = "judge") {
     const answer = await this.ask(command, scenario);
     const [crash] = answer.all("crash");
-    const verdict = crash && { failure: "crash", title: "A node has ended the simulation", printed: crash.text };
+    const title = "A node has ended the simulation";
+    const verdict = crash && { fails: true, failure: "crash", title, printed: crash.text };
     return { ...(verdict ?? answer.one("verdict")), file: answer.one("file").text };
   }
 

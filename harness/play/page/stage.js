@@ -29,8 +29,8 @@ class Stage {
     this.places = new Places(this.graph);
     /** @type {Map<string, Element>} */
     this.flights = new Map();
-    /** @type {Map<string, string>} The role in which most nodes begin gets the plainest colour. */
-    this.roles = new Map([[first.usualRole || this.graph.usualRole, "tint0"]]);
+    /** The role in which most nodes begin gets the plainest colour. */
+    this.plainRole = first.usualRole;
     this.serviceCount = 0;
     /** @type {Film | undefined} The last one whose services are drawn. */
     this.film = undefined;
@@ -189,7 +189,7 @@ class Stage {
 
   /** @param {string} role */
   tintOfRole(role) {
-    return role === "" ? "tint0" : entry(this.roles, role, `tint${this.roles.size % TINTS}`);
+    return `tint${role === "" || role === this.plainRole ? 0 : tintOfName(role)}`;
   }
 
   // ---- messages

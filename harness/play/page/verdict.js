@@ -32,13 +32,15 @@ class Referee {
    * @param {Scenario} run
    * @param {boolean} isWhole
    */
-  showFailure({ title, seen, printed, caveat }, run, isWhole) {
+  showFailure({ title, seen, printed, caveat, missed }, run, isWhole) {
+    const { lacksDisks, claimsKills } = this.player.cluster;
     const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
     const repeated = this.player.phrasebook.repeatedIn(run.events);
     const sentences = [
       seen?.replace(/\(row (\d+)\)/, "(row $1 of the diagram)"),
       caveat,
-      kills && this.player.cluster.lacksDisks && "A node was killed without --data-dir, so it lost its state.",
+      missed,
+      kills && lacksDisks && claimsKills && "A node was killed without --data-dir, so it lost its state.",
       repeated && `The scenario has ${repeated} twice, but the checker relies on each value being new.`,
     ];
     const fails = isWhole ? "The run fails" : "If the run ends here, it fails";
@@ -46,18 +48,19 @@ class Referee {
   }
 
   /**
+   * Only a run that eddy calls valid is green. One that has yet to show enough is neutral.
    * @param {Verdict} verdict
    * @param {boolean} isWhole
    */
-  showSuccess({ doubt, obstacle, warning, lacksSuccess }, isWhole) {
+  showOther({ doubt, obstacle, missed, warning, lacksSuccess, title, seen, printed }, isWhole) {
+    const reason = obstacle ?? (isWhole && doubt);
+    const sentences = [missed, reason && `The reason: ${reason}.`, title && `${title}.`, seen];
+    if (reason || missed) return showVerdict("unknown", "? No verdict", sentences, printed);
     const useless = isWhole && lacksSuccess && "Some kind of request never succeeded, which a test calls invalid.";
-    const warns = warning || useless;
-    const waits = isWhole ? `The checker has no verdict yet: ${doubt}.` : "The clients have asked too little so far.";
-    if (obstacle) return showVerdict("unknown", "? No verdict", [obstacle]);
-    showVerdict(warns ? "unknown" : "valid", `${warns ? "⚠" : "✓"} No violation${isWhole && !doubt ? "" : " so far"}`, [
-      useless,
-      warning || (doubt && waits),
-    ]);
+    const headline = `No violation${isWhole ? "" : " so far"}`;
+    if (warning || useless) showVerdict("unknown", `⚠ ${headline}`, [useless, warning]);
+    else if (doubt) showVerdict("open", headline, ["The clients have asked too little for a verdict."]);
+    else showVerdict("valid", `✓ ${headline}`, []);
   }
 
   /** @param {() => boolean} isWanted whether the page still shows this player */
@@ -75,8 +78,8 @@ class Referee {
       if (isWhole && verdict.duration) this.player.endings.set(run, verdict.duration + this.player.film.beginning);
       const wrong = verdict.wrong?.map((one) => ({ ...one, isJoint: verdict.isJoint }));
       if (wrong || this.player.wrong.length > 0) this.player.wrong = wrong ?? [];
-      if (verdict.failure) this.showFailure(verdict, run, isWhole);
-      else this.showSuccess(verdict, isWhole);
+      if (verdict.fails) this.showFailure(verdict, run, isWhole);
+      else this.showOther(verdict, isWhole);
       document.dispatchEvent(new CustomEvent("verdict", { detail: verdict }));
     } catch (error) {
       if (isWanted()) showVerdict("unknown", "? No verdict", [messageOf(error)]);
@@ -88,15 +91,15 @@ class Referee {
 }
 
 /**
- * @param {"valid" | "invalid" | "unknown"} mood
+ * @param {"valid" | "invalid" | "unknown" | "open"} mood
  * @param {string} headline
  * @param {(string | false | undefined)[]} sentences
  * @param {string} printed by a node that has crashed. If it is long, its end is in view.
  */
 function showVerdict(mood, headline, sentences, printed = "") {
-  for (const one of ["valid", "invalid", "unknown"]) byId("verdict").classList.toggle(one, one === mood);
+  for (const one of ["valid", "invalid", "unknown", "open"]) byId("verdict").classList.toggle(one, one === mood);
   setText(byId("headline"), headline);
   setText(byId("finding"), sentences.filter(Boolean).join(" "));
-  if (mood === "invalid") linkRows(byId("finding"));
+  linkRows(byId("finding"));
   setText(byId("printed"), printed);
 }

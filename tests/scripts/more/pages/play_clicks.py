@@ -63,11 +63,15 @@ def test_kill_and_restart(page: Page) -> None:
 
 
 def test_a_kill_without_a_disk_is_announced(page: Page) -> None:
-    with page.playing(*QUIET, "-w", "g-counter", "--node", "g-counter-plain"):
-        page.complete("n0", "add", "3")
-        page.act("Kill (loses its state)")
-        contains(page.text(card(0)), "It has no --data-dir")
-        contains(page.verdict(), "A node was killed without --data-dir")
+    """The plain node refuses --data-dir, so its page must not suggest that."""
+    for node, takes_disk in (("g-counter", True), ("g-counter-plain", False)):
+        with page.playing(*QUIET, "-w", "g-counter", "--node", node, "--node-count", "1"):
+            page.complete("n0", "add", "3")
+            page.act("Kill (loses its state)")
+            contains(page.text(card(0)), "lost all of this")
+            contains(page.verdict(), "fails")
+            equal("It has no --data-dir" in page.text(card(0)), takes_disk)
+            equal("A node was killed without --data-dir" in page.verdict(), takes_disk)
 
 
 def test_pause_and_resume(page: Page) -> None:

@@ -8,16 +8,18 @@ import shutil
 import socket
 import sys
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 from unittest import SkipTest
 
-from play_page import Page, poll, run_in_chromium
+from play_page import Page, in_firefox, poll, run_in_chromium
 from play_server import ask, send
 from playing import contains, eddy, equal, serving, written
 
 QUIET = "--latency 50 --rate 0 --node-count 3".split()
 ALONE = "--node-count 1 --turn-limit 600".split()
+LOOP = "for (volatile int i = 1; i;);"
 
 TYPO = """#!/usr/bin/python3 -S
 import json, sys
@@ -119,6 +121,66 @@ def test_a_c_file_is_built_again(page: Page) -> None:
         page.await_text("#message", "set.c has changed")
         contains(page.verdict(), "No violation")
         equal((page.events(), page.each("#problem")), (clicks, []))
+
+
+def recovers_from_a_loop(page: Page) -> None:
+    """The second save must not wait for the run that hangs, which the turn limit would end only after ten minutes."""
+    written("set.c", GOSSIP_ONCE)
+    has_opened = "performance.getEntriesByType('resource').some(({ name }) => name.includes('/ask'))"
+    with page.playing("-w", "g-set", "--node", "./set.c", *QUIET, "--turn-limit", "600"):
+        page.ask("n0", "add")
+        before = (page.verdict(), page.events(), page.now())
+        reloads_to(page, lambda: edit("set.c", "node_after(n", f"{LOOP} node_after(n"), "#headline", "Starting")
+        page.wait(has_opened)  # the next request runs the nodes
+        equal((page.text("#headline"), page.browser.sees("#stage")), ("Starting…", []))
+        reloads_to(page, lambda: written("set.c", GOSSIP_ONCE), "#message", "set.c has changed")
+        equal((page.verdict(), page.events(), page.now()), before)
+
+
+def test_the_page_recovers_from_an_endless_loop(page: Page) -> None:
+    recovers_from_a_loop(page)
+
+
+def test_a_loop_that_eddy_stops_is_no_failure(page: Page) -> None:
+    need_tracer()
+    script = TYPO.replace('values.add(body["message"])', "while True: pass")
+    sleeper = "import threading, time; threading.Thread(target=time.sleep, args=[99]).start()"  # it might end the loop
+    written("typo.py", script.replace("values = set()", sleeper)).chmod(0o755)
+    flags = "-w broadcast --bin ./typo.py --node-count 1 --turn-limit 2"
+    scenario = written("file", f"format 3\nrun {flags}\nop 0.5 0 broadcast 1\nend 1\n")
+    contains(eddy("sim", scenario, "--minimise-budget", "0", status=2), "eddy had to stop n0")
+    with page.playing(scenario):
+        page.seek(2)
+        contains(page.verdict(), "? No verdict")
+        contains(page.verdict(), "eddy had to stop n0")
+
+
+def notes_a_click_that_misses(page: Page) -> None:
+    """After the edit, a node tells the others only of its second value, and of the first one with it."""
+    need_tracer()
+    written("typo.py", TYPO.replace('"val"', '"vals"')).chmod(0o755)
+    with page.playing("-w", "broadcast", "--bin", "./typo.py", *QUIET):
+        page.ask("n0", "broadcast")
+        page.step_until(lambda: "n0 to n1" in page.flights())
+        page.on_flight("n0 to n1", "Drop")
+        page.seek(1)
+        page.ask("n0", "broadcast")
+        contains(page.verdict(), "✓ No violation")
+        reloads_to(page, lambda: edit("typo.py", "in peers:", "in peers * (len(values) > 1):"), "#message", "changed")
+        contains(page.verdict(), "has hit nothing: there is no message 0 from n0 to n1 to drop")
+        equal((page.text("#headline"), page.each("#verdict", "className")), ("? No verdict", ["unknown"]))
+        with page.diagram():
+            contains(page.text(".verdict.unknown"), "has hit nothing")
+
+
+def test_a_click_that_finds_no_message_is_no_pass(page: Page) -> None:
+    notes_a_click_that_misses(page)
+
+
+def test_firefox(_: Page) -> None:
+    with closing(in_firefox()) as browser:
+        recovers_from_a_loop(Page(browser))
+        notes_a_click_that_misses(Page(browser))
 
 
 def test_an_error_in_c_shows_its_line(page: Page) -> None:
