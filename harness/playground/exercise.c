@@ -183,6 +183,12 @@ add_result(struct answer_writer *a, const char *result, const char *words)
 	answer_text(a, "words", words);
 }
 
+static bool
+is_unknown(int status)
+{
+	return status == verdict_exit_status(VERDICT_UNKNOWN);
+}
+
 /* Returns whether the run has a violation. It need not have enough operations for the bounds, or for a verdict. */
 static bool
 add_violation(struct answer_writer *a, const struct run *run, const struct options *options, const char *words)
@@ -190,7 +196,8 @@ add_violation(struct answer_writer *a, const struct run *run, const struct optio
 	char failure[FAILURE_MAX];
 
 	failure_of_run(failure, run);
-	if (failure[0] == '\0' || (!run->crashed && run->verdict != VERDICT_INVALID) || report_is_too_short(run))
+	if (failure[0] == '\0' || run_exit_status(run) == 0 || is_unknown(run_exit_status(run)) ||
+	    report_is_too_short(run))
 		return false;
 	add_result(a, "failed", words);
 	answer_value(a, "isOverlooked", value_bool(!options->test.as_maelstrom));
@@ -215,6 +222,27 @@ add_overlooked(struct answer_writer *a, const struct run *passed, const struct t
 	return fails;
 }
 
+/* A short run need not have a success of each kind. But beside a warning, as of malformed replies, a lack is no chance.
+ */
+static bool
+add_lack_of_success(struct answer_writer *a, const struct run *passed, const struct test_case *test)
+{
+	const struct options *options = options_of(&a->arena, test, MARK_FLAGS " " SHORT_FLAGS);
+	struct run run;
+	bool fails;
+
+	if (record_warnings_of(&a->arena, passed->results) == NULL ||
+	    verdict_of(value_get(passed->results, "stats")) != VERDICT_INVALID)
+		return false;
+	run_test(&run, &options->test);
+	if ((fails = run.verdict == VERDICT_INVALID && !report_is_too_short(&run))) {
+		add_result(a, "failed", "it fails");
+		add_failure(a, &run, options);
+	}
+	run_free(&run);
+	return fails;
+}
+
 static void
 try_short_run(struct answer_writer *a, const struct test_case *test)
 {
@@ -223,8 +251,16 @@ try_short_run(struct answer_writer *a, const struct test_case *test)
 
 	options->test.is_short = true;
 	run_test(&run, &options->test);
-	if (!add_violation(a, &run, options, "it fails") && !add_overlooked(a, &run, test, true))
-		add_result(a, "passed", "nothing found");
+	if (run.crashed && is_unknown(run_exit_status(&run))) {
+		add_result(a, "unknown", arena_printf(&a->arena, "it has no verdict: %s", run.undecided));
+		add_failure(a, &run, options);
+	} else if (!add_violation(a, &run, options, "it fails") && !add_overlooked(a, &run, test, true) &&
+		   !add_lack_of_success(a, &run, test)) {
+		const char *warnings = record_warnings_of(&a->arena, run.results);
+
+		add_result(a, "passed", warnings != NULL ? "it has a warning" : "nothing found");
+		answer_text(a, "warnings", warnings);
+	}
 	run_free(&run);
 }
 
@@ -268,8 +304,12 @@ mark(struct answer_writer *a, const struct test_case *test, bool shows_costs)
 	else
 		run_test(&run, &options->test);
 	record_of_run(&record, &run, &options->test);
-	if (glomers_lacks_verdict(test, &record)) /* the page has no flag that raises the limit */
+	if (run.cut == CUT_MESSAGES && glomers_lacks_verdict(test, &record)) /* the page cannot raise the limit */
 		add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
+	else if (run.cut == CUT_NONE && is_unknown(record.status))
+		add_result(a, "unknown",
+		    arena_printf(&a->arena, "it has no verdict: %s",
+			run.crashed ? run.undecided : results_unknown_reason(run.results)));
 	else if (run.mishap.ending.kind == ENDING_NO_ANSWER)
 		add_result(a, "failed", report_title(&a->arena, &run, &options->test));
 	else if (record.status != 0)
@@ -305,7 +345,9 @@ try_seed(void *arg, struct shown_run *shown, struct record *record)
 	record_of_run(record, &shown->run, &shown->options->test);
 	if (record->status == 0 || record->cut != CUT_NONE)
 		return;
-	add_result(a, "failed", arena_printf(&a->arena, "run %d fails", (int)s->series.totals.taken + 1));
+	add_result(a, is_unknown(record->status) ? "unknown" : "failed",
+	    arena_printf(&a->arena, "run %d %s", (int)s->series.totals.taken + 1,
+		is_unknown(record->status) ? "has no verdict" : "fails"));
 	add_failure(a, &shown->run, shown->options);
 }
 

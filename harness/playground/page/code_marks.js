@@ -3,6 +3,7 @@
 /** Points at lines of the code that was tested. A line keeps its marks and links when the user's edits move it. */
 
 const LINE_MARGIN = 60; // pixels that stay in view around such a line
+const EXCEPTION = /^(?! +at )(.*)\n\s*at (?:node\.js:(\d+)$|an unknown line)/gm;
 
 class CodeMarks {
   /** @type {CodeLine[]} By their numbers at the time of the test, from 0. */
@@ -79,11 +80,11 @@ class CodeMarks {
   }
 
   /**
-   * Shows an exception below its line. A text that names no line is ignored.
+   * Shows the last exception of a text below its line, if it names one. The code may have caught and logged others.
    * @param {string} printed
    */
   showException(printed) {
-    const [, message, number] = /^(.*)\n\s*at node\.js:(\d+)$/m.exec(printed) ?? [];
+    const [, message, number] = [...printed.matchAll(EXCEPTION)].pop() ?? [];
     const line = this.#lines[Number(number) - 1];
     const index = line ? this.view.getLineNumber(line) : null;
     if (index === null) return;

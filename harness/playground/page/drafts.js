@@ -2,7 +2,7 @@
 
 /**
  * The user's own code for each exercise. Each change goes to the browser's storage, and to other tabs. The storage also
- * has the code that was replaced, and the code that the user got from elsewhere.
+ * has the code that was replaced.
  *
  * @typedef {{ code: string, date: number }} KeptCode
  */
@@ -10,18 +10,9 @@
 // The name of a workload follows each key.
 const DRAFT_KEY = "eddy.code.";
 const EARLIER_KEY = "eddy.earlier.";
-const BORROWED_KEY = "eddy.borrowed.";
 
-const KEPT_MAX = 20; // in each of the two lists
-const BORROWED_SHARE = 0.9; // of the lines of some other code
-const OWN_LINES = 3; // make such code the user's own
+const KEPT_MAX = 20; // earlier versions for each workload
 const NOT_STORED = "This browser does not let the page save your code. Download it before you leave.";
-
-/**
- * Returns the lines without comments and spaces.
- * @param {string} code
- */
-const essenceOf = (code) => new Set(code.replace(/\/\/.*|[ \t]/g, "").match(/.*\w.*/g));
 
 /**
  * Returns a list from the storage, with its newest code first.
@@ -89,37 +80,5 @@ class Drafts {
   /** @param {string} workload */
   earlier(workload) {
     return keptCodes(EARLIER_KEY + workload);
-  }
-
-  /**
-   * Returns whether the code has nearly all that the other one adds to the skeleton, and little else.
-   * @param {string} workload
-   * @param {string} code
-   * @param {string} other
-   */
-  #copies(workload, code, other) {
-    const [own, given, skeleton] = [code, other, this.skeletons.get(workload) ?? ""].map(essenceOf);
-    const added = [...given].filter((line) => !skeleton.has(line));
-    const rest = [...own].filter((line) => !skeleton.has(line) && !given.has(line));
-    const taken = added.filter((line) => own.has(line));
-    return taken.length > 0 && taken.length >= BORROWED_SHARE * added.length && rest.length < OWN_LINES;
-  }
-
-  /**
-   * Notes that the user has got this code from elsewhere, unless the user has written the same before.
-   * @param {string} workload
-   * @param {string} code
-   */
-  borrow(workload, code) {
-    const written = [this.of(workload).getValue(), ...this.earlier(workload).map((one) => one.code)];
-    if (!written.some((one) => this.#copies(workload, one, code))) keepCode(BORROWED_KEY + workload, code);
-  }
-
-  /**
-   * @param {string} workload
-   * @param {string} code
-   */
-  isBorrowed(workload, code) {
-    return keptCodes(BORROWED_KEY + workload).some((other) => this.#copies(workload, code, other.code));
   }
 }

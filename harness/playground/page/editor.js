@@ -73,7 +73,7 @@ class Editor {
     menu.addEventListener("change", () => (location.hash = `exercise=${menu.value}`));
     byId("tutorial-menu").after(menu);
     byId("verdict").before(byId("own-run"));
-    byId("report").after(byId("editor"));
+    byId("beside").after(byId("editor"));
 
     /** @type {Record<string, (challenge: Challenge) => unknown>} By the id of the button. */
     const controls = {
@@ -81,17 +81,11 @@ class Editor {
       "play-code": ({ scenario }) => this.watch({ text: scenario }),
       "watch-run": () => this.#offered && this.watch(this.#offered),
       "next-hint": (challenge) => this.course.nextHint(challenge),
-      "show-solution": (challenge) => {
-        this.drafts.borrow(challenge.workload, solutionOf(challenge));
-        this.course.toggleSolution(challenge);
-      },
+      "show-solution": (challenge) => this.course.toggleSolution(challenge),
       "take-solution": (challenge) => this.replaceDraft(challenge, solutionOf(challenge)),
       "undo-code": () => this.view.undo(),
       "reset-code": (challenge) => this.replaceDraft(challenge, choiceNamed(this.drafts.skeletons, challenge.workload)),
-      "keep-code": (challenge) => {
-        this.drafts.borrow(challenge.workload, this.view.getValue());
-        return this.replaceDraft(challenge, this.view.getValue());
-      },
+      "keep-code": (challenge) => this.replaceDraft(challenge, this.view.getValue()),
       "own-code": (challenge) => this.go(challenge),
       "back-to-code": (challenge) => this.go(challenge, this.view.getValue()),
       "download-code": (challenge) => this.download(challenge),
@@ -125,6 +119,7 @@ class Editor {
       },
     });
     this.#view.on("change", () => this.noteChange());
+    this.#view.on("change", () => this.dropCodeFromAddress());
     return this.#view;
   }
 
@@ -270,7 +265,6 @@ class Editor {
   clearResults(challenge) {
     this.#exam?.stop();
     this.#tested = undefined;
-    byId("exam-borrowed").hidden = true;
     this.offer(undefined, "");
     this.noteChange();
     this.marks.reset();
@@ -287,6 +281,12 @@ class Editor {
     byId("exam-stale").hidden = this.#tested === undefined || this.#tested === this.view.getValue();
   }
 
+  /** The address of a run holds its code. Once the user has edited that code, a reload must show the new one. */
+  dropCodeFromAddress() {
+    if (this.#exam && document.body.matches(".writing") && location.hash.includes("&code="))
+      history.replaceState(null, "", `#${addressOf(this.#exam.challenge)}`);
+  }
+
   /**
    * @param {OfferedRun | undefined} run
    * @param {string} label
@@ -298,20 +298,19 @@ class Editor {
   }
 
   /**
-   * Only the user's own code earns the mark of a pass.
+   * A mark says only that the code in the editor has passed here, whoever has written it.
    * @param {Challenge} challenge
    */
   async test(challenge) {
     const exam = this.clearResults(challenge);
     const code = (this.#tested = this.view.getValue());
-    const isOwn = byId("foreign").hidden && !this.drafts.isBorrowed(challenge.workload, code);
     say("");
     this.course.hideSolution();
     byId("editor-panes").scrollIntoView({ block: "start" });
     byId("exam-head").scrollIntoView({ block: "nearest" });
     await exam.run(
       code,
-      (mark) => (isOwn ? this.course.award(challenge, mark) : (byId("exam-borrowed").hidden = false)),
+      (mark) => this.course.award(challenge, mark),
       (failed) => this.offerFailure(failed, exam.headline),
     );
   }
@@ -324,7 +323,7 @@ class Editor {
     const end = "This is the end of the shrunk run: press Play to watch it from the start.";
     const about = `${headline}${headline.endsWith("…") ? "" : "."} ${end}`;
     const run = scenario ? { text: scenario, ...(isShrunk && { time: AFTER_THE_END, about }) } : undefined;
-    if (run && scenario !== this.#offered?.text) byId("exam").scrollTo(0, byId("exam-head").offsetTop);
+    if (run && scenario !== this.#offered?.text) showEndOfFinding();
     this.offer(run, "Watch this run");
   }
 

@@ -103,7 +103,7 @@ class TestRow {
   }
 
   /**
-   * @param {"running" | "passed" | "failed" | "unknown"} state
+   * @param {"running" | "passed" | "warned" | "failed" | "unknown"} state
    * @param {string} words
    */
   show(state, words) {
@@ -171,7 +171,7 @@ class Exam {
     this.#offer(this.#shown);
     setText(byId("exam-further"), originOf(test));
     this.failure.show({ ...this.#shown, extent: "eddy is shrinking this run. Its rows and its cause will follow." });
-    byId("exam").scrollTo(0, byId("exam-head").offsetTop);
+    showEndOfFinding();
   }
 
   /**
@@ -237,7 +237,7 @@ class Exam {
       offer(this.#shown);
       const outcome = await this.#runTest(sandbox, row);
       const result = outcome.result === "passed" || outcome.result === "failed" ? outcome.result : "unknown";
-      row.show(result, outcome.words ?? "");
+      row.show(result === "passed" && outcome.warnings ? "warned" : result, outcome.words ?? "");
       setText(row.details, [outcome.bounds ?? bounds, outcome.warnings].filter(Boolean).join("\n"));
       if (outcome.costs) showCosts(outcome);
       if (outcome.warnings && decides) verdict = ["unknown", "PASSED, but with a warning"];

@@ -1,8 +1,8 @@
 // @ts-check
 
 /**
- * Shows why a test has failed: the finding and the rows beside the code, and the nodes' log below it. failure_answer.h
- * describes the members.
+ * Shows why a test has failed: the rows and the finding beside the code, in a terminal's order, and the nodes' log
+ * below it. failure_answer.h describes the members.
  *
  * @typedef {{
  *   number?: number, time: string, who?: string, what?: string, outcome?: string, notes?: string,
@@ -28,6 +28,14 @@ function showFailureRow(number) {
     if (row.classList.toggle("chosen", row.firstChild?.textContent === `${number}`))
       row.scrollIntoView({ block: "nearest" });
   }
+}
+
+/** Scrolls no further than a terminal would: to the end of the finding, unless its title would be out of view then. */
+function showEndOfFinding() {
+  const [pane, finding] = [byId("exam"), byId("exam-finding")];
+  const above = (/** @type {HTMLElement} */ part) => part.offsetTop - byId("exam-head").offsetHeight;
+  const end = finding.offsetTop + finding.offsetHeight - pane.clientHeight;
+  pane.scrollTop = Math.min(Math.max(above(byId("exam-further")), end), above(finding.querySelector("h3") ?? finding));
 }
 
 class FailureView {
@@ -83,20 +91,23 @@ class FailureView {
   show(failure) {
     const { caveat, title, seen, expected, trail, printed, needs, cause, advice, extent, cycle, rows = [] } = failure;
     this.#showLog(failure);
+    const list = html("ol", "rows", ...rows.map((row) => this.#drawRow(row)));
     byId("exam-finding").replaceChildren(
-      drawIfAny("h3", title),
       drawIfAny("p", caveat),
-      drawIfAny("p", seen),
-      drawIfAny("p", expected && `Expected: ${expected}`),
+      drawIfAny("p", extent, "dim"),
+      list,
       cycle ? new DOMParser().parseFromString(cycle, "text/html").body.children[0] : "",
-      drawIfAny("pre", printed),
-      drawIfAny("p", trail, "cause"),
       drawIfAny("pre", needs, "cause"),
       drawIfAny("p", cause, "cause"),
+      drawIfAny("h3", title),
+      drawIfAny("p", seen),
+      drawIfAny("p", expected && `Expected: ${expected}`),
+      drawIfAny("p", trail, "cause"),
+      drawIfAny("pre", printed),
       drawIfAny("p", advice, "advice"),
-      drawIfAny("p", extent, "dim"),
-      html("ol", "rows", ...rows.map((row) => this.#drawRow(row))),
     );
+    breakAtCommas(list);
+    pinWitnesses(list, list);
     for (const text of byId("exam-finding").querySelectorAll("p, .rows .dim")) linkRows(text);
     if (printed) this.marks.showException(printed);
   }

@@ -43,6 +43,10 @@ class FileDrop {
       event.preventDefault();
       this.take(event.dataTransfer?.files[0]);
     });
+    window.addEventListener("message", ({ source, data }) => {
+      const isFromReport = [...document.querySelectorAll("iframe")].some((frame) => frame.contentWindow === source);
+      if (isFromReport && data instanceof File) this.take(data);
+    });
     byId("recheck").addEventListener("submit", (event) => {
       event.preventDefault();
       this.check();
@@ -86,7 +90,7 @@ class FileDrop {
       ["valid", "✓"],
       ["invalid", "✗"],
     ]);
-    const all = Object.entries({ ...(model && { [model]: verdict }), ...usual });
+    const all = Object.entries({ ...usual, ...(model && { [model]: verdict }) }); // the order stays, for the arrow keys
     const option = (/** @type {[string, string | undefined]} */ [name, held = ""]) =>
       new Option(`${signs.get(held) ?? "?"} ${name}`, name, false, name === model);
     setText(byId("checked"), `${this.history.name}${verdict ? `: ${verdict}` : ""}`);

@@ -3,6 +3,7 @@
 /** Leads from puzzle to puzzle, and keeps in the browser which ones are solved. */
 
 const SOLVED_KEY = "eddy solved "; // the puzzle's name follows
+const CLICKS_KEY = "eddy clicks "; // the same
 
 /** @param {Puzzle} puzzle */
 const hasStar = ({ name }) => stored(SOLVED_KEY + name) !== undefined;
@@ -15,8 +16,8 @@ class PuzzlePath {
     this.options = this.puzzles.map(({ name }) => new Option("", name));
     /** @type {Player | undefined} */
     this.player = undefined;
-    /** Whether the scenario has got the given solution: by its button, or from the address. */
-    this.isRevealed = false;
+    /** @type {Set<string>} The lines that no click here has made: they are from a link, or from the given solution. */
+    this.given = new Set();
     /** @type {Puzzle | undefined} The one on the page. */
     this.present = undefined;
     /** The signature of its run so far. */
@@ -51,29 +52,32 @@ class PuzzlePath {
   begin(player, puzzle) {
     this.present = puzzle?.solved.head === player.scenario.head ? puzzle : undefined;
     this.player = player;
-    this.isRevealed = this.present?.answer.every((line) => this.has(line)) ?? false;
+    const clicked = stored(CLICKS_KEY + this.present?.name)?.split("\n") ?? []; // the address may be the player's own
+    this.given = new Set(this.addedLines.filter((line) => !clicked.includes(line)));
     this.toured = 0;
     player.allowed = this.present?.field("allow").split(" ");
     inputById("puzzle-menu").value = this.present?.name ?? "";
     this.takeVerdict("");
   }
 
-  /** @param {string} line */
-  has(line) {
-    return this.player?.scenario.events.some((event) => event.line === line) ?? false;
+  /** The lines of the scenario that the puzzle does not begin with. */
+  get addedLines() {
+    const linesOf = (/** @type {Scenario | undefined} */ scenario) => scenario?.events.map(({ line }) => line) ?? [];
+    if (!this.present) return [];
+    const first = linesOf(Scenario.parse(this.present.unsolved));
+    return linesOf(this.player?.scenario).filter((line) => !first.includes(line));
   }
 
-  /** Whether the scenario is the player's own work. */
+  /** Whether clicks in this browser have made all of them. */
   get isOwn() {
-    return (
-      Boolean(this.player?.earlier.length) && !(this.isRevealed && this.present?.answer.some((line) => this.has(line)))
-    );
+    const { addedLines } = this;
+    return addedLines.length > 0 && !addedLines.some((line) => this.given.has(line));
   }
 
   async reveal() {
     const { present, player } = this;
     if (!present || !player) return;
-    this.isRevealed = true;
+    for (const line of present.answer) this.given.add(line);
     await player.edit(() => [present.solved, present.start]);
     say("A solution is now in the scenario. Press Play or Step to watch it, or Undo to go back.");
   }
@@ -81,7 +85,10 @@ class PuzzlePath {
   /** @param {string} failure */
   takeVerdict(failure) {
     this.failure = failure;
-    if (this.present?.isSolvedBy(failure) && this.isOwn) store(SOLVED_KEY + this.present.name, "yes");
+    if (this.present && this.isOwn) {
+      store(CLICKS_KEY + this.present.name, this.addedLines.join("\n"));
+      if (this.present.isSolvedBy(failure)) store(SOLVED_KEY + this.present.name, "yes");
+    }
     this.showProgress();
     this.show();
   }
@@ -105,7 +112,7 @@ class PuzzlePath {
     const number = `Puzzle ${this.puzzles.indexOf(puzzle) + 1} of ${this.puzzles.length}`;
     const miss = failure === "" ? "" : " (The run fails, but not in this way.)";
     byId("puzzle").classList.toggle("solved", isSolved);
-    const praise = hasStar(puzzle) ? "★ Solved!" : "Solved, but only your own clicks earn the star.";
+    const praise = this.isOwn ? "★ Solved!" : "Solved, but only clicks that you make here earn the star.";
     setText(byId("title"), isSolved ? praise : `${number}: ${puzzle.field("title")}.`);
     setText(byId("task"), isSolved ? puzzle.field("lesson") : puzzle.field("task") + miss);
     setText(byId("tour"), stop ? `${this.toured + 1}/${puzzle.tour.length}. ${stop.words}` : "");

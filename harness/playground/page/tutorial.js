@@ -21,7 +21,9 @@ class Tutorial {
     this.runs = new Map(runs.sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true })));
     this.pane = Object.assign(html("article", ""), { id: "chapter", hidden: true, tabIndex: 0 });
     this.pane.setAttribute("aria-label", "The chapter");
-    byId("cluster").prepend(this.pane);
+    const beside = Object.assign(html("div", "", this.pane), { id: "beside" });
+    byId("cluster").before(beside);
+    beside.append(byId("cluster"), byId("report"));
     for (const name of this.runs.keys()) byId("tutorial-menu").append(new Option(this.field(name, "title"), name));
   }
 

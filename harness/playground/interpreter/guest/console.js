@@ -12,13 +12,19 @@ let room = LOG_MAX;
 const linesOf = (error) => [...String(error.stack).matchAll(/\bnode\.js:(\d+)/g)].map(([, line]) => Number(line));
 
 /**
- * Words an exception as Node.js does, with only the frames of the user's code.
- * @param {unknown} error
- * @returns {string}
+ * Words an error as Node.js does, with only the frames of the user's code.
+ * @param {Error} error
  */
-function describeError(error) {
-  if (!(error instanceof Error)) return `Uncaught ${logged(error)} (throw an Error to see its line)`;
-  return [error, ...[...new Set(linesOf(error))].slice(0, FRAMES_MAX)].join("\n    at node.js:");
+const describeError = (error) =>
+  [error, ...[...new Set(linesOf(error))].slice(0, FRAMES_MAX)].join("\n    at node.js:");
+
+/**
+ * Words the exception that ends a node. It has the line of the user's code, or says that this is unknown.
+ * @param {unknown} error
+ */
+function describeUncaught(error) {
+  if (!(error instanceof Error)) return `Uncaught ${logged(error)}\n    at an unknown line (throw an Error to see it)`;
+  return `${describeError(error)}${linesOf(error).length > 0 ? "" : "\n    at an unknown line"}`;
 }
 
 /** @param {unknown} value */
@@ -62,4 +68,4 @@ const console = {
 };
 Object.assign(globalThis, { console });
 
-module.exports = { describeError, linesOf, renewLog, writeLog };
+module.exports = { describeUncaught, linesOf, renewLog, writeLog };

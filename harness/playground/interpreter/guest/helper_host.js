@@ -1,5 +1,5 @@
 // Stands in for the labs' file of this name, which describes the exports. It is the event loop of a node in the page.
-const { describeError, linesOf, renewLog, writeLog } = require("./console.js");
+const { describeUncaught, linesOf, renewLog, writeLog } = require("./console.js");
 
 /** @type {((turn: object) => Iterator<() => unknown>) | undefined} */
 let work;
@@ -118,7 +118,7 @@ function prepare(settings, runProgram) {
       if (notesSenders) noteHandler(turn);
       for (let jobs = work(turn), job = jobs.next(); !job.done; job = jobs.next()) runJob(job.value);
     } catch (error) {
-      native.print(1, `${describeError(error)}\n`);
+      native.print(1, `${describeUncaught(error)}\n`);
       return false;
     }
     if (remarks) native.print(1, remarks);

@@ -174,11 +174,11 @@ class Chromium(Browser):
     def download_to(self, folder: Path) -> None:
         self.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
 
-    def drop(self, file: Path) -> None:
+    def drop(self, file: Path, x: int = 200, y: int = 200) -> None:
         """Drags a file onto the page."""
         dragged = {"items": [], "files": [str(file)], "dragOperationsMask": 1}
         for step in ("dragEnter", "dragOver", "drop"):
-            self.devtools("Input.dispatchDragEvent", type=step, x=200, y=200, data=dragged)
+            self.devtools("Input.dispatchDragEvent", type=step, x=x, y=y, data=dragged)
 
     def complaints(self) -> list[str]:
         """Errors on the console since the last call. Firefox has no such command."""

@@ -235,9 +235,10 @@ def test_a_pass_is_marked_and_leads_on(page: Page) -> None:
     equal(code_in(page), code)
 
 
-def test_the_code_of_a_link_earns_no_mark(page: Page) -> None:
+def test_the_code_of_a_link_earns_a_mark_only_once_it_has_passed_here(page: Page) -> None:
     begin(page, "1", f"&code={packed(solution('1'))}")
-    equal((result(page), passed(page)), ("PASSED", []))
+    equal(passed(page), [])
+    equal((result(page), passed(page)), ("PASSED", ["1 ★"]))
 
 
 def solves(challenge: str, page: Page) -> None:
@@ -246,7 +247,7 @@ def solves(challenge: str, page: Page) -> None:
     equal(page.browser.sees("#hints li, #model"), [])
     page.browser.click_on("#next-hint")
     assert page.text("#editor-task").strip() and page.browser.sees("#hints li")
-    paste(page, page.browser.run(f"solutionOf({{ name: '{challenge}' }})"))  # its button would forfeit the star
+    paste(page, page.browser.run(f"solutionOf({{ name: '{challenge}' }})"))
     contains(code_in(page), "async ")
     is_first = challenge[1:] in ("", "a")
     takes_all = is_first or bool(os.environ.get("ALL_TESTS"))

@@ -186,6 +186,14 @@ def test_an_exception_has_its_line():
         ("helper.rpc('n0', body, 500, () => {});", "helper.rpc takes"),
         ("setInterval(undefined, 5);", "setInterval takes a function first"),
         ("[1].forEach(async () => body.no.such);", "TypeError"),  # nothing waits for this promise
+        ("const n = 0; n = 1;", "read-only"),
+        ("const n = 0; n += 1;", "read-only"),
+        ("const n = 0; n = [\n1,\nString(2)];", "read-only"),
+        ("const n = 0; if (src) n++;\nelse n--;", "read-only"),
+        ("const n = 0; [n] = [1];", "read-only"),
+        ("const n = 0; n ||= 1;", "read-only"),
+        ("for (const i = 0; i < 2; i++) {\nString(i);\n}", "read-only"),
+        ("helper = null;", "read-only"),
         ("const [first] = null;", "TypeError"),
         ("(function down() { down(); })();", "stack overflow"),
         ("require('fs');", "there is no module fs"),
@@ -231,6 +239,9 @@ def test_code_past_a_limit_is_stopped_at_its_line():
 
 
 def test_mistakes_without_a_line():
+    for code in (echo_with('throw "oops";'), echo_with("").replace("echo(", "ecoh(")):
+        printed = outcome(code)["printed"]
+        assert "at an unknown line" in printed and "node.js:" not in printed, printed
     contains(outcome(HELPER)["printed"], "has not called helper.run()")
     contains(outcome(echo_with("Promise.reject({ code: 22 });"))["printed"], 'rejection: {"code":22}')
     contains(outcome(echo_with("if (src) {"))["printed"], "SyntaxError")

@@ -245,18 +245,14 @@ def keeps_replaced_code(page: Page) -> None:
         for button in buttons:
             page.browser.click_on(button)
         page.await_text("#message", "has been replaced")
-        if "#reset-code" not in buttons:
-            equal((result(page), passed(page), len(page.browser.sees("#exam-borrowed"))), ("PASSED", [], 1))
         page.wait("!location.hash.includes('code=')")
         page.browser.reload()
         page.wait(IS_WRITING)
         page.browser.click_on("#earlier-code [value='0']")
         equal(code_in(page), f"// mine {number}")
-    paste(page, echo_with('helper.reply(src, body, { ...body, type: "echo_ok" });'))
-    equal((result(page), passed(page)), ("PASSED", ["1 ★"]))
 
 
-def test_replaced_code_survives_and_borrowed_code_earns_nothing(page: Page) -> None:
+def test_replaced_code_survives(page: Page) -> None:
     keeps_replaced_code(page)
     page.browser.resize(390, 844)
     fits_the_width(page)

@@ -167,9 +167,8 @@ def test_each_run_of_a_lesson_is_that_of_its_command(page: Page) -> None:
         flags = shlex.split(re.split(r"2>&1|\|", command.split("eddy sim ")[1])[0])
         native = subprocess.run([EDDY, "sim", "--minimise-budget", "0", *flags], cwd=ROOT, capture_output=True,
                                 text=True, check=False)
-        # Only a drawn run fails if some kind of request never succeeds. The page warns of that.
-        status = 1 if verdict.get("lacksSuccess") and "--replay" not in flags else verdict.get("status")
-        if (verdict.get("hash"), status) != (hash_in(native.stdout + native.stderr), native.returncode):
+        expected = (hash_in(native.stdout + native.stderr), native.returncode, native.returncode in (1, 255))
+        if (verdict.get("hash"), verdict.get("status"), verdict["fails"]) != expected:
             wrong.append(command)
     equal(wrong, [])
 
