@@ -220,10 +220,11 @@ print_breaks(struct arena *arena, const char *node)
 	const struct node_about *about = promise_of_node(node);
 
 	for (const struct node_break *b = about->breaks; b < about->breaks + NODE_BREAKS_MAX; b++) {
-		print_row("assumes", b->assumes);
 		if (b->scenario == NULL) {
+			print_row("assumes", b->assumes);
 			print_command("break it", node_facts_break_command(arena, node, b));
-		} else {
+		} else if (node_files_path(arena, b->scenario) != NULL) {
+			print_row("assumes", b->assumes);
 			print_command("break it", scenario_command(arena, "eddy sim --replay", b));
 			print_command("watch it break", scenario_command(arena, "eddy play", b));
 		}
