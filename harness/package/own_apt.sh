@@ -2,10 +2,11 @@
 #
 # Downloads Debian's packages without installing them.
 
-# Prints the address from which this machine gets Debian's packages; nothing if apt has no lists of them.
+# debian_mirror [LABEL]: prints the address from which this machine gets Debian's packages, or those of the archive with
+# that label. It prints nothing if apt has no lists of them.
 debian_mirror() {
 	# shellcheck disable=SC2016 # for apt-get, not for us
-	apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' 2>/dev/null | head -n 1
+	apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' "Label: ${1:-Debian}" 2>/dev/null | head -n 1
 }
 
 # apt with lists of its own: the machine's stay as they are, and nobody needs to be root.

@@ -7,10 +7,13 @@
 
 can_chroot() { [ "$(id -u)" = 0 ] && unshare --mount --pid --fork --mount-proc chroot / true 2>/dev/null; }
 
-# new_root SUITE FOLDER: makes a system with nothing but apt, which gets its packages where this machine does.
+# new_root SUITE FOLDER: makes a system with nothing but apt, which gets its packages where this machine does. Like
+# any installed Debian it has the security archive, which is where Debian 12 keeps Clang 22.
 new_root() {
+	security=$(debian_mirror Debian-Security)
 	unshare --mount mmdebstrap --quiet --mode=root --variant=apt --include=mount --dpkgopt=force-unsafe-io \
-		--aptopt='Acquire::Retries "3"' --skip=cleanup/apt/lists "$1" "$2" "$(debian_mirror)" </dev/null &&
+		--aptopt='Acquire::Retries "3"' --skip=cleanup/apt/lists "$1" "$2" "$(debian_mirror)" \
+		${security:+"deb $security $1-security main"} </dev/null &&
 		cp -L /etc/resolv.conf /etc/hosts "$2/etc/"
 }
 
