@@ -311,7 +311,7 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 
 	if (is_question(&w, CHECK_QUESTION_KEY) || is_question(&w, CHECK_SURVIVORS_KEY))
 		note(&w, "inspection");
-	words.is_untimed = row->message == NULL && row->op->time < 0;
+	words.is_untimed = row->kind != TRANSCRIPT_MESSAGE && row->kind != TRANSCRIPT_RESTART && row->time_ns < 0;
 	if (row->kind == TRANSCRIPT_MESSAGE)
 		word_message(&w, &words);
 	else if (row->kind == TRANSCRIPT_OPERATION)
