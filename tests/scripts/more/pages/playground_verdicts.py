@@ -6,6 +6,7 @@ from __future__ import annotations
 import sys
 from contextlib import closing
 
+from browsers import Firefox
 from challenges import begin, passed
 from editor import IS_WRITING, await_player, code_in, echo_with, paste, result, solution, type_over
 from play_page import PLAYGROUND, Page, in_firefox, poll, run_in_chromium
@@ -147,6 +148,8 @@ def opens_a_history(page: Page) -> None:
     equal(page.browser.sees("#checker [method=dialog] button"), ["Close"])
     models = page.each("#model-menu option", "value")
     page.browser.click_on("#model-menu option")
+    if isinstance(page.browser, Firefox):  # after its driver has clicked on an option, the menu lacks the focus
+        page.each("#model-menu", "focus()")
     for model in models[1:]:
         page.browser.keys(ARROW_DOWN)
         page.await_text("#models", f"model is {model}.")
