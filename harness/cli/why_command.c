@@ -1,6 +1,8 @@
 /* Reads the run that the arguments name, and prints its explanation. */
 #include "why_command.h"
 
+#include <sys/stat.h>
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +14,9 @@
 #include "harness/cli/sim/real_run.h"
 #include "harness/exit.h"
 #include "harness/explain/finding_run.h"
+#include "harness/explain/words.h"
 #include "harness/options/flag_parser.h"
+#include "harness/options/options.h"
 #include "harness/os/file_read.h"
 #include "harness/report/maelstrom_report.h"
 #include "harness/report/stored_run.h"
@@ -81,6 +85,35 @@ find(struct finding *finding, const struct stored_run *run, const char *text)
 	       finding_of_subject(finding, value_string(finding->arena, text));
 }
 
+static bool
+is_latest(struct arena *arena, const char *directory)
+{
+	struct stat run, latest;
+
+	return stat(directory, &run) == 0 && stat(arena_printf(arena, "%s/../../latest", directory), &latest) == 0 &&
+	       run.st_dev == latest.st_dev && run.st_ino == latest.st_ino;
+}
+
+/* The saved commands name the store's latest run and its scenario, which a later run may have replaced. */
+static void
+name_own_run(struct screen *screen, struct arena *arena, const char *directory)
+{
+	const char *scenario = arena_printf(arena, "%s/" STORED_SCENARIO, directory);
+	struct buffer replay = {0};
+
+	if (screen_has(screen, SCREEN_DEBUG)) {
+		screen_remove(screen, SCREEN_DEBUG);
+		screen_add(screen, SCREEN_DEBUG, next_command(arena, "debug", directory, NULL));
+	}
+	if (file_is_regular(scenario)) {
+		options_scenario_command(scenario, NULL, &replay);
+		buffer_append_string(&replay, " --transcript");
+		screen_remove(screen, SCREEN_REPLAY);
+		screen_remove(screen, SCREEN_SHRINK);
+		screen_add(screen, SCREEN_REPLAY, words_take(arena, &replay));
+	}
+}
+
 /* A screen without EXPLANATION_FILE beside it is of an earlier release, and has no transcript. */
 static bool
 load_saved(struct screen *screen, const char *directory)
@@ -89,6 +122,8 @@ load_saved(struct screen *screen, const char *directory)
 	const bool is_saved = access(arena_printf(&arena, "%s/" EXPLANATION_FILE, directory), F_OK) == 0 &&
 			      screen_load(screen, directory);
 
+	if (is_saved && !is_latest(&arena, directory))
+		name_own_run(screen, &arena, directory);
 	arena_free(&arena);
 	return is_saved;
 }

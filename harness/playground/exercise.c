@@ -306,7 +306,7 @@ mark(struct answer_writer *a, const struct test_case *test, bool shows_costs)
 	record_of_run(&record, &run, &options->test);
 	if (run.cut == CUT_MESSAGES && glomers_lacks_verdict(test, &record)) /* the page cannot raise the limit */
 		add_result(a, "unknown", "it has no verdict, since it reached the limit on messages");
-	else if (run.cut == CUT_NONE && is_unknown(record.status))
+	else if (glomers_is_unknown(&record))
 		add_result(a, "unknown",
 		    arena_printf(&a->arena, "it has no verdict: %s",
 			run.crashed ? run.undecided : results_unknown_reason(run.results)));

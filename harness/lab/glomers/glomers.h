@@ -140,6 +140,8 @@ bool glomers_has_violations(const struct value *results);
 bool glomers_has_too_many_messages(const struct record *);
 /* Returns whether one of eddy's own limits has ended it, and no bound of the test. */
 bool glomers_lacks_verdict(const struct test_case *, const struct record *);
+/* Returns whether a run that no budget has ended has the verdict unknown. It neither passes nor fails a challenge. */
+bool glomers_is_unknown(const struct record *);
 /* Returns how the run of a mark has ended, as words that follow "the test". They may be in the arena. */
 const char *glomers_verdict_words(struct arena *, const struct test_case *, const struct record *);
 

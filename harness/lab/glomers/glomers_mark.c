@@ -53,9 +53,9 @@ struct mark {
 	const char *error_in_c;         /* the folder of a run of the checked build that has one; NULL: there is none */
 	const char *checked;            /* otherwise what that build has to say of valid runs, as lines */
 	bool valid;                     /* all runs are */
-	bool lacks_verdict; /* the last run has reached the limit on messages, or has not started the program */
-	bool at_a_glance;   /* it has failed in its first seconds */
-	const char *why;    /* it has failed; NULL: it has passed */
+	bool lacks_verdict;             /* the last run is unknown, or has not started the program */
+	bool at_a_glance;               /* it has failed in its first seconds */
+	const char *why;                /* it has failed; NULL: it has passed */
 };
 
 /* Two markings of a challenge in one folder would read each other's results. The lock ends with the process. */
@@ -164,8 +164,8 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 		not_simulated = run->not_simulated;
 		mark->last = run;
 		mark->valid = run->record.results != NULL && run->record.status == 0;
-		mark->lacks_verdict =
-		    glomers_lacks_verdict(test->run, &run->record) || launcher_has_failed(m->entrant, &run->record);
+		mark->lacks_verdict = glomers_lacks_verdict(test->run, &run->record) ||
+				      glomers_is_unknown(&run->record) || launcher_has_failed(m->entrant, &run->record);
 		mark->why = mark->valid ? glomers_missed(m->arena, test->run, run->record.results)
 					: outcome_words(m->arena, test, run);
 		ranks_insert_all(&mark->findings, &run->record.findings);

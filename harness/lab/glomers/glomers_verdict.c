@@ -32,6 +32,12 @@ glomers_lacks_verdict(const struct test_case *c, const struct record *run)
 	       (glomers_has_too_many_messages(run) && !case_has_flag(c, "--message-limit"));
 }
 
+bool
+glomers_is_unknown(const struct record *run)
+{
+	return run->cut == CUT_NONE && run->status == verdict_exit_status(VERDICT_UNKNOWN);
+}
+
 /* The figure is that of the operations up to the limit. */
 static const char *
 excess_words(struct arena *arena, const struct test_case *c, const struct value *results)

@@ -42,6 +42,15 @@ check 'a launcher that finds no program' says 1 'NO VERDICT' glomers java Main -
 check 'is an error for JUnit' has_line '<error' junit
 check 'a jar without a main class' says 1 'NO VERDICT' glomers library.jar
 check 'a file that cannot be started' says 1 'NO VERDICT' glomers ./data
+cat >huge.py <<'END'
+import json, sys
+answers = {"send": {"offset": 2**70}, "poll": {"msgs": {}}, "list_committed_offsets": {"offsets": {}}}
+for m in map(json.loads, sys.stdin):
+    kind = m["body"]["type"]
+    body = {"type": kind + "_ok", "in_reply_to": m["body"]["msg_id"], **answers.get(kind, {})}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+END
+check 'a history that the checker cannot judge' says 1 'NO VERDICT' "$eddy" glomers 5a huge.py --search 0
 echo 'raise SystemExit(3)' >exits.py
 check "the author's own crash still fails" says 1 FAILED glomers python3 exits.py
 finish

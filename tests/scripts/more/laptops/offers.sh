@@ -29,6 +29,16 @@ follow 2 eddy sim lin-kv --time-limit 1 --rate 2
 follow 1 eddy test echo first.py --node-count 1 --time-limit 1
 follow 1 eddy glomers 3c broadcast-once.c --jobs 1
 
+# A later failure takes the name of the scenario, and the link to the latest run.
+lose() { eddy sim broadcast broken:broadcast-once --time-limit 3 --nemesis partition --store twice "$@" >/dev/null 2>&1; }
+lose --node-count 3 --rate 10 --nemesis-interval 1
+older=$(cd twice/minimised/latest && pwd -P)
+lose --node-count 2 --rate 20 --nemesis-interval 1
+check 'an older run is explained' says 0 "^Debug .*${older##*/}" eddy why "$older"
+check 'and replayed from its own scenario' has_line "^Replay .*${older##*/}/scenario'? --transcript"
+check 'which is not that of the later run' expect 1 cmp -s "$older/scenario" twice/minimised/latest/scenario
+check 'and fails' expect 1 eddy sim "$older/scenario" -q
+
 # A program that cannot start gets one sentence, from a single run and from a sweep.
 printf '#!/no/such/interpreter\n' >moved && chmod +x moved && cp first.py plain && chmod -x plain
 for flags in '' '--seeds 1..3 --jobs 1' '--swarm --seeds 1..3 --jobs 1'; do
