@@ -2,6 +2,7 @@
  * Where report.html opens, and which texts of an explanation it has. tests/scripts/more/pages.py tests it in a browser.
  */
 #include "runs.h"
+#include "value_help.h"
 
 #include "harness/cluster/claims.h"
 #include "harness/report/page.h"
@@ -16,7 +17,6 @@ static const struct history history;
 static const struct remarks remarks;
 static const struct claims claims;
 static struct recording recording = {.verdict = "Invalid",
-    .failed = true,
     .history = &history,
     .trace = &trace,
     .remarks = &remarks,
@@ -48,6 +48,7 @@ set_up(void **state)
 	buffer_free(&lines);
 	explanation_begin(&explanation, &history, &trace);
 	recording.workload = workload_find("echo");
+	recording.results = edn(&explanation.arena, "{:valid? false}");
 	return 0;
 }
 
