@@ -22,7 +22,6 @@ struct game {
 	struct arena arena;
 	struct random random;
 	const char *head, *events;
-	json_t *offers;
 };
 
 /* Returns "" if the line has no such member. */
@@ -99,7 +98,8 @@ random_fault(struct game *g)
 static const char *
 random_op(struct game *g)
 {
-	const json_t *offer = json_array_get(g->offers, (size_t)below(g, json_array_size(g->offers)));
+	json_auto_t *offers = ask(g, "offer");
+	const json_t *offer = json_array_get(offers, (size_t)below(g, json_array_size(offers)));
 	const char *value = text_of(offer, "value");
 
 	return arena_printf(&g->arena, "%d %s %s", below(g, NODES), text_of(offer, "f"), *value ? value : "nil");
@@ -139,7 +139,6 @@ draw_scenario(struct game *g)
 			g->events = arena_printf(&g->arena, "%s%s", g->events, event);
 	}
 	g->events = arena_printf(&g->arena, "%send %d\nconclude\n", g->events, (int)(RUN_NS / S_NS));
-	g->offers = ask(g, "offer");
 	for (i = 0; i < LINES; i++)
 		add_random_line(g, random_time(g));
 }
@@ -158,7 +157,6 @@ for_each_game(void (*check)(struct game *))
 			    clusters[i], NODES, (int)(RUN_NS / S_NS), seed);
 			draw_scenario(&g);
 			check(&g);
-			json_decref(g.offers);
 			arena_free(&g.arena);
 		}
 	}

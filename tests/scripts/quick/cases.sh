@@ -338,13 +338,13 @@ interrupted() {
 check 'SIGTERM leaves no processes' expect 143 interrupted TERM
 check 'SIGINT leaves no processes' expect 130 interrupted INT
 
-# after_silence WORKLOAD NODE OPERATION: after 6 s without a message, each node is asked right after it heard from a peer.
+# after_silence WORKLOAD NODE OPERATION...: after 6 s without a message, each node is asked right after it heard from a peer.
 after_silence() {
 	printf '%s\n' 'format 2' "run -w $1 --node $2 --seed 1 --node-count 3 --time-limit 8 --availability total" \
-		"op 6.000 0 $3" "op 6.001 1 $3" "op 6.002 2 $3" >"$scratch/silence"
+		"op 6.000 0 $3" "op 6.001 1 ${4:-$3}" "op 6.002 2 ${5:-$3}" >"$scratch/silence"
 	"$build/bin/eddy" sim --replay "$scratch/silence"
 }
 check 'takes after a silence are answered' after_silence limit limit-bucket 'take [0 1 333 666]'
-check 'writes after a silence are answered' after_silence register register-abd 'write [0 1]'
+check 'writes after a silence are answered' after_silence register register-abd 'write [0 1]' 'write [0 2]' 'write [0 3]'
 
 finish
