@@ -174,7 +174,8 @@ survives(struct typist *t, const char *node, uint64_t seed)
 static void
 test_typed_operations_convict_no_node(void **)
 {
-	const uint64_t seeds = getenv("SEEDS") != NULL ? strtoull(getenv("SEEDS"), NULL, 10) : SEEDS;
+	const char *given = getenv("SEEDS");
+	const uint64_t seeds = given != NULL && *given != '\0' ? strtoull(given, NULL, 10) : SEEDS;
 	struct arena arena = {0};
 	int convictions = 0;
 
