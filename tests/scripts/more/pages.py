@@ -368,7 +368,7 @@ class Tests:
         done = subprocess.run([self.eddy, *words], capture_output=True, text=True, check=False, timeout=600, cwd=lab)
         assert done.returncode == 1, done.stdout + done.stderr
         self.open_report(lab / "out" / "runs" / "latest")
-        self.assert_interval("Failed")
+        self.assert_interval("Invalid: a budget was missed")
 
     def open_talker(self, command: str, *arguments: str) -> Path:
         run = self.store_run(
