@@ -202,6 +202,7 @@ def attributes(value: object) -> Iterator[tuple[str, Any]] | None:
 class Reader:
     def __init__(self) -> None:
         self.items, self.limit = 0, ITEMS_MAX
+        self.later: set[int] = set()  # the objects that are read after the variables
         self.names: dict[int, str] = {}  # of the objects that were met, and of the collections around the present one
 
     def leaf(self, value: Any) -> str | None:
@@ -222,7 +223,8 @@ class Reader:
     def hides_variables(self, value: Any) -> bool:
         """Returns whether it is a closure or a method that leads to something which is not read otherwise."""
         if type(value) is MethodType:
-            return is_own_class(type(value.__self__)) and id(value.__self__) not in self.names
+            owner = value.__self__
+            return is_own_class(type(owner)) and id(owner) not in self.names and id(owner) not in self.later
         if type(value) is not FunctionType or value.__code__.co_filename not in texts:
             return False
         read = {name for frame in lasting for name in frame.f_code.co_cellvars}
@@ -307,10 +309,24 @@ def variables() -> dict[str, Any]:
     return found
 
 
+def owners(found: dict[str, Any]) -> dict[str, Any]:
+    """Returns the objects that variables hold only through a method, as after run(Node().handle). They are "self"."""
+    held = {id(value) for value in found.values()}
+    objects: dict[str, Any] = {}
+    for name, value in found.items():
+        if type(value) is MethodType and is_own_class(type(value.__self__)) and id(value.__self__) not in held:
+            held.add(id(value.__self__))
+            objects[f"{name}.__self__" if objects or "self" in found else "self"] = value.__self__
+    return objects
+
+
 def read() -> tuple[Any, int]:
     """Returns the tree, and how many items it has."""
     reader = Reader()
     try:
-        return reader.collect("record", variables().items(), "", 0), reader.items
+        found = variables()
+        objects = owners(found)
+        reader.later = {id(one) for one in objects.values()}
+        return reader.collect("record", {**found, **objects}.items(), "", 0), reader.items
     except Exception:  # the program is near the limit of recursion, or an object is not complete yet
         return None, reader.items

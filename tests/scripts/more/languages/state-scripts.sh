@@ -41,6 +41,24 @@ EOF
 check 'a lab in Python' says 1 '^ +n[0-9]: texts = \[0, 1\], was \[0\]' sh -c "cd bob && '$eddy' lab"
 check 'has nothing of the helper' lacks 'helper\..*, was'
 
+cat >bound.py <<'EOF'
+#!/usr/bin/env python3
+import json, sys
+class Node:
+    def __init__(self):
+        self.count = 0
+    def handle(self, m):
+        self.count += 1
+        body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "echo": 0}
+        print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+def run(handle):
+    for line in sys.stdin:
+        handle(json.loads(line))
+run(Node().handle)
+EOF
+chmod +x bound.py
+check 'an object that only a method holds' says 1 'self\.count = 2, was 1' "$eddy" sim echo ./bound.py --node-count 1 --time-limit 2
+
 cat >crowns.py <<'EOF'
 #!/usr/bin/env python3
 import json, sys
