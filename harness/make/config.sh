@@ -36,6 +36,11 @@ links "$fast_linker $static_libs" "$@" && "$file.new" 2>/dev/null || fast_linker
 lld='-fuse-ld=lld -Wl,--threads=1,-O0'
 ! links "$lld" "$@" || test_linker=$lld
 
+# Users link our libraries with their own linker. Debian 12's turns a relocation of newer assemblers for x86-64 into
+# wrong code: a push becomes a call.
+old_relocations=-Wa,-mrelax-relocations=no
+links "-Werror $old_relocations" "$@" || old_relocations=
+
 # These may have the version of a library in their names, as Homebrew's do.
 header_folders=$(for flag in $(pkg-config --cflags-only-I $libraries); do [ ! -d "${flag#-I}" ] || printf ' %s' "${flag#-I}"; done)
 
@@ -47,4 +52,5 @@ pkg_libs := $(pkg-config --libs $libraries) -lm
 program_libs := $program_libs
 test_linker := $test_linker
 fast_linker := $fast_linker
+old_relocations := $old_relocations
 END

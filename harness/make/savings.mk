@@ -24,6 +24,8 @@ compile	 = $(CC) $(STD) $(warnings) -include usual_headers.h $(CPPFLAGS) $(pkg_c
 node_linker = $(fast_linker)
 endif
 
+compile += $(old_relocations)
+
 sanitizers = $(filter -fsanitize=% --coverage,$(CFLAGS))
 
 $(BUILD)/gen/usual_headers.h.gch: $(BUILD)/config.mk $(if $(portable),common/portable/compat.h)
