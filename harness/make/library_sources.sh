@@ -29,7 +29,9 @@ take_zlib() (
 			../chosen/zlib
 )
 
-take_both() { [ -n "$(debian_mirror)" ] && own_sources deb-src && own_apt update && take_jansson && take_zlib; }
+take_both() {
+	[ -n "$(debian_mirror Debian)" ] && own_sources deb-src && own_apt update && take_jansson && take_zlib
+}
 
 if take_both >"$scratch/log" 2>&1; then
 	mkdir -p "$(dirname "$folder")" && mv "$scratch/chosen" "$folder"

@@ -7,7 +7,8 @@ set -eu
 [ $# -eq 3 ] || { echo "usage: $0 RELEASE PACKAGE FOLDER, such as: trixie nats-server build/trixie" >&2 && exit 2; }
 # shellcheck source=harness/package/own_apt.sh
 . "$(dirname "$0")/own_apt.sh"
-[ -n "$(debian_mirror)" ] || { echo "$0: apt knows no mirror of Debian. Run: sudo apt update" >&2 && exit 1; }
+[ -n "$(debian_mirror Debian)" ] ||
+	{ echo "$0: apt knows no mirror of Debian. Run: sudo apt update" >&2 && exit 1; }
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 

@@ -12,7 +12,7 @@ can_chroot() { [ "$(id -u)" = 0 ] && unshare --mount --pid --fork --mount-proc c
 new_root() {
 	security=$(debian_mirror Debian-Security)
 	unshare --mount mmdebstrap --quiet --mode=root --variant=apt --include=mount --dpkgopt=force-unsafe-io \
-		--aptopt='Acquire::Retries "3"' --skip=cleanup/apt/lists "$1" "$2" "$(debian_mirror)" \
+		--aptopt='Acquire::Retries "3"' --skip=cleanup/apt/lists "$1" "$2" "$(debian_mirror Debian)" \
 		${security:+"deb $security $1-security main"} </dev/null &&
 		cp -L /etc/resolv.conf /etc/hosts "$2/etc/"
 }
