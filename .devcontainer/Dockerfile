@@ -17,7 +17,7 @@ COPY --from=node /usr/local/bin/node /usr/local/bin/node
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
 	apt-get install -qq -y --no-install-recommends ca-certificates gdb git libatomic1 passwd python3 tini \
-		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libdw-dev; \
+		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev libdw-dev; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \
 		suite=bookworm-backports; \

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
       # On Linux run.sh installs what it needs.
       - if: runner.os == 'macOS'
-        run: brew install jansson pkgconf
+        run: brew install jansson utf8proc pkgconf
       - run: ./run.sh
       - if: runner.os == 'macOS'
         name: A newcomer's first hour

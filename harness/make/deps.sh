@@ -25,7 +25,7 @@ need_compiler() {
 
 has_library() { pkg-config --exists "$1" 2>/dev/null; }
 
-look_build() {
+look_nodes() {
 	compiler=${CC:-$(harness/make/compiler.sh)}
 	if ! have "${compiler%% *}"; then
 		need_compiler "${compiler%% *}"
@@ -44,6 +44,11 @@ look_build() {
 	has_library jansson || need jansson libjansson-dev jansson-devel jansson
 	[ "$system" != Linux ] || has_library libbsd-overlay || need libbsd libbsd-dev libbsd-devel libbsd
 	has_library zlib || need zlib zlib1g-dev zlib-devel zlib
+}
+
+look_build() {
+	look_nodes
+	has_library libutf8proc || need utf8proc libutf8proc-dev utf8proc-devel utf8proc
 }
 
 # eddy builds without libdw. So the Makefile asks for it once, and goes on if it cannot be had.

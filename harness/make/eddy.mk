@@ -1,8 +1,16 @@
 # eddy, and those of its parts that need rules of their own.
 
-$(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(BUILD)/libharness.a $(BUILD)/libcommon.a
+$(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(name_form_o) $(BUILD)/libharness.a \
+	$(BUILD)/libcommon.a
 	$(mkdir)
-	$(call say,LD,$@)$(link)
+	$(call say,LD,$@)$(link) $(utf8proc_libs)
+
+# The nodes build without utf8proc, so it is only looked for here.
+utf8proc_libs = $$(pkg-config --libs libutf8proc)
+$(name_form_o): $(name_form_c) $(BUILD)/config.mk $(precompiled)
+	$(mkdir)
+	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
+	$(call say,CC,$<)$(compile) $$(pkg-config --cflags libutf8proc)
 
 # It has the harness and the workloads in it, and each node that builds, so that it can simulate the node.
 $(BUILD)/libharness.a: $(BUILD)/obj/harness/main.o $(harness_o) $(nodes_o) $(programs)

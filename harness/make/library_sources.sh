@@ -1,12 +1,16 @@
 #!/bin/sh
 #
-# library_sources.sh FOLDER unpacks Debian's source packages of jansson and zlib, for a build whose target has no such
-# libraries. FOLDER/jansson and FOLDER/zlib each get the headers, the C files that eddy needs, and a file LICENSE.
-# Compile them with -DHAVE_STDINT_H -DHAVE_UNISTD_H. A FOLDER that is there already stays as it is.
+# library_sources.sh FOLDER NAME... unpacks Debian's source packages of jansson, zlib or utf8proc, for a build whose
+# target has no such libraries. Each FOLDER/NAME gets the headers, the C files that eddy needs, and a file LICENSE.
+# Compile them with -DHAVE_STDINT_H -DHAVE_UNISTD_H. A library that is there already stays as it is.
 
 set -u
-folder=$1
-[ ! -d "$folder" ] || exit 0
+folder=$1 missing=
+shift
+for name; do
+	[ -d "$folder/$name" ] || missing="$missing $name"
+done
+[ -n "$missing" ] || exit 0
 . harness/package/own_apt.sh
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
@@ -29,15 +33,29 @@ take_zlib() (
 			../chosen/zlib
 )
 
-take_both() {
-	[ -n "$(debian_mirror Debian)" ] && own_sources deb-src && own_apt update && take_jansson && take_zlib
+# Its tables are a C file that the other one includes.
+take_utf8proc() (
+	unpack utf8proc && cd "$scratch/utf8proc" && cp utf8proc.h ../chosen/utf8proc &&
+		cp LICENSE.md ../chosen/utf8proc/LICENSE && cp utf8proc_data.c ../chosen/utf8proc/utf8proc_data.h &&
+		sed 's/utf8proc_data\.c/utf8proc_data.h/' utf8proc.c >../chosen/utf8proc/utf8proc.c
+)
+
+take_missing() {
+	[ -n "$(debian_mirror Debian)" ] && own_sources deb-src && own_apt update || return
+	for name in $missing; do
+		case $name in
+		jansson) take_jansson ;;
+		zlib) take_zlib ;;
+		utf8proc) take_utf8proc ;;
+		esac || return
+	done
 }
 
-if take_both >"$scratch/log" 2>&1; then
-	mkdir -p "$(dirname "$folder")" && mv "$scratch/chosen" "$folder"
+if take_missing >"$scratch/log" 2>&1; then
+	mkdir -p "$folder" && mv "$scratch"/chosen/* "$folder"
 else
 	cat "$scratch/log" >&2
-	echo "apt cannot fetch Debian's sources of jansson and zlib. This needs Debian (a container of debian:12 will do)," \
+	echo "apt cannot fetch Debian's sources of$missing. This needs Debian (a container of debian:12 will do)," \
 		"a network, and the lists of 'apt-get update'." >&2
 	exit 1
 fi

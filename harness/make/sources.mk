@@ -20,8 +20,11 @@ labs	  := $(patsubst tests/programs/labs/%/node.c,%,$(wildcard tests/programs/la
 other_side := $(wildcard harness/*/$(if $(portable),linux,portable)/*.c)
 symbols_c := $(wildcard harness/source/symbols/*.c)
 playground_c := $(wildcard harness/playground/*.c harness/playground/*/*.c)
+# Only the program eddy has this file, and the library that it calls (name_form.h).
+name_form_c := harness/lab/name_form.c
+name_form_o := $(call object,$(name_form_c))
 
-harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c), \
+harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c) $(name_form_c), \
 		$(wildcard harness/*/*.c harness/*/*/*.c harness/*/*/*/*.c)) \
 		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
 harness_o += $(call object,$(labs:%=tests/programs/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o

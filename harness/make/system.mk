@@ -35,6 +35,6 @@ $(BUILD)/config.mk: $(if $(filter-out $(wildcard $(header_folders)),$(header_fol
 $(BUILD)/config.mk: $(building_makefiles) harness/make/deps.sh harness/make/config.sh
 	$(mkdir)
 	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
-	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps build >&2
+	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps nodes >&2
 	@[ -n '$(portable)$(PKG_CONFIG_SYSROOT_DIR)' ] || ./run.sh --deps symbols >&2 || :
 	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)

@@ -33,7 +33,7 @@ ln -s bin/eddy "$to/maelstrom"
 # Those of the libraries that are linked in, too.
 mkdir "$to/share/eddy/licenses"
 cp LICENSE "$to/share/eddy/licenses/eddy"
-for package in libc6 libjansson-dev libbsd-dev libmd-dev zlib1g-dev; do
+for package in libc6 libjansson-dev libbsd-dev libmd-dev zlib1g-dev libutf8proc-dev; do
 	notice=/usr/share/doc/$package/copyright
 	[ ! -e $notice ] || cp $notice "$to/share/eddy/licenses/${package%-dev}"
 done

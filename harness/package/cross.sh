@@ -28,15 +28,16 @@ fetch_libraries() (
 	trap 'rm -rf "$scratch"' EXIT
 	cd "$scratch" && own_sources deb || exit
 	set -- -o APT::Architecture="$architecture" -o APT::Architectures="$architecture" -o Dir::State::status=/dev/null
-	own_apt "$@" update && own_apt "$@" download libjansson-dev libbsd-dev libmd-dev zlib1g-dev || exit
+	own_apt "$@" update && own_apt "$@" download libjansson-dev libbsd-dev libmd-dev zlib1g-dev libutf8proc-dev || exit
 	for package in ./*.deb; do
 		dpkg-deb -x "$package" root || exit
 	done
-	mv root "$root"
+	rm -rf "$root" && mv root "$root"
 )
 
 ./run.sh --deps "cross_$architecture" >&2 || lacks "no $triple-gcc"
-[ -d "$root" ] || said=$(fetch_libraries 2>&1) || lacks "apt did not get Debian's libraries: $said"
+[ -e "$root/usr/include/utf8proc.h" ] || said=$(fetch_libraries 2>&1) ||
+	lacks "apt did not get Debian's libraries: $said"
 
 if [ -n "${CROSS_CFLAGS:-}" ]; then savings=no; else savings=yes; fi
 export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"

@@ -15,13 +15,16 @@ mkdir -p "$work/objects"
 cp -a "$build/config.mk" "$build/gen" "$build/obj" "$build/main" "$work/objects"
 find "$work" -name '*.d' -delete
 # The nodes are small then, and Debian wants no hard links.
+# The shared utf8proc has another name in each release of Debian, so that library is linked in.
 # shellcheck disable=SC2016 # for make
 ${MAKE:-make} -s install BUILD="$work/objects" DESTDIR="$work/root" PREFIX=/usr \
-	separate='$(nodes_c) $(wildcard tests/broken/*.c)' program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)'
+	separate='$(nodes_c) $(wildcard tests/broken/*.c)' program_libs='-s -Wl,-z,relro,-z,now $(pkg_libs)' \
+	utf8proc_libs=-l:libutf8proc.a
 rm -r "$work/objects"
 
 cp -R harness/package/debian "$work"
-cp LICENSE "$work/debian/copyright"
+{ cat LICENSE && printf '\neddy contains utf8proc:\n\n' && cat /usr/share/doc/libutf8proc-dev/copyright; } \
+	>"$work/debian/copyright"
 MAINTAINER=$maintainer awk '$2 == "@MAINTAINER@" { $2 = ENVIRON["MAINTAINER"] } 1' harness/package/debian/control \
 	>"$work/debian/control"
 printf 'eddy (%s) unstable; urgency=medium\n\n  * Version %s.\n\n -- %s  %s\n' "$version" "$version" "$maintainer" \

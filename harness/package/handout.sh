@@ -44,7 +44,8 @@ rm "$library"
 $AR qcs "$library" "$build/obj/harness/main.o" "$handout/table.o" "$@"
 rm "$handout/table.o"
 $STRIP -S "$library"
-$LINK -o "$handout/bin/eddy" "$build/gen/version.o" "$library" "$build/libcommon.a" $PROGRAM_LIBS
+$LINK -o "$handout/bin/eddy" "$build/gen/version.o" "$build/obj/harness/lab/name_form.o" \
+	"$library" "$build/libcommon.a" $PROGRAM_LIBS
 for node in "$handout"/lib/eddy/bin/*; do # these were names of the other eddy
 	ln -f "$handout/bin/eddy" "$node"
 done

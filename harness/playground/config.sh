@@ -5,7 +5,7 @@
 set -eu
 folder=$1
 
-harness/make/library_sources.sh "$folder/libraries" >&2
+harness/make/library_sources.sh "$folder/libraries" jansson zlib >&2
 
 # emscripten has no queue(3). That of libbsd is only macros, and fits any processor.
 bsd=$(pkg-config --variable=includedir libbsd)/bsd

@@ -7,7 +7,7 @@ in_turn() { flock "$build/playground.lock" "$@"; }
 # Skips the rest of the script if this machine cannot build the playground.
 need_emscripten() {
 	in_turn ./run.sh --deps playground >/dev/null 2>&1 || skip_rest 'the playground: no emscripten'
-	in_turn harness/make/library_sources.sh "$build/wasm/libraries" 2>/dev/null ||
+	in_turn harness/make/library_sources.sh "$build/wasm/libraries" jansson zlib 2>/dev/null ||
 		skip_rest "the playground: apt cannot fetch Debian's sources of jansson and zlib"
 }
 

@@ -93,12 +93,13 @@ bare() { PATH=$scratch/bin CC="${1:-}" ./run.sh --deps build; }
 fake apt-get "echo \"apt-get \$*\" >>'$scratch/apt.log'"
 fake id 'echo 1000'
 fake sudo 'exit 1'
-packages='gcc libc6-dev clang-22 libclang-rt-22-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev'
+packages='gcc libc6-dev clang-22 libclang-rt-22-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev'
 check 'says what to install' is 1 "  sudo apt-get install -y --no-install-recommends $packages\$" bare
-check 'for dnf' is 1 '  sudo dnf install -y gcc make pkgconf-pkg-config jansson-devel libbsd-devel zlib-devel$' bare
-check 'for brew' is 1 '  brew install llvm make pkg-config jansson libbsd zlib$' bare
+check 'the nodes need no utf8proc' is 1 ' zlib1g-dev$' env PATH="$scratch/bin" CC='' ./run.sh --deps nodes
+check 'for dnf' is 1 '  sudo dnf install -y gcc make pkgconf-pkg-config jansson-devel libbsd-devel zlib-devel utf8proc-devel$' bare
+check 'for brew' is 1 '  brew install llvm make pkg-config jansson libbsd zlib utf8proc$' bare
 fake uname 'echo Darwin'
-check 'no libbsd on a Mac' is 1 '  brew install llvm make pkg-config jansson zlib$' bare
+check 'no libbsd on a Mac' is 1 '  brew install llvm make pkg-config jansson zlib utf8proc$' bare
 rm "$scratch/bin/uname"
 check 'another compiler' is 1 'install -y --no-install-recommends clang-14 libc6-dev make' bare clang-14
 check 'a compiler nobody knows' is 1 'the compiler of CC is not there: bogus' bare bogus

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
 # cross.sh [TARGET...] compiles and links all programs for other systems, with zig as the
-# C compiler, and with jansson and zlib from Debian's source packages. Nothing is run,
+# C compiler, and with jansson, zlib and utf8proc from Debian's source packages. Nothing is run,
 # and a warning is an error.
 # zig is $ZIG, or on the PATH, or installed by micromamba. Without a target, as in
 # `make test-more`, it takes one, and is skipped if something cannot be had.
@@ -26,18 +26,18 @@ find_zig() {
 	"$zig" version || { [ -z "${ZIG:-}" ] && micromamba create -y -q -p "$cached" -c conda-forge zig=0.15.2 && "$zig" version; }
 }
 
-# library NAME: builds it for the target, and describes it for pkg-config. Unless fdopen is a macro
+# library NAME [NAME FOR PKG-CONFIG]: builds it for the target, and describes it. Unless fdopen is a macro
 # already, zlib takes macOS for a system without it.
 library() (
-	name=$1 folder=$cross/libraries/$1
-	! grep -q -s -F "$folder" "$out/$name.pc" || return 0
+	name=$1 folder=$cross/libraries/$1 description=$out/${2:-$1}.pc
+	! grep -q -s -F "$folder" "$description" || return 0
 	mkdir -p "$out/$name" && cd "$out/$name" || return
 	for file in "$folder"/*.c; do
 		$cc -w -DHAVE_STDINT_H -DHAVE_UNISTD_H -Dfdopen=fdopen -I"$folder" -c -o "$(basename "$file" .c).o" "$file" || return
 	done
 	"$zig" ar rcs "lib$name.a" ./*.o &&
 		printf '%s\n' "Name: $name" 'Description: for a cross build' 'Version: 0' "Cflags: -isystem $folder" \
-			"Libs: -L$out/$name -l$name" >"$out/$name.pc"
+			"Libs: -L$out/$name -l$name" >"$description"
 )
 
 # write_compiler TARGET: writes the script $cc, which spares each file two steps that take longer than compiling it.
@@ -70,15 +70,15 @@ links() {
 	*) echo 'expected PROCESSOR-macos, -freebsd or -netbsd' && return 1 ;;
 	esac
 	out=$cross/$1 cc=$scratch/cc
-	write_compiler "$1$version" && library jansson && library zlib || return
+	write_compiler "$1$version" && library jansson && library zlib && library utf8proc libutf8proc || return
 	MAKEFLAGS='' PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR=$out ${MAKE:-make} -s -k -j "${JOBS:-$(getconf _NPROCESSORS_ONLN)}" \
 		BUILD="$build/cross/$1" SYSTEM="$system" PORTABLE=yes CC="$cc" AR="$zig ar" CFLAGS=-Werror STATIC=no all &&
 		grep -q "$mark" "$out/bin/eddy"
 }
 
 find_zig >"$scratch/log" 2>&1 || give_up 'no zig: put version 0.15 on the PATH, or set ZIG'
-harness/make/library_sources.sh "$cross/libraries" >"$scratch/log" 2>&1 ||
-	give_up "apt cannot fetch Debian's sources of jansson and zlib"
+harness/make/library_sources.sh "$cross/libraries" jansson zlib utf8proc >"$scratch/log" 2>&1 ||
+	give_up "apt cannot fetch Debian's sources of jansson, zlib and utf8proc"
 for target in "${@:-aarch64-macos}"; do
 	check "all programs link for $target" links "$target"
 done

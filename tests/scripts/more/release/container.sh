@@ -19,7 +19,7 @@ find_actionlint() {
 }
 
 has_the_packages_of_the_build() {
-	packages=$(sed -n '/^look_build/,/^}/p' harness/make/deps.sh | grep -o '[a-z0-9]*-dev ') || return
+	packages=$(sed -n '/^look_nodes/,/^}/p; /^look_build/,/^}/p' harness/make/deps.sh | grep -o '[a-z0-9]*-dev ') || return
 	for package in $packages; do
 		grep -w -e "$package" .devcontainer/Dockerfile || return
 	done

@@ -105,8 +105,8 @@ can_chroot || skip_rest 'fresh Debian systems: only root can chroot and mount'
 grep -qx VERSION_CODENAME=bookworm /etc/os-release || skip_rest 'fresh Debian systems: their packages must be built on Debian 12'
 check 'make archive' make_it ARCHIVES="$scratch" archive
 case ${1:-12} in
-12) try bookworm 'make git clang-22 libclang-rt-22-dev' 'a clone installs in a home' use_clone ;;
-13) try trixie make 'the tarball installs without git' use_tarball ;;
+12) try bookworm 'make git clang-22 libclang-rt-22-dev libutf8proc-dev' 'a clone installs in a home' use_clone ;;
+13) try trixie 'make libutf8proc-dev' 'the tarball installs without git' use_tarball ;;
 *) fail "not 12 or 13: $1" ;;
 esac
 finish
