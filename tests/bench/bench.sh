@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class sandbox messages"
+parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class gradebook sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -578,6 +578,27 @@ part_class() {
 	row "each is graded in" $(((SECONDS - began) / students)) s
 	row "with all points" "$(grep -c 100/100 "$scratch/output")" students '>=' $students
 	command_line "$eddy lab grade CLASS --lab broadcast --seeds secret --jobs 2"
+}
+
+# gradebook_seconds STUDENTS: prints the processor time for matching this many names.
+gradebook_seconds() {
+	mkdir -p "$scratch/names"
+	seq "$1" | awk '{ printf "%s{\"student\": \"Zoë%d Novák%d\", \"points\": 50, \"possible\": 100}\n", NR == 1 ? "[" : ",", $1, $1 }
+		END { print "]" }' >"$scratch/names/marks.json"
+	{ echo 'First name,Last name,Lab (Real)' && seq "$1" | sed 's/.*/Zoë&,Novák&,-/'; } >"$scratch/names.csv"
+	usage "$eddy" lab gradebook "$scratch/names.csv" --in "$scratch/names"
+	grep -q "^$1 of $1 rows" "$scratch/output" && calc %.3f "$(field 1) + $(field 2)"
+}
+
+part_gradebook() {
+	local few many
+
+	heading "A gradebook"
+	table "matching by full names"
+	few=$(gradebook_seconds 3000) many=$(gradebook_seconds 30000)
+	row "3,000 students" "$few" s
+	row "ten times as many" "$(calc %.1f "$many / $few")" "times as long" '<=' 20
+	command_line "$eddy lab gradebook names.csv"
 }
 
 # sandboxed FLAG...: prints how many times as long `eddy lab` takes in the sandbox, and then both times.

@@ -24,8 +24,8 @@ deadline_parse(struct arena *arena, const char *text)
 	return arena_printf(arena, "%s-%s-%s-%s", found[1], hour, minute, second);
 }
 
-static const char *
-in_words(struct arena *arena, const char *date)
+const char *
+deadline_in_words(struct arena *arena, const char *date)
 {
 	return arena_printf(arena, "%.10s %.2s:%.2s:%.2s", date, date + 11, date + 14, date + 17);
 }
@@ -62,8 +62,8 @@ deadline_choose(struct arena *arena, struct student *student, const char *deadli
 		return chosen;
 	if (taken == NULL) {
 		student->late = true;
-		chosen.refusal =
-		    arena_printf(arena, "no attempt met the deadline; the last is of %s", in_words(arena, last));
+		chosen.refusal = arena_printf(
+		    arena, "no attempt met the deadline; the last is of %s", deadline_in_words(arena, last));
 		return chosen;
 	}
 	for (struct roster_entry **entry = &student->entries; *entry != NULL;)
@@ -73,6 +73,6 @@ deadline_choose(struct arena *arena, struct student *student, const char *deadli
 			entry = &(*entry)->next;
 	if (all > 1)
 		chosen.note = arena_printf(arena, "took attempt %d of %d, of %s, the last one%s", in_time, all,
-		    in_words(arena, taken), in_time < all ? " before the deadline" : "");
+		    deadline_in_words(arena, taken), in_time < all ? " " DEADLINE_NOTE : "");
 	return chosen;
 }

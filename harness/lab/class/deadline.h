@@ -5,9 +5,12 @@
 #include "roster.h"
 
 #define DEADLINE_FORM "a date and perhaps a time, as the names of the submissions have them: '2031-05-17 23:59'"
+#define DEADLINE_NOTE "before the deadline" /* in the note of an attempt, if there were later ones */
 
 /* Returns the last second that a deadline includes, in the form of an attempt's date. Returns NULL if it is no date. */
 const char *deadline_parse(struct arena *, const char *text);
+/* Returns such a date as people write it, which deadline_parse() reads again. */
+const char *deadline_in_words(struct arena *, const char *date);
 
 struct chosen_attempt {
 	bool is_dated;

@@ -22,6 +22,7 @@
 #include "harness/shell/shell_words.h"
 #include "intake.h"
 #include "regrade.h"
+#include "settings.h"
 #include "unfinished.h"
 
 #define SLACK_S 60 /* for a submission, beyond the limits of its stages, the checked build and shrinking */
@@ -30,7 +31,6 @@
 #define EXPORT_BYTES_MAX   (INT64_C(4) << 30) /* unpacked */
 #define EXPORT_ENTRIES_MAX 500000
 
-#define NOT_YET  "not marked: the grading has not finished"
 #define STUDENTS "students" /* in the folder `out` */
 
 /* In the folder `out`, while submissions are read. */
@@ -50,6 +50,7 @@ struct marking {
 struct grading {
 	const struct submission *s;
 	const char *deadline; /* as deadline_parse() returns it; NULL: there is none */
+	bool lacks_settings;  /* it updates a table whose deadline was not stored, and none was given */
 	size_t undated;       /* submissions to which no deadline can apply */
 	json_t *all;
 	json_t *languages; /* for those that were tried: why nothing in it works, or an empty text */
@@ -64,19 +65,6 @@ static void
 set_text(struct arena *arena, json_t *marks, const char *key, const char *text)
 {
 	json_object_set_new(marks, key, json_string(name_shown(arena, text)));
-}
-
-static json_t *
-blank_marks(struct arena *arena, const struct student *student)
-{
-	json_t *marks = json_pack("{s:s, s:n, s:n, s:s, s:[], s:s, s:s, s:b, s:s, s:[]}", "student",
-	    name_shown(arena, student->label), "points", "possible", "reason", NOT_YET, "stages", "name",
-	    name_shown(arena, student->name), "id", name_shown(arena, student->id), "late", student->late, "notes", "",
-	    "entries");
-
-	for (const struct roster_entry *entry = student->entries; entry != NULL; entry = entry->next)
-		json_array_append_new(json_object_get(marks, "entries"), json_string(name_shown(arena, entry->name)));
-	return marks;
 }
 
 /* With a refusal the student gets no mark. */
@@ -298,7 +286,7 @@ prepare(struct grading *g, const struct roster *roster, struct student *student)
 {
 	const struct submission *s = g->s;
 	struct marking *marking = arena_alloc(s->arena, sizeof(*marking));
-	json_t *marks = blank_marks(s->arena, student); /* it lists the entries of all attempts */
+	json_t *marks = gradebook_new_row(s->arena, student); /* it lists the entries of all attempts */
 	const struct chosen_attempt attempt = deadline_choose(s->arena, student, g->deadline);
 	const char *refusal = attempt.refusal;
 
@@ -372,6 +360,21 @@ refuse(const struct grading *g, int status, const char *why)
 	errx(status, "%s", why);
 }
 
+/* A deadline that was typed comes first. For one student it is an extension, and does not replace that of the class. */
+static void
+recall_settings(struct grading *g)
+{
+	const struct settings settings = settings_read(g->s);
+
+	if (g->unfinished.is_update)
+		settings_check_secret(&settings, g->s);
+	if (g->deadline != NULL)
+		return;
+	g->lacks_settings = g->unfinished.is_update && !settings.is_known;
+	if ((g->deadline = settings.deadline) != NULL)
+		printf("The deadline of this grading is %s.\n", deadline_in_words(g->s->arena, g->deadline));
+}
+
 static void
 begin(struct roster *roster, const struct grading *g, const char *class, const char *student)
 {
@@ -384,12 +387,20 @@ begin(struct roster *roster, const struct grading *g, const char *class, const c
 	if ((why = read_class(roster, s)) != NULL ||
 	    (student != NULL && (why = regrade_keep_only(roster, student, g->all)) != NULL))
 		refuse(g, EXIT_ARGUMENTS, arena_printf(s->arena, "%s %s", class, name_shown(s->arena, why)));
+	if (g->lacks_settings && regrade_needs_deadline(s->arena, roster->students, g->all))
+		refuse(g, EXIT_ARGUMENTS,
+		    arena_printf(s->arena,
+			"%s is from an earlier release, which did not store the deadline: give it with --deadline, or "
+			"give "
+			"today's date if there was none",
+			s->out));
 	if ((why = confinement_try(s)) != NULL)
 		refuse(g, EXIT_CRASH, why);
 	if (folder_type(students) == 0)
 		folder_create(students, 0777);
 	if (g->unfinished.is_update)
 		return;
+	settings_write(s, g->deadline);
 	remove_former(roster, students);
 	if (g->unfinished.is_resumed)
 		printf("Going on with the unfinished grading in %s.\n", s->out);
@@ -416,6 +427,9 @@ finish(const struct grading *g, int interrupt)
 	if (g->deadline != NULL && g->undated > 0)
 		printf("The deadline does not apply to %s whose names have no date.\n",
 		    words_count(g->s->arena, g->undated, "submission"));
+	if (g->s->secret == NULL)
+		puts("No secret was given, so this grading used the public seeds, which students can try themselves. "
+		     "For others, set $" CONFINEMENT_SECRET ".");
 	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" FOLDER_REPORT "\n",
 	    marked, count, g->s->out);
 	if (marked < count)
@@ -442,6 +456,7 @@ grade_class(const struct submission *given, const struct grade_choice *choice)
 	unfinished_open(&g.unfinished, &s, is_update);
 	if (is_update)
 		regrade_read_table(all, &s);
+	recall_settings(&g);
 	begin(&roster, &g, given->folder, choice->student);
 	/* A mere user can find the programs of other submissions that are being marked. */
 	g.pool = (struct pool){

@@ -12,8 +12,8 @@ struct grade_choice {
 
 /*
  * Marks the class in `folder`, which may be an archive, and writes the marks of all to `out`. It goes on with a grading
- * that was interrupted there (unfinished.h). With one student, it keeps the other rows that `out` has. Returns an exit
- * status.
+ * that was interrupted there (unfinished.h). With one student, it keeps the other rows that `out` has, and
+ * uses their settings (settings.h). Returns an exit status.
  */
 int grade_class(const struct submission *, const struct grade_choice *);
 

@@ -7,7 +7,23 @@
 
 #include "harness/exit.h"
 #include "harness/lab/folder.h"
+#include "harness/lab/names.h"
 #include "harness/report/junit.h"
+
+#define NOT_YET "not marked: the grading has not finished"
+
+json_t *
+gradebook_new_row(struct arena *arena, const struct student *student)
+{
+	json_t *marks = json_pack("{s:s, s:n, s:n, s:s, s:[], s:s, s:s, s:b, s:s, s:[]}", "student",
+	    name_shown(arena, student->label), "points", "possible", "reason", NOT_YET, "stages", "name",
+	    name_shown(arena, student->name), "id", name_shown(arena, student->id), "late", student->late, "notes", "",
+	    "entries");
+
+	for (const struct roster_entry *entry = student->entries; entry != NULL; entry = entry->next)
+		json_array_append_new(json_object_get(marks, "entries"), json_string(name_shown(arena, entry->name)));
+	return marks;
+}
 
 const char *
 gradebook_text(const json_t *marks, const char *key)
@@ -26,12 +42,27 @@ number_in(struct arena *arena, const json_t *marks, const char *key)
 	return json_is_integer(number) ? arena_printf(arena, "%d", (int)json_integer_value(number)) : "";
 }
 
-enum platform
-gradebook_platform(struct arena *arena, const json_t *marks)
+/* A row without a name and an id has only plain entries, even if the name of a folder looks like one of Canvas' files.
+ */
+struct export_name
+gradebook_origin(struct arena *arena, const json_t *marks)
 {
-	const char *entry = json_string_value(json_array_get(json_object_get(marks, "entries"), 0));
+	const json_t *entries = json_object_get(marks, "entries");
+	struct export_name origin = export_name_read(arena, "", false, NULL);
 
-	return entry != NULL && *gradebook_text(marks, "id") != '\0' ? roster_platform(arena, entry) : PLATFORM_NONE;
+	if (*gradebook_text(marks, "name") == '\0' && *gradebook_text(marks, "id") == '\0')
+		return origin;
+	for (size_t i = 0; i < json_array_size(entries); i++) {
+		const char *name = json_string_value(json_array_get(entries, i));
+		const char *const neighbours[] = {i > 0 ? json_string_value(json_array_get(entries, i - 1)) : NULL,
+		    json_string_value(json_array_get(entries, i + 1))};
+		const struct export_name entry = export_name_read(arena, name != NULL ? name : "", false, neighbours);
+
+		if (origin.platform == PLATFORM_NONE)
+			origin = entry;
+		origin.is_ambiguous |= entry.is_ambiguous;
+	}
+	return origin;
 }
 
 bool

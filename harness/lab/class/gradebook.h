@@ -13,10 +13,12 @@
 #define GRADEBOOK_CSV           "marks.csv"
 #define GRADEBOOK_EXIT_UNMARKED 2 /* the exit status if a submission needs a person's decision */
 
+/* Returns the marks of a student who has no grade yet, as a new object. */
+json_t *gradebook_new_row(struct arena *, const struct student *);
 /* Returns a text in a student's marks, which is empty if there is none. */
 const char *gradebook_text(const json_t *marks, const char *key);
-/* Returns the platform that the student's id is from. */
-enum platform gradebook_platform(struct arena *, const json_t *marks);
+/* Returns what the names of a submission's entries say about its author. It is ambiguous if any of them is. */
+struct export_name gradebook_origin(struct arena *, const json_t *marks);
 /* Returns whether the student has got a mark. */
 bool gradebook_has_mark(const json_t *marks);
 /* Prints a student's row. */

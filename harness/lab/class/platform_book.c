@@ -1,19 +1,24 @@
 /* Recognises a gradebook by the titles of its columns. */
 #include "platform_book.h"
 
+#include <ctype.h>
 #include <err.h>
 #include <string.h>
 
+#include "buffer.h"
 #include "harness/exit.h"
 #include "harness/lab/names.h"
 
-#define SEPARATORS     ",;\t"
+#define SEPARATORS     ",;\t:"
 #define TITLE_ROWS_MAX 20 /* people put headings above the titles */
 
 #define FIRST_NAME "^first ?name$"
 #define LAST_NAME  "^(last ?name|surname)$"
 #define FULL_NAME  "^(student|student name|full name)$"
-#define ACCOUNT    "^(sis user id|sis login id|username|student id|id number|email address)$"
+#define LOGIN      "^(sis login id|username)$"
+#define NUMBER     "^(sis user id|student id|id number)$"
+#define ADDRESS    "^email address$"
+#define GROUP      "^group$"
 
 /* All are patterns for titles. */
 static const struct format {
@@ -21,7 +26,7 @@ static const struct format {
 	enum platform platform;
 	const char *needs[2];
 	const char *id;       /* NULL: it lacks the ids that submissions have */
-	const char *grades;   /* its first group is the name of the column; its second, if any, the most points */
+	const char *grades;   /* its groups, if any: the name of the column, the most points, and what the cells show */
 	const char *possible; /* NULL: no column has the most points */
 } formats[] = {
     {"Canvas' gradebook", PLATFORM_CANVAS, {"^id$", "^(sis login id|section)$"}, "^id$", "^(.+) \\([0-9]+\\)$", NULL},
@@ -29,7 +34,7 @@ static const struct format {
 	"^maximum grade$"},
     {"Moodle's gradebook", PLATFORM_MOODLE, {FIRST_NAME, " \\(real\\)$"}, NULL, "^(.+) \\(real\\)$", NULL},
     {"Blackboard's gradebook", PLATFORM_BLACKBOARD, {"^username$", "\\| ?[0-9]+$"}, "^username$",
-	"^(.+) \\[total pts: ([0-9.,]+) score\\] ?\\| ?[0-9]+$", NULL},
+	"^(.+) \\[total pts: ([0-9.,]+) ([^]]+)\\] ?\\| ?[0-9]+$", NULL},
     {0},
 };
 
@@ -43,6 +48,16 @@ find_column(struct arena *arena, const struct sheet_row *titles, const char *pat
 	return -1;
 }
 
+/* Returns the format that has these titles, or NULL. */
+static const struct format *
+format_of(struct arena *arena, const struct sheet_row *titles)
+{
+	for (const struct format *f = formats; f->kind != NULL && titles->count <= BOOK_COLUMNS_MAX; f++)
+		if (find_column(arena, titles, f->needs[0], 0) >= 0 && find_column(arena, titles, f->needs[1], 0) >= 0)
+			return f;
+	return NULL;
+}
+
 /* Splits the sheet, and sets the titles. Returns NULL if no separator gives those of any format. */
 static const struct format *
 recognise(struct platform_book *book)
@@ -50,49 +65,125 @@ recognise(struct platform_book *book)
 	struct spreadsheet *sheet = &book->sheet;
 
 	for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
-		spreadsheet_split(sheet, *separator);
-		for (size_t i = 0; i < sheet->count && i < TITLE_ROWS_MAX; i++) {
-			book->titles = &sheet->rows[i];
-			for (const struct format *f = formats; f->kind != NULL; f++) {
-				if (find_column(sheet->arena, book->titles, f->needs[0], 0) >= 0 &&
-				    find_column(sheet->arena, book->titles, f->needs[1], 0) >= 0)
-					return f;
+		spreadsheet_split(sheet, *separator, TITLE_ROWS_MAX);
+		for (size_t i = 0; i < sheet->count; i++) {
+			const struct format *format = format_of(sheet->arena, &sheet->rows[i]);
+
+			if (format != NULL) {
+				spreadsheet_split(sheet, *separator, BOOK_ROWS_MAX + 1);
+				book->titles = &sheet->rows[i];
+				return format;
 			}
 		}
 	}
 	return NULL;
 }
 
-/* A column whose whole name or title was typed comes before those that only have the text in them. */
+/* ---- the column for the grades -------------------------------------------------------- */
+
+/* Returns whether the character at `c` continues the word or number next to it. `step` leads away from that word. */
+static bool
+continues(const char *c, int step, const char *start)
+{
+	if (isalnum((unsigned char)*c) || (unsigned char)*c > 0x7f)
+		return isalnum((unsigned char)c[-step]) || (unsigned char)c[-step] > 0x7f;
+	return *c != '\0' && strchr(".,-_/", *c) != NULL && (step > 0 || c > start) && isdigit((unsigned char)c[-1]) &&
+	       isdigit((unsigned char)c[1]);
+}
+
+/* "Lab 1" is in "Lab 1: Echo", but neither in "Lab 12" nor in "Lab 1b" or "Lab 1.2". */
+static bool
+has_words(const char *text, const char *words)
+{
+	for (const char *at = text; (at = strcasestr(at, words)) != NULL; at++)
+		if ((at == text || !continues(at - 1, -1, text)) && !continues(at + strlen(words), 1, text))
+			return true;
+	return false;
+}
+
+enum fit { FIT_NONE, FIT_WORDS, FIT_WHOLE };
+
+static enum fit
+fit_of(struct arena *arena, const char *title, const char *name, const char *wanted)
+{
+	char **number = name_match(arena, "[(| ]([0-9]+)\\)?$", title);
+
+	if (wanted == NULL || strcasecmp(name, wanted) == 0 || strcasecmp(title, wanted) == 0)
+		return FIT_WHOLE;
+	if (*wanted != '\0' && (has_words(name, wanted) || (number != NULL && strcmp(number[1], wanted) == 0) ||
+				   (has_words(wanted, name) && has_words(title, wanted))))
+		return FIT_WORDS;
+	return FIT_NONE;
+}
+
+/* Columns that take no points compete, too. Otherwise a text that means one of them could select another. */
 static int
 choose_column(const struct platform_book *book, const struct format *format, const char *path, const char *wanted)
 {
 	struct arena *arena = book->sheet.arena;
-	const char *all = "";
-	int chosen = -1, best = 0, count = 0;
+	struct buffer list = {0};
+	enum fit best = FIT_NONE;
+	int chosen = -1, count = 0;
+	const char *all;
 
 	for (int i = 0; (i = find_column(arena, book->titles, format->grades, i)) >= 0; i++) {
 		const char *title = book->titles->cells[i].text, *name = name_match(arena, format->grades, title)[1];
-		int fit = wanted == NULL || strcasestr(title, wanted) != NULL;
+		const enum fit fit = fit_of(arena, title, name, wanted);
 
 		if (format->id == NULL && name_match(arena, "^[^:]* total$", name) != NULL)
 			continue; /* Moodle computes it */
-		if (wanted != NULL && (strcasecmp(name, wanted) == 0 || strcasecmp(title, wanted) == 0))
-			fit++;
-		all = arena_printf(arena, "%s\n  %s", all, name_shown(arena, title));
+		buffer_printf(&list, "\n  %s", name_shown(arena, title));
 		if (fit > best) {
 			chosen = i;
 			best = fit;
 			count = 0;
 		}
-		count += fit > 0 && fit == best;
+		count += fit != FIT_NONE && fit == best;
 	}
+	all = arena_printf(arena, "%s", buffer_string(&list));
+	buffer_free(&list);
 	if (*all == '\0')
 		errx(EXIT_ARGUMENTS, "%s has no column for points: create the assignment, and export it again", path);
 	if (count != 1)
 		errx(EXIT_ARGUMENTS, "%s: --column must name exactly one of these columns:%s", path, all);
 	return chosen;
 }
+
+bool
+platform_book_is_exempt(const char *cell)
+{
+	return strcasecmp(cell, "EX") == 0 || strcasecmp(cell, "N/A") == 0;
+}
+
+/* Blackboard's titles and Moodle's worksheet say what a column takes. In the other formats only its grades show that.
+ */
+static void
+check_takes_points(const struct platform_book *book, const struct format *format, const char *path)
+{
+	struct arena *arena = book->sheet.arena;
+	const char *title = book->titles->cells[book->column].text,
+		   *shows = name_match(arena, format->grades, title)[3];
+
+	if (*shows != '\0' && strcasecmp(shows, "score") != 0)
+		errx(EXIT_ARGUMENTS, "%s: the column \"%s\" takes no points: let it show a score, and export it again",
+		    path, name_shown(arena, title));
+	if (format->possible != NULL && find_column(arena, book->titles, "^scale$", 0) >= 0)
+		errx(EXIT_ARGUMENTS, "%s: the assignment is graded on a scale: grade it by points, and export it again",
+		    path);
+	for (size_t i = 0; *shows == '\0' && i < book->count; i++) {
+		const struct sheet_row *row = book->students[i].row;
+		const char *cell = spreadsheet_cell(row, book->column);
+
+		if (!platform_book_is_exempt(cell) && name_match(arena, "^[a-z]", cell) != NULL)
+			errx(EXIT_ARGUMENTS,
+			    "%s:%d: the column \"%s\" has the grade '%s', so it is graded on a scale: grade it by "
+			    "points, "
+			    "and export it again",
+			    path, row->line, name_shown(arena, title), name_shown(arena, cell));
+	}
+}
+
+/* ---- the students --------------------------------------------------------------------- */
 
 /* Returns the most points as the title has them, or Canvas' last row before the students. It may be empty. */
 static const char *
@@ -106,31 +197,29 @@ possible_for_all(const struct platform_book *book, const struct format *format)
 	     book->platform == PLATFORM_CANVAS && row < sheet->rows + sheet->count &&
 	     *spreadsheet_cell(row, id) == '\0';
 	     row++)
-		if (strpbrk(spreadsheet_cell(row, book->column), "0123456789") != NULL)
+		if (strpbrk(spreadsheet_cell(row, book->column), "0123456789") != NULL ||
+		    strcasecmp(spreadsheet_cell(row, 0), "Points Possible") == 0)
 			possible = spreadsheet_cell(row, book->column);
 	return possible;
 }
 
 /* The columns that say whose a row is; -1: there is none. */
 struct columns {
-	int id, first_name, last_name, full_name, possible;
-	int accounts[BOOK_ACCOUNTS_MAX];
+	int id, first_name, last_name, full_name, login, number, address, group, possible;
 };
 
 static struct columns
 columns_of(struct arena *arena, const struct sheet_row *titles, const struct format *format)
 {
-	struct columns c = {.id = find_column(arena, titles, format->id, 0),
+	return (struct columns){.id = find_column(arena, titles, format->id, 0),
 	    .first_name = find_column(arena, titles, FIRST_NAME, 0),
 	    .last_name = find_column(arena, titles, LAST_NAME, 0),
 	    .full_name = find_column(arena, titles, FULL_NAME, 0),
+	    .login = find_column(arena, titles, LOGIN, 0),
+	    .number = find_column(arena, titles, NUMBER, 0),
+	    .address = find_column(arena, titles, ADDRESS, 0),
+	    .group = find_column(arena, titles, GROUP, 0),
 	    .possible = find_column(arena, titles, format->possible, 0)};
-
-	c.accounts[0] = find_column(arena, titles, ACCOUNT, 0);
-	for (int i = 1; i < BOOK_ACCOUNTS_MAX; i++)
-		c.accounts[i] =
-		    c.accounts[i - 1] >= 0 ? find_column(arena, titles, ACCOUNT, c.accounts[i - 1] + 1) : -1;
-	return c;
 }
 
 static struct book_student
@@ -141,6 +230,10 @@ student_of(const struct platform_book *book, const struct columns *c, struct she
 	    .id = spreadsheet_cell(row, c->id),
 	    .first_name = spreadsheet_cell(row, c->full_name >= 0 ? c->full_name : c->first_name),
 	    .last_name = spreadsheet_cell(row, c->full_name >= 0 ? -1 : c->last_name),
+	    .login = spreadsheet_cell(row, c->login),
+	    .number = spreadsheet_cell(row, c->number),
+	    .address = spreadsheet_cell(row, c->address),
+	    .group = spreadsheet_cell(row, c->group),
 	    .possible = spreadsheet_cell(row, c->possible)};
 	char **found;
 
@@ -153,9 +246,7 @@ student_of(const struct platform_book *book, const struct columns *c, struct she
 		found = name_match(arena, "^[^0-9]*([0-9]+)([.,]0+)?$", student.id);
 		student.id = found != NULL ? found[1] : "";
 	}
-	for (int i = 0, count = 0; i < BOOK_ACCOUNTS_MAX; i++)
-		if (*spreadsheet_cell(row, c->accounts[i]) != '\0')
-			student.accounts[count++] = spreadsheet_cell(row, c->accounts[i]);
+	student.name = spreadsheet_words(arena, arena_printf(arena, "%s %s", student.first_name, student.last_name));
 	return student;
 }
 
@@ -176,6 +267,7 @@ read_students(struct platform_book *book, const struct format *format, const cha
 	const struct columns columns = columns_of(sheet->arena, book->titles, format);
 	const char *possible = possible_for_all(book, format);
 
+	book->has_groups = columns.group >= 0;
 	book->students = arena_alloc(sheet->arena, sheet->count * sizeof(*book->students));
 	for (size_t i = (size_t)(book->titles - sheet->rows) + 1; i < sheet->count; i++) {
 		struct book_student student = student_of(book, &columns, &sheet->rows[i]);
@@ -183,7 +275,7 @@ read_students(struct platform_book *book, const struct format *format, const cha
 		check_row(book, student.row, path);
 		if (columns.possible < 0)
 			student.possible = possible;
-		if (*(book->has_ids ? student.id : student.first_name) != '\0')
+		if (*(book->has_ids ? student.id : student.name) != '\0')
 			book->students[book->count++] = student;
 	}
 }
@@ -204,9 +296,13 @@ platform_book_read(struct platform_book *book, struct arena *arena, const char *
 		    path);
 	if (book->sheet.open_quote != 0)
 		errx(EXIT_ARGUMENTS, "%s:%d: a quote is not closed: export it again", path, book->sheet.open_quote);
+	if (book->sheet.count > BOOK_ROWS_MAX)
+		errx(EXIT_ARGUMENTS, "%s has more than %d rows: export it in parts", path, BOOK_ROWS_MAX);
 	book->kind = format->kind;
 	book->platform = format->platform;
 	book->has_ids = format->id != NULL;
-	book->column = choose_column(book, format, path, column);
+	book->column = choose_column(book, format, path, column != NULL ? spreadsheet_words(arena, column) : NULL);
+	book->assignment = name_match(arena, format->grades, book->titles->cells[book->column].text)[1];
 	read_students(book, format, path);
+	check_takes_points(book, format, path);
 }

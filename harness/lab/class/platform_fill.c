@@ -13,11 +13,12 @@
 #include "platform_match.h"
 
 #define OUTPUT "gradebook" /* with the suffix of the input */
+#define NUMBER "^([0-9]+|[0-9]{1,3}([,. ][0-9]{3})+)(([.,])([0-9]+))?$"
 
 /* The submissions that fit a row. */
 struct claim_of_row {
 	const json_t *marks;
-	const char *labels; /* with commas between them */
+	struct buffer labels; /* with commas between them */
 	int count;
 };
 
@@ -25,6 +26,7 @@ struct filling {
 	struct arena *arena;
 	const char *path;
 	struct platform_book book;
+	struct platform_index index;
 	struct claim_of_row *claims; /* for each of its students */
 	size_t filled;
 	bool is_scaled, lacks_scale;
@@ -40,17 +42,18 @@ match_author(struct filling *f, const json_t *marks, const struct author *author
 {
 	const char *label = gradebook_text(marks, "student");
 	const char *who = *author->name != '\0' ? arena_printf(f->arena, "%s (%s)", label, author->name) : label;
-	struct book_student *student;
-	const size_t count = platform_match(&f->book, author, &student);
-	struct claim_of_row *claim;
+	const struct platform_match match = platform_match(&f->index, author);
+	const json_t *row;
+	size_t i;
 
-	if (count != 1) {
-		buffer_printf(&f->unmatched, "  %s: %s\n", who, count == 0 ? "no row fits" : "several rows fit");
-		return;
+	if (match.refusal != NULL)
+		buffer_printf(&f->unmatched, "  %s: %s\n", who, match.refusal);
+	json_array_foreach (match.rows, i, row) {
+		struct claim_of_row *claim = &f->claims[json_integer_value(row)];
+
+		buffer_printf(&claim->labels, "%s%s", claim->count++ > 0 ? ", " : "", label);
+		claim->marks = marks;
 	}
-	claim = &f->claims[student - f->book.students];
-	claim->labels = claim->count++ == 0 ? label : arena_printf(f->arena, "%s, %s", claim->labels, label);
-	claim->marks = marks;
 }
 
 static size_t
@@ -77,30 +80,46 @@ match_submission(struct filling *f, const json_t *marks)
 {
 	char *names = arena_printf(f->arena, "%s", gradebook_text(marks, "name"));
 	char *ids = arena_printf(f->arena, "%s", gradebook_text(marks, "id"));
-	struct author author = {gradebook_platform(f->arena, marks), ids, names, gradebook_text(marks, "student")};
+	struct author author = {.origin = gradebook_origin(f->arena, marks),
+	    .id = ids,
+	    .name = names,
+	    .label = gradebook_text(marks, "student")};
 
-	if (author.platform != PLATFORM_NONE || count_parts(names) == 1) {
+	if (author.origin.platform != PLATFORM_NONE || count_parts(names) == 1) {
 		match_author(f, marks, &author);
 		return;
 	}
 	if (count_parts(ids) != count_parts(names))
 		ids = NULL;
+	author.label = "";
 	while (names != NULL) {
-		author = (struct author){.name = next_part(&names), .id = next_part(&ids), .label = ""};
+		author.name = next_part(&names);
+		author.id = next_part(&ids);
 		match_author(f, marks, &author);
 	}
 }
 
 /* ---- points ------------------------------------------------------------------------- */
 
-/* Reads 100, 12.5, 12,50 or 1,000.00, and sets the decimal mark if it has one. Returns false if it may be two numbers.
+/*
+ * Reads 100, 12.5, 12,50 or 1,000.00, and sets the decimal mark if it has one. Returns false if it may be two numbers,
+ * as 1,000 may. But Moodle never separates thousands, and Blackboard in English separates them with a comma.
  */
 static bool
-read_number(struct arena *arena, const char *text, double *number, char *mark)
+read_number(const struct filling *f, const char *text, double *number, char *mark)
 {
-	char **found = name_match(arena, "^([0-9]+|[0-9]{1,3}([,. ][0-9]{3})+)(([.,])([0-9]+))?$", text), *end;
+	struct arena *arena = f->arena;
+	char **found, *end;
 
-	if (found == NULL || name_match(arena, "^[0-9]{1,3}[.,][0-9]{3}$", text) != NULL)
+	if (name_match(arena, "^[0-9]{1,3}[.,][0-9]{3}$", text) == NULL)
+		found = name_match(arena, NUMBER, text);
+	else if (f->book.platform == PLATFORM_MOODLE)
+		found = name_match(arena, "^(([0-9]+))(([.,])([0-9]+))$", text);
+	else if (f->book.platform == PLATFORM_BLACKBOARD && strchr(text, ',') != NULL)
+		found = name_match(arena, NUMBER, arena_printf(arena, "%s.0", text));
+	else
+		found = NULL;
+	if (found == NULL)
 		return false;
 	end = found[1];
 	for (const char *c = found[1]; *c != '\0'; c++)
@@ -121,7 +140,7 @@ points_for(struct filling *f, const struct book_student *student, const json_t *
 	double points = (double)json_integer_value(json_object_get(marks, "points")), most = 0;
 	char mark = f->book.sheet.separator == ';' ? ',' : '.', *text, *dot;
 
-	if (*student->possible != '\0' && !read_number(f->arena, student->possible, &most, &mark))
+	if (*student->possible != '\0' && !read_number(f, student->possible, &most, &mark))
 		errx(EXIT_ARGUMENTS, "%s: it is not clear how many points '%s' is: write it as in 1000 or 12.5",
 		    f->path, name_shown(f->arena, student->possible));
 	f->lacks_scale |= most == 0;
@@ -136,45 +155,37 @@ points_for(struct filling *f, const struct book_student *student, const json_t *
 }
 
 static bool
-is_same_number(struct arena *arena, const char *a, const char *b)
+is_same_number(const struct filling *f, const char *a, const char *b)
 {
 	double first, second;
 	char mark;
 
-	return read_number(arena, a, &first, &mark) && read_number(arena, b, &second, &mark) && first == second;
-}
-
-/* Canvas marks a student as excused, or as one for whom the assignment is not meant. */
-static bool
-is_exempt(const char *cell)
-{
-	return strcasecmp(cell, "EX") == 0 || strcasecmp(cell, "N/A") == 0;
+	return read_number(f, a, &first, &mark) && read_number(f, b, &second, &mark) && first == second;
 }
 
 static void
-fill_row(struct filling *f, const struct book_student *student, const struct claim_of_row *claim)
+fill_row(struct filling *f, const struct book_student *student, struct claim_of_row *claim)
 {
 	const char *old = spreadsheet_cell(student->row, f->book.column);
-	const char *name = name_shown(f->arena, arena_printf(f->arena, "%s%s%s", student->first_name,
-						    *student->last_name != '\0' ? " " : "", student->last_name));
+	const char *name = name_shown(f->arena, *student->name != '\0' ? student->name : student->id);
+	const char *labels = buffer_string(&claim->labels);
 
-	if (*name == '\0')
-		name = name_shown(f->arena, student->id);
 	if (claim->count == 0) {
 		buffer_printf(&f->absent, "  %s\n", name);
 	} else if (claim->count > 1) {
-		buffer_printf(&f->unmatched, "  %s: all fit the row of %s\n", claim->labels, name);
+		buffer_printf(&f->unmatched, "  %s: all fit the row of %s\n", labels, name);
 	} else if (!gradebook_has_mark(claim->marks)) {
-		buffer_printf(&f->ungraded, "  %s: %s\n", claim->labels, gradebook_text(claim->marks, "reason"));
-	} else if (is_exempt(old)) {
+		buffer_printf(&f->ungraded, "  %s: %s\n", labels, gradebook_text(claim->marks, "reason"));
+	} else if (platform_book_is_exempt(old)) {
 		buffer_printf(&f->kept, "  %s: %s\n", name, old);
 	} else {
 		student->row->new_text = points_for(f, student, claim->marks);
 		f->filled++;
-		if (strpbrk(old, "0123456789") != NULL && !is_same_number(f->arena, old, student->row->new_text))
+		if (strpbrk(old, "0123456789") != NULL && !is_same_number(f, old, student->row->new_text))
 			buffer_printf(&f->replaced, "  %s: %s, was %s\n", name, student->row->new_text,
 			    name_shown(f->arena, old));
 	}
+	buffer_free(&claim->labels);
 }
 
 /* ---- all of it ---------------------------------------------------------------------- */
@@ -194,6 +205,7 @@ print_list(const char *heading, struct buffer *list)
 static int
 print_outcome(struct filling *f, const char *output)
 {
+	const bool is_unmatched = f->unmatched.length > 0;
 	bool needs_teacher;
 
 	print_list("These rows have no submission, and stay as they were", &f->absent);
@@ -202,6 +214,9 @@ print_outcome(struct filling *f, const char *output)
 	needs_teacher = print_list("These submissions have no grade", &f->ungraded);
 	needs_teacher |=
 	    print_list("These submissions were not matched, so enter their grades yourself", &f->unmatched);
+	if (is_unmatched && !name_is_utf8(f->book.sheet.text))
+		puts(
+		    "The gradebook is not UTF-8, so its names were read as Latin-1. If they differ, save it as UTF-8.");
 	if (f->is_scaled)
 		puts("The points are scaled to the most that the column allows.");
 	if (f->lacks_scale)
@@ -224,8 +239,10 @@ platform_fill(struct arena *arena, const char *marks, const char *file, const ch
 
 	platform_book_read(&f.book, arena, file, column);
 	f.claims = arena_zero(arena, (f.book.count + 1) * sizeof(*f.claims));
+	platform_index_open(&f.index, arena, &f.book);
 	json_array_foreach (all, i, row)
 		match_submission(&f, row);
+	platform_index_close(&f.index);
 	for (i = 0; i < f.book.count; i++)
 		fill_row(&f, &f.book.students[i], &f.claims[i]);
 	spreadsheet_write(&f.book.sheet, f.book.titles, f.book.column, output);

@@ -5,8 +5,8 @@
 #include "harness/value/arena.h"
 
 /*
- * Writes a copy of the file into the folder `marks`, with the grades of that folder in one column. `column` is a part
- * of its title, and may be NULL if there is only one. Prints whom it could not match, and returns an exit status.
+ * Writes a copy of the file into the folder `marks`, with the grades of that folder in one column. `column` is as for
+ * platform_book_read(). Prints whom it could not match and why, and returns an exit status.
  */
 int platform_fill(struct arena *, const char *marks, const char *file, const char *column);
 

@@ -12,14 +12,6 @@
 
 #define SUBMITTERS "submission_metadata.yml"
 
-/* Each pattern is below an example. */
-
-/* Ada King_123_assignsubmission_file_ is a folder, or else the prefix of each file. */
-#define MOODLE "^((.+)_([0-9]+))_assignsubmission_([a-z]+)_?(.*)$"
-/* Lab 1_aking_attempt_2030-01-31-23-59-00_node.py, and a receipt that ends with .txt. "attempt" may be translated. */
-#define BLACKBOARD "^(.+_([^_]+))_[^_]+_([0-9]{4}(-[0-9]{2}){5})(_(.+)|\\.txt)$"
-/* kingada_LATE_123_4567_node.py, with the numbers of the student and of the file; or kingada_123_text.html */
-#define CANVAS "^([^_]+(_[^_0-9]+)*)_([0-9]+)_([0-9]+_(.+)|text\\.html|link\\.html)$"
 /* ada_node.py, as students name their files when they are told to */
 #define PREFIXED "^(.+)[-_ ]((node|repair|break-[0-9]+|judge-[0-9]+)\\.[a-z]+)$"
 
@@ -30,67 +22,27 @@ struct claim {
 };
 
 static bool
-claim_moodle(struct arena *arena, const char *name, mode_t type, struct claim *claim)
+is_from_platform(struct arena *arena, const char *name, mode_t type)
 {
-	char **found = name_match(arena, MOODLE, name);
-	bool whole;
-
-	if (found == NULL)
-		return false;
-	whole = *found[5] == '\0' || *found[5] == '.';
-	claim->student = (struct student){.key = found[1], .name = found[2], .id = found[3]};
-	claim->place = !whole ? found[5] : type == S_IFDIR ? "." : name;
-	if (whole && type == S_IFDIR && strcmp(found[4], "file") == 0)
-		claim->student.label = name;
-	return true;
+	return export_name_read(arena, name, type == S_IFDIR, NULL).platform != PLATFORM_NONE;
 }
 
-static bool
-claim_blackboard(struct arena *arena, const char *name, struct claim *claim)
+static struct claim
+claim_exported(const struct export_name *entry, const char *name, mode_t type)
 {
-	char **found = name_match(arena, BLACKBOARD, name);
+	struct claim claim = {
+	    .student = {.key = entry->key, .name = entry->name, .id = entry->id, .late = entry->is_late},
+	    .place = entry->rest,
+	    .attempt = *entry->attempt != '\0' ? entry->attempt : NULL};
 
-	if (found == NULL)
-		return false;
-	claim->student = (struct student){.key = found[1], .id = found[2]};
-	claim->place = *found[6] != '\0' ? found[6] : "receipt.txt";
-	claim->attempt = found[3];
-	return true;
-}
-
-static bool
-claim_canvas(struct arena *arena, const char *name, struct claim *claim)
-{
-	char **found = name_match(arena, CANVAS, name), **late;
-
-	if (found == NULL)
-		return false;
-	late = name_match(arena, "^(.+)_late$", found[1]);
-	claim->student =
-	    (struct student){.name = late != NULL ? late[1] : found[1], .id = found[3], .late = late != NULL};
-	claim->student.key = arena_printf(arena, "%s_%s", claim->student.name, found[3]);
-	claim->place = *found[5] != '\0' ? found[5] : found[4];
-	return true;
-}
-
-/* Folders are never taken for Canvas' or Blackboard's: team_1_2_a and team_1_3_b are two submissions. */
-static bool
-claim_platform(struct arena *arena, const char *name, mode_t type, struct claim *claim)
-{
-	return claim_moodle(arena, name, type, claim) ||
-	       (type != S_IFDIR && (claim_blackboard(arena, name, claim) || claim_canvas(arena, name, claim)));
-}
-
-enum platform
-roster_platform(struct arena *arena, const char *name)
-{
-	struct claim claim;
-
-	if (claim_moodle(arena, name, S_IFREG, &claim))
-		return PLATFORM_MOODLE;
-	if (claim_blackboard(arena, name, &claim))
-		return PLATFORM_BLACKBOARD;
-	return claim_canvas(arena, name, &claim) ? PLATFORM_CANVAS : PLATFORM_NONE;
+	if (entry->platform == PLATFORM_CANVAS && entry->is_ambiguous)
+		claim.student.id = "";
+	if (*entry->rest != '\0')
+		return claim;
+	claim.place = entry->platform == PLATFORM_BLACKBOARD ? "receipt.txt" : type == S_IFDIR ? "." : name;
+	if (type == S_IFDIR && entry->has_files)
+		claim.student.label = name;
+	return claim;
 }
 
 /* A folder, an archive or a source that is named after its student. */
@@ -136,12 +88,13 @@ is_left_out(const char *name)
 }
 
 void
-roster_add(struct roster *roster, const char *name, mode_t type)
+roster_add(struct roster *roster, const char *name, mode_t type, const char *const neighbours[2])
 {
 	struct arena *arena = roster->arena;
+	const struct export_name entry = export_name_read(arena, name, type == S_IFDIR, neighbours);
 	struct roster_entry **last;
 	struct student *student;
-	struct claim claim = {0};
+	struct claim claim;
 
 	if (is_left_out(name)) {
 		if (strncmp(name, "._", 2) != 0 || strstr(roster->left_out, "._*") == NULL)
@@ -149,8 +102,7 @@ roster_add(struct roster *roster, const char *name, mode_t type)
 			    *roster->left_out != '\0' ? ", " : "", strncmp(name, "._", 2) == 0 ? "._*" : name);
 		return;
 	}
-	if (!claim_platform(arena, name, type, &claim))
-		claim = claim_plain(roster, name, type);
+	claim = entry.platform != PLATFORM_NONE ? claim_exported(&entry, name, type) : claim_plain(roster, name, type);
 	if ((student = student_of(roster, claim.student.key)) == NULL) {
 		student = &roster->students[roster->count++];
 		*student = claim.student;
@@ -158,10 +110,10 @@ roster_add(struct roster *roster, const char *name, mode_t type)
 	}
 	if (claim.student.label != NULL)
 		student->label = claim.student.label;
-	if (student->name == NULL)
-		student->name = "";
-	if (student->id == NULL)
-		student->id = "";
+	if (student->name == NULL || *student->name == '\0')
+		student->name = entry.name;
+	if (student->id == NULL || *student->id == '\0')
+		student->id = claim.student.id != NULL ? claim.student.id : "";
 	student->late |= claim.student.late;
 	for (last = &student->entries; *last != NULL;)
 		last = &(*last)->next;
@@ -222,22 +174,28 @@ roster_read_submitters(struct roster *roster, FILE *file)
 	free(line);
 }
 
-/* Blackboard's receipt begins with "Name: Ada King (aking)". */
+/* Blackboard's receipt begins with "Name: Ada King (aking)". A group has no username, and its entries have its name. */
 static void
 read_receipt(const struct roster *roster, struct student *student)
 {
-	for (const struct roster_entry *entry = student->entries; entry != NULL; entry = entry->next) {
-		char **found = name_match(roster->arena, BLACKBOARD, entry->name), *text;
-		const char *why;
+	struct arena *arena = roster->arena;
 
-		if (found == NULL || *found[6] != '\0' ||
-		    (text = folder_text(roster->arena, roster->folder, entry->name, &why)) == NULL)
+	for (const struct roster_entry *entry = student->entries; entry != NULL; entry = entry->next) {
+		char **line, **person, *text;
+		const char *why, *in_key;
+
+		if (entry->attempt == NULL ||
+		    strcmp(strstr(entry->name, entry->attempt) + strlen(entry->attempt), ".txt") != 0 ||
+		    (text = folder_text(arena, roster->folder, entry->name, &why)) == NULL)
 			continue;
 		text[strcspn(text, "\r\n")] = '\0';
-		if ((found = name_match(roster->arena, "^[^:]+: (.+) \\(([^()]+)\\)$", text)) != NULL) {
-			student->name = found[1];
-			student->id = found[2];
-		}
+		if ((line = name_match(arena, "^[^:]+: (.+)$", text)) == NULL)
+			continue;
+		person = name_match(arena, "^(.+) \\(([^()]+)\\) *$", line[1]);
+		if ((in_key = strstr(student->key, line[1])) != NULL && strcmp(in_key, line[1]) == 0)
+			person = NULL;
+		student->name = person != NULL ? person[1] : line[1];
+		student->id = person != NULL ? person[2] : "";
 	}
 }
 
@@ -255,9 +213,8 @@ static bool
 is_class(struct arena *arena, const char *folder, bool packed)
 {
 	size_t entries = 0, claimed = 0;
-	struct claim claim;
 
-	if (claim_platform(arena, folder_base(folder), S_IFDIR, &claim) || is_submission(arena, folder))
+	if (is_from_platform(arena, folder_base(folder), S_IFDIR) || is_submission(arena, folder))
 		return false;
 	if (folder_has(arena, folder, SUBMITTERS) || name_match(arena, "-submissions$", folder) != NULL)
 		return true; /* Gradescope's export, or the clones of GitHub Classroom */
@@ -265,7 +222,7 @@ is_class(struct arena *arena, const char *folder, bool packed)
 		if (is_left_out(*name))
 			continue;
 		entries++;
-		claimed += claim_platform(arena, *name, folder_type(folder_path(arena, folder, *name)), &claim);
+		claimed += is_from_platform(arena, *name, folder_type(folder_path(arena, folder, *name)));
 	}
 	return claimed > 0 || (packed && entries > 1);
 }
@@ -291,7 +248,8 @@ roster_read(struct roster *roster, struct arena *arena, const char *folder, cons
 	roster->students = arena_alloc(arena, (count + 1) * sizeof(*roster->students));
 	for (size_t i = 0; i < count; i++)
 		if (strcmp(folder_path(arena, folder, names[i]), out) != 0)
-			roster_add(roster, names[i], folder_type(folder_path(arena, folder, names[i])));
+			roster_add(roster, names[i], folder_type(folder_path(arena, folder, names[i])),
+			    (const char *const[]){i > 0 ? names[i - 1] : NULL, names[i + 1]});
 	if (roster->count == 1 && roster->students->entries->next == NULL) {
 		const char *only = folder_path(arena, folder, roster->students->entries->name);
 

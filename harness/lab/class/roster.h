@@ -5,11 +5,10 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+#include "export_name.h"
 #include "harness/lab/student/kit.h"
 
 #define ROSTER_ENTRIES_MAX 20000
-
-enum platform { PLATFORM_NONE, PLATFORM_CANVAS, PLATFORM_MOODLE, PLATFORM_BLACKBOARD };
 
 /* An entry of the class: a folder or a file. */
 struct roster_entry {
@@ -45,10 +44,8 @@ struct roster {
  * are absolute.
  */
 void roster_read(struct roster *, struct arena *, const char *folder, const char *out, bool packed);
-/* Adds one entry of this type, such as S_IFDIR. `students` needs room for one more. */
-void roster_add(struct roster *, const char *name, mode_t type);
-/* Returns the platform that has given an entry this name, and so the id of its student. */
-enum platform roster_platform(struct arena *, const char *name);
+/* Adds one entry of this type, such as S_IFDIR. `students` needs room for one more. See export_name_read(). */
+void roster_add(struct roster *, const char *name, mode_t type, const char *const neighbours[2]);
 /* Takes the names and ids from Gradescope's submission_metadata.yml. */
 void roster_read_submitters(struct roster *, FILE *);
 

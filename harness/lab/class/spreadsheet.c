@@ -57,6 +57,17 @@ trimmed(struct arena *arena, struct buffer *text)
 	return words;
 }
 
+const char *
+spreadsheet_words(struct arena *arena, const char *text)
+{
+	struct buffer copy = {0};
+
+	buffer_append_string(&copy, text);
+	text = trimmed(arena, &copy);
+	buffer_free(&copy);
+	return text;
+}
+
 /* Reads the cell at *at, and moves to the byte behind it. *line counts the ends of lines between its quotes. */
 static struct sheet_cell
 read_cell(struct spreadsheet *sheet, size_t *at, int *line)
@@ -75,9 +86,10 @@ read_cell(struct spreadsheet *sheet, size_t *at, int *line)
 				sheet->open_quote = first_line;
 		}
 	}
-	buffer_append(&text, c, strcspn(c, ends));
+	if (strcspn(c, ends) > 0)
+		buffer_append(&text, c, strcspn(c, ends));
 	*at = cell.to = (size_t)(c - sheet->text) + strcspn(c, ends);
-	cell.text = trimmed(sheet->arena, &text);
+	cell.text = text.length > 0 ? trimmed(sheet->arena, &text) : "";
 	buffer_free(&text);
 	return cell;
 }
@@ -94,27 +106,33 @@ read_row(struct spreadsheet *sheet, size_t *at, int *line)
 		ARRAY_GROW(cells, row.count, room);
 		cells[row.count++] = read_cell(sheet, at, line);
 	} while (sheet->text[*at] == sheet->separator);
-	*at += sheet->text[*at] == '\r';
-	*at += sheet->text[*at] == '\n';
-	++*line;
 	row.cells = memcpy(arena_alloc(sheet->arena, row.count * sizeof(*cells)), cells, row.count * sizeof(*cells));
 	free(cells);
 	return row;
 }
 
 void
-spreadsheet_split(struct spreadsheet *sheet, char separator)
+spreadsheet_split(struct spreadsheet *sheet, char separator, size_t rows_max)
 {
+	const char blanks[] = {separator, ' ', '\0'};
 	size_t at = 0, room = 1;
 	int line = 1;
 
-	for (const char *c = sheet->text; *c != '\0'; c++)
+	for (const char *c = sheet->text; *c != '\0' && room < rows_max; c++)
 		room += *c == '\n' || *c == '\r';
 	sheet->separator = separator;
 	sheet->open_quote = 0;
 	sheet->rows = arena_alloc(sheet->arena, room * sizeof(*sheet->rows));
-	for (sheet->count = 0; sheet->text[at] != '\0'; sheet->count++)
-		sheet->rows[sheet->count] = read_row(sheet, &at, &line);
+	for (sheet->count = 0; sheet->text[at] != '\0' && sheet->count < rows_max; line++) {
+		const size_t blank = strspn(sheet->text + at, blanks);
+
+		if (strchr("\r\n", sheet->text[at + blank]) != NULL)
+			at += blank;
+		else
+			sheet->rows[sheet->count++] = read_row(sheet, &at, &line);
+		at += sheet->text[at] == '\r';
+		at += sheet->text[at] == '\n';
+	}
 }
 
 const char *

@@ -35,8 +35,10 @@ struct spreadsheet {
 
 /* Reads the text of a file. Returns NULL, or what is wrong with the file. */
 const char *spreadsheet_read(struct spreadsheet *, struct arena *, const char *path);
-/* Splits the text into rows and cells. It may be called again with another separator. */
-void spreadsheet_split(struct spreadsheet *, char separator);
+/* Splits the text into at most `rows_max` rows, without those that are empty. It may be called again. */
+void spreadsheet_split(struct spreadsheet *, char separator, size_t rows_max);
+/* Returns a text as a cell has it: with one blank between words, and none around them. */
+const char *spreadsheet_words(struct arena *, const char *text);
 /* Returns the text of a cell. It is empty if the row has no such column, or if the column is negative. */
 const char *spreadsheet_cell(const struct sheet_row *, int column);
 /* Writes the rows from `first` on, with their new texts in a column. Exits with a message if it cannot. */

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "archive.h"
-#include "common/json/unicode.h"
 #include "harness/lab/names.h"
 
 #define PLACE_MAX 700 /* bytes of a path: macOS has room for 1024 */
@@ -32,16 +31,6 @@ is_latin1(struct arena *arena, const char *text)
 	return !name_is_utf8(text) && name_match(arena, "^([^\n]*\n)?[ \t]*#[^\n]*coding[:=]", text) == NULL;
 }
 
-static const char *
-from_latin1(struct arena *arena, const char *text)
-{
-	char *utf8 = arena_zero(arena, 2 * strlen(text) + 4), *end = utf8;
-
-	for (; *text != '\0'; text++)
-		end += utf8_put(end, (unsigned char)*text);
-	return utf8;
-}
-
 /* Some editors end lines with a carriage return alone. Returns its argument, which may be NULL. */
 static const char *
 with_newlines(char *text)
@@ -66,7 +55,7 @@ add_file(struct reader *r, const char *path, struct position at)
 	if (file.text == NULL)
 		file.why = arena_printf(r->arena, "%s%s", at.shown, file.why + strlen(path));
 	else if ((file.latin1 = is_latin1(r->arena, file.text)))
-		file.text = from_latin1(r->arena, file.text);
+		file.text = name_from_latin1(r->arena, file.text);
 	r->upload->files[r->upload->count++] = file;
 	return NULL;
 }

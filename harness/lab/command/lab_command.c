@@ -63,7 +63,7 @@ static const char more_usage[] =
     "  --bug N                with a reference: plants the bug of stage N\n"
     "  --deadline TIME        grade: takes the last attempt up to this time, such as '2031-05-17 23:59'\n"
     "  --student NAME         grade: grades only this student, and updates the table\n"
-    "  --column TEXT          gradebook: the column to fill in, by a part of its title\n"
+    "  --column TEXT          gradebook: the column to fill in, by whole words of its title\n"
     "  --confine HOW          sandbox (the default of grade); user, for root in a container; or only limits\n"
     "  --stage-limit SECONDS  real time for a stage (1800)\n"
     "  --minimise-budget S    seconds for finding the cause of the first failure (15); 0: it is not shrunk\n"

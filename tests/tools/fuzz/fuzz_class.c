@@ -40,12 +40,13 @@ read_names(struct arena *arena, char *text, FILE *submitters)
 	struct student students[NAMES_MAX];
 	struct roster roster = {.arena = arena, .languages = languages, .students = students, .left_out = ""};
 	int unaccounted = 0;
-	const char *name;
+	const char *name, *neighbours[2] = {};
 
 	for (int i = 0; i < NAMES_MAX && (name = strsep(&text, "\n/")) != NULL; i++) {
 		if (*name == '\0' || *name == '.' || strlen(name) > 255)
 			continue;
-		roster_add(&roster, name, i % 2 == 0 ? S_IFDIR : S_IFREG);
+		roster_add(&roster, name, i % 2 == 0 ? S_IFDIR : S_IFREG, neighbours);
+		neighbours[0] = name;
 		unaccounted += strstr(roster.left_out, name) == NULL;
 	}
 	roster_read_submitters(&roster, submitters);

@@ -140,6 +140,18 @@ check 'marks.json lists every entry once' python3 -c 'import json, os, sys
 assert sorted(sum((student["entries"] for student in json.load(open(sys.argv[1]))), [])) == sorted(os.listdir("."))' \
 	"$marks/marks.json"
 
+canvas_marks=$marks
+begin canvas-groups
+for prefix in anon_Kq7Zw LATE_anon_12345 lab3_team2_101 team_7_102; do
+	echo 'import answer' >"${prefix}_9001_node.py" && cp "$node" "${prefix}_9002_answer.py"
+done
+grade 0 '^4 of 4 submissions' "$PWD"
+row anon_Kq7Zw 60
+row anon_12345 60 ',late,'
+row lab3_team2_101 60 '"lab3_team2","101"'
+row team_7_102 60 '"team_7","102"'
+marks=$canvas_marks
+
 # again STATUS PATTERN CLASS FLAG...: grades into the same folder.
 again() {
 	status=$1 pattern=$2
@@ -173,8 +185,37 @@ cp "$node" di.py
 grade 2 'does not apply to 1 submission' "$PWD" --deadline '2030-01-31 09:59'
 row 'Lab 1_bo' 100 'took attempt 1 of 2, of 2030-01-30 10:00:00, the last one before the deadline'
 row 'Lab 1_cy' '' 'no attempt met the deadline.*,late,'
+again 2 'deadline of this grading is 2030-01-31 09:59:59' "$PWD" --student cy
+check 'a grading without a secret says so' has_line 'used the public seeds'
+row 'Lab 1_cy' '' 'no attempt met the deadline.*,late,'
+again 254 'graded without a secret' "$PWD" --student cy --secret swordfish
+again 0 '^4 of 4 submissions' "$PWD" --student cy --deadline 2030-02-01
+again 0 '^4 of 4 submissions' "$PWD" --student bo
+row 'Lab 1_bo' 100 'the last one before the deadline'
+echo '{' >"$marks/grading.json"
+again 254 'grading.json is damaged' "$PWD" --student bo
+rm "$marks/grading.json" # as in earlier releases
+again 254 'did not store the deadline' "$PWD" --student bo
+again 0 'cannot check that the secret is the same' "$PWD" --student a_king
+again 0 '^4 of 4 submissions' "$PWD" --student bo --deadline 2030-01-30
 grade 0 '^1 of 1 submissions' "$PWD" --deadline 2030-01-31 --student cy
 grade 254 'deadline takes' "$PWD" --deadline 2030-02-30
+
+begin downloaded
+cp "$node" "Lab 1_bo_${second}_Lab 0_bo_${first}_node.py"
+cp "$node" "Lab 1_a_king_${first}_node.py" && cp "$node" "Lab 1_b_king_${first}_node.py"
+grade 2 '^2 of 3 submissions' "$PWD" --deadline 2030-01-30 --secret swordfish
+check 'a grading with a secret is silent about seeds' lacks 'public seeds'
+row 'Lab 1_bo' '' 'no attempt met the deadline'
+again 254 'graded with a secret' "$PWD" --student bo
+again 254 'graded with another secret' "$PWD" --student bo --secret swordfisk
+cp "$marks/marks.csv" "$scratch/before"
+again 2 '^2 of 3 submissions' "$PWD" --student 'Lab 1_a_king' --secret swordfish
+check 'a username that ends alike keeps its row' cmp "$scratch/before" "$marks/marks.csv"
+check 'the secret is not stored' expect 1 grep -r -q swordfish "$marks"
+digest=$(sed -n 's/.*"secret_digest": "\(.*\)".*/\1/p' "$marks/grading.json")
+check 'its digest is as stored gradings have it' test "$digest" = 4147b02821c0fa99
+check 'and is in no folder of a student' expect 1 grep -r -q "$digest" "$marks/students"
 
 begin gradescope
 mkdir assignment_7_export && cp -R "$solved" assignment_7_export/submission_21
@@ -230,7 +271,7 @@ row password '' 'has a password'
 row through-link '' 'below a link'
 row twice '' 'node.py twice'
 check 'nothing has left its folder' test "$(ls "$scratch/outside")" = node.py
-check 'nothing unpacked stays' test "$(cd "$marks" && echo *)" = 'marks.csv marks.json students'
+check 'nothing unpacked stays' test "$(cd "$marks" && echo *)" = 'grading.json marks.csv marks.json students'
 
 grade 254 'dots.tgz has the path .* which leads out' dots.tgz
 check 'no folder is left then' test ! -e "$marks"
