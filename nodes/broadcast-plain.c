@@ -117,22 +117,19 @@ handle_topology(struct node *n, const struct message *m)
 /* ---- gossip ------------------------------------------------------------------- */
 
 static void
-on_acknowledged(struct node *n, const struct message *reply, void *arg)
+on_acknowledged(struct node *, const struct message *, void *arg)
 {
 	struct peer *peer = arg;
 
-	(void)n;
-	(void)reply;
 	peer->waiting--;
 }
 
 /* Once a neighbour's window is full, its next batch just grows. So a long partition causes no flood of retries. */
 static void
-send_batches(struct node *n, void *unused)
+send_batches(struct node *n, void *)
 {
 	struct broadcast *b = node_state(n);
 
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
 		struct peer *peer = &b->peers[i];
 		json_t *gossip;

@@ -112,12 +112,11 @@ handle_read(struct node *n, const struct message *m)
 
 /* Sends all counts to one other node. The nodes take turns, so none is left out. */
 static void
-send_gossip(struct node *n, void *unused)
+send_gossip(struct node *n, void *)
 {
 	struct g_counter *counter = node_state(n);
 	int peer = (counter->last_peer + 1) % node_count(n);
 
-	(void)unused;
 	if (peer == node_index(n))
 		peer = (peer + 1) % node_count(n);
 	node_send(n, node_peer(n, peer), json_pack("{s:s, s:o}", "type", "gossip", "counts", encode_counts(n)));

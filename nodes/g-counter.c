@@ -138,9 +138,8 @@ count_unpack(struct node *n, json_t *json, struct count *count)
 
 /* In an older store a record is one count, not an array of them. */
 static json_t *
-load_old_record(struct node *n, json_t *record)
+load_old_record(struct node *, json_t *record)
 {
-	(void)n;
 	return json_is_string(json_array_get(record, 0)) ? json_pack("[O]", record) : NULL;
 }
 

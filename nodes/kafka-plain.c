@@ -119,9 +119,8 @@ unpack_offsets(struct node *n, const struct message *m)
 
 /* Without a reply this node cannot know whether the owner has appended the message, so the error is indefinite. */
 static void
-relay_reply(struct node *n, const struct message *reply, void *request)
+relay_reply(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(request, ERROR_TIMEOUT, "the key's owner did not answer");
 	else
@@ -236,21 +235,18 @@ handle_list_committed_offsets(struct node *n, const struct message *m)
 /* ---- replication -------------------------------------------------------------- */
 
 static void
-on_acknowledged(struct node *n, const struct message *reply, void *arg)
+on_acknowledged(struct node *, const struct message *, void *arg)
 {
 	struct peer *peer = arg;
 
-	(void)n;
-	(void)reply;
 	peer->waiting = false;
 }
 
 static void
-send_batches(struct node *n, void *unused)
+send_batches(struct node *n, void *)
 {
 	struct kafka *k = node_state(n);
 
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
 		struct peer *peer = &k->peers[i];
 		json_t *batch;

@@ -44,11 +44,10 @@ start(struct node *n)
 }
 
 static void
-tell_time(struct node *n, void *arg)
+tell_time(struct node *n, void *)
 {
 	struct unique_ids *u = node_state(n);
 
-	(void)arg;
 	u->telling = false;
 	for (int i = 0; i < node_count(n); i++)
 		if (i != node_index(n))

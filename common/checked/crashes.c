@@ -158,9 +158,8 @@ begin_fault(const siginfo_t *fault)
 }
 
 static void
-on_signal(int number, siginfo_t *info, void *context)
+on_signal(int number, siginfo_t *info, void *)
 {
-	(void)context;
 	if (number == SIGSEGV || number == SIGBUS)
 		begin_fault(info);
 	else

@@ -76,9 +76,8 @@ scan(struct search *s, const char *start, size_t size, size_t step)
 }
 
 static int
-scan_variables(struct dl_phdr_info *module, size_t size, void *search)
+scan_variables(struct dl_phdr_info *module, size_t, void *search)
 {
-	(void)size;
 	if (strstr(module->dlpi_name, "san.so") != NULL) /* the sanitizers have megabytes of them */
 		return 0;
 	for (int i = 0; i < module->dlpi_phnum; i++) {

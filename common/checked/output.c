@@ -21,9 +21,8 @@ refuse(const char *text)
 }
 
 static ssize_t
-take(void *cookie, const char *bytes, size_t length)
+take(void *, const char *bytes, size_t length)
 {
-	(void)cookie;
 	if (printed.length == 0)
 		checked_frames(first_print, FRAMES);
 	buffer_append(&printed, bytes, length);

@@ -110,9 +110,8 @@ stop(struct node *node)
 }
 
 static uint64_t
-draw_as_linked(void *arg)
+draw_as_linked(void *)
 {
-	(void)arg;
 	return xoshiro_next(linked_random);
 }
 

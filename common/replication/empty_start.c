@@ -215,11 +215,10 @@ has_enough_answers(struct node *n)
 
 /* It counts questions and not time, so a pause of this node does not use up the wait. The links go on asking. */
 static void
-inquire(struct node *n, void *unused)
+inquire(struct node *n, void *)
 {
 	struct replication *r = replication_of(n);
 
-	(void)unused;
 	if (r->questions++ == QUESTIONS) {
 		r->has_waited = true;
 		if (has_enough_answers(n))

@@ -260,13 +260,12 @@ serve(struct node *n, int peer)
 
 /* News that travel with a question, an answer or an acknowledgement do not move the beat. */
 static void
-flush(struct node *n, void *arg)
+flush(struct node *n, void *)
 {
 	struct replication *r = replication_of(n);
 	const int64_t now = node_now_ms(n);
 	bool suspects = false, has_told = false;
 
-	(void)arg;
 	r->timer = 0;
 	if (replication_is_retired(n))
 		return;

@@ -69,28 +69,24 @@ clock_ms(clockid_t clock)
 }
 
 static int64_t
-wall_ms(void *arg)
+wall_ms(void *)
 {
-	(void)arg;
 	return clock_ms(CLOCK_REALTIME);
 }
 
 static uint64_t
-draw(void *arg)
+draw(void *)
 {
 	uint64_t bits;
 
-	(void)arg;
 	arc4random_buf(&bits, sizeof(bits));
 	return bits;
 }
 
 /* Writes each line with one write(2), so that the lines of several processes do not mix. */
 static void
-log_line(void *arg, enum log_level level, const char *line)
+log_line(void *, enum log_level, const char *line)
 {
-	(void)arg;
-	(void)level;
 	dprintf(STDERR_FILENO, "%s\n", line);
 }
 

@@ -262,11 +262,10 @@ wait_for(struct task *task, uint64_t handle)
 }
 
 static void
-task_replied(struct node *node, const struct message *reply, void *arg)
+task_replied(struct node *, const struct message *reply, void *arg)
 {
 	struct task *task = arg;
 
-	(void)node;
 	task->outcome = message_error(reply);
 	if (task->outcome == TASK_OK)
 		task->reply = json_incref(reply->body);
@@ -274,11 +273,10 @@ task_replied(struct node *node, const struct message *reply, void *arg)
 }
 
 static void
-task_woken(struct node *node, void *arg)
+task_woken(struct node *, void *arg)
 {
 	struct task *task = arg;
 
-	(void)node;
 	task->outcome = TASK_OK;
 	resume(task);
 }

@@ -310,10 +310,8 @@ shape_add_keys(json_t *description, const char *name, json_t *object, size_t mos
 }
 
 static json_t *
-brief_member(void *arg, const char *key, json_t *value)
+brief_member(void *, const char *, json_t *value)
 {
-	(void)arg;
-	(void)key;
 	return shape_brief(value);
 }
 

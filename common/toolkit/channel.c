@@ -202,9 +202,8 @@ transmit_window(struct node *n, int peer)
 }
 
 static void
-tick(struct node *n, void *unused)
+tick(struct node *n, void *)
 {
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
 		struct channel *c = channel_of(n, i);
 

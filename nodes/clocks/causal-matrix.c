@@ -198,11 +198,10 @@ send_gossip(struct node *n, int k)
 
 /* Gossips with one other node. They take turns, so none is left out. */
 static void
-tick(struct node *n, void *unused)
+tick(struct node *n, void *)
 {
 	struct forum *f = node_state(n);
 
-	(void)unused;
 	f->turn = f->turn % (node_count(n) - 1) + 1;
 	send_gossip(n, (node_index(n) + f->turn) % node_count(n));
 }

@@ -110,9 +110,8 @@ take_reading(struct node *n, const struct message *reply, void *arg)
 }
 
 static void
-poll_peers(struct node *n, void *unused)
+poll_peers(struct node *n, void *)
 {
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
 		int64_t *asked_ms;
 

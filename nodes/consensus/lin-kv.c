@@ -119,12 +119,11 @@ handle_raft(struct node *n, const struct message *m)
 
 /* Draws the next voters: first how many, then which. Raft refuses them while the last change is under way. */
 static void
-reconfigure(struct node *n, void *arg)
+reconfigure(struct node *n, void *)
 {
 	struct store *store = node_state(n);
 	int nodes = node_count(n), wanted, count = 0, *voters;
 
-	(void)arg;
 	if (!raft_leads(store->raft))
 		return;
 	wanted = 1 + (int)node_random(n, (uint64_t)nodes);

@@ -186,11 +186,10 @@ send_compare(struct node *n, const char *peer, json_t *hashes)
 
 /* Begins an exchange at the root. The peers take turns, so none is left out. */
 static void
-begin_exchange(struct node *n, void *unused)
+begin_exchange(struct node *n, void *)
 {
 	struct merkle *s = node_state(n);
 
-	(void)unused;
 	do
 		s->last_peer = (s->last_peer + 1) % node_count(n);
 	while (s->last_peer == node_index(n));
@@ -227,14 +226,13 @@ handle_compare(struct node *n, const struct message *m)
 
 /* Takes the peer's elements, and goes on with the children of the vertices that it has named. */
 static void
-descend(struct node *n, const struct message *reply, void *unused)
+descend(struct node *n, const struct message *reply, void *)
 {
 	struct merkle *s = node_state(n);
 	json_auto_t *hashes = json_array();
 	json_t *deeper, *elements, *item;
 	size_t i;
 
-	(void)unused;
 	if (reply == NULL || json_unpack(reply->body, "{s:o, s:o}", "deeper", &deeper, "elements", &elements) != 0)
 		return;
 	json_array_foreach (elements, i, item)

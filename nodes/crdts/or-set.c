@@ -359,13 +359,12 @@ handle_read(struct node *n, const struct message *m)
 
 /* Returns the tags of an element as one text. Each is a digest of its part's name, and its number there. */
 static json_t *
-describe_tags(void *s, const char *text, json_t *holders)
+describe_tags(void *s, const char *, json_t *holders)
 {
 	json_auto_t *tags = json_array();
 	const char *name, *number;
 	json_t *element, *tagged;
 
-	(void)text;
 	json_object_foreach (holders, name, element) {
 		json_auto_t *digest = shape_digest(fnv_text(FNV_BASIS, name));
 		struct part part = find_part(s, name);

@@ -136,12 +136,11 @@ call_election(struct node *n)
 }
 
 static void
-beat(struct node *n, void *arg)
+beat(struct node *n, void *)
 {
 	struct election *e = node_state(n);
 	bool is_due = node_now_ms(n) >= e->due_ms;
 
-	(void)arg;
 	if (leader(n) == node_index(n))
 		announce_leadership(n);
 	else if (is_due && e->is_candidate) /* no stronger node has answered */

@@ -162,11 +162,10 @@ become_candidate(struct node *n)
 
 /* A leader resets its timer, too, so that it waits like a follower if a later term deposes it. */
 static void
-beat(struct node *n, void *arg)
+beat(struct node *n, void *)
 {
 	struct election *e = node_state(n);
 
-	(void)arg;
 	if (e->leader == node_index(n)) {
 		tell_all(n, "lead");
 		reset_election_timer(n, WAIT_MS);

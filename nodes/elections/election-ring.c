@@ -217,11 +217,10 @@ patience_ms(struct node *n)
 }
 
 static void
-beat(struct node *n, void *arg)
+beat(struct node *n, void *)
 {
 	struct election *e = node_state(n);
 
-	(void)arg;
 	if (e->leader.node == node_index(n)) {
 		e->leader.round++;
 		pass_leader(n);

@@ -132,9 +132,8 @@ propose_if_free(struct node *n)
 }
 
 static void
-look(struct node *n, void *arg)
+look(struct node *n, void *)
 {
-	(void)arg;
 	propose_if_free(n);
 }
 

@@ -143,24 +143,22 @@ leave(struct node *n)
 
 /* Leaves when the claim's time is up, or when all clients have given up before this node got the lock. */
 static void
-look(struct node *n, void *arg)
+look(struct node *n, void *)
 {
 	struct lock *lock = node_state(n);
 	bool is_needed = lock_queue_next(&lock->waiting) != NULL;
 	bool has_expired = lock->phase == HELD && node_now_ms(n) >= lock->over_ms;
 
-	(void)arg;
 	if (has_expired || (lock->phase == WANTED && !is_needed))
 		leave(n);
 }
 
 /* The paper's network loses nothing. This one may have lost the request, or the answer. */
 static void
-ask_again(struct node *n, void *arg)
+ask_again(struct node *n, void *)
 {
 	struct lock *lock = node_state(n);
 
-	(void)arg;
 	if (lock->phase == WANTED)
 		send_asks(n);
 }

@@ -101,9 +101,8 @@ ask_one(struct node *n, bool (*fits)(struct node *, int i))
 }
 
 static void
-beat(struct node *n, void *arg)
+beat(struct node *n, void *)
 {
-	(void)arg;
 	ask_one(n, is_alive);
 	ask_one(n, is_dead);
 }

@@ -102,9 +102,8 @@ handle_alive(struct node *n, const struct message *reply, int64_t asked_ms)
 }
 
 static void
-beat(struct node *n, void *arg)
+beat(struct node *n, void *)
 {
-	(void)arg;
 	for (int i = 0; i < node_count(n); i++)
 		if (i != node_index(n))
 			detector_ask(n, i, handle_alive);

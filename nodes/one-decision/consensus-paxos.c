@@ -349,10 +349,8 @@ on_promise(struct node *n, struct instance *in, int from, const struct fields *m
 
 /* Notes what the next ballot must exceed. */
 static void
-on_rejected(struct node *n, struct instance *in, int from, const struct fields *m)
+on_rejected(struct node *, struct instance *in, int, const struct fields *m)
 {
-	(void)n;
-	(void)from;
 	in->rival = MAX(in->rival, m->ballot);
 }
 
@@ -399,12 +397,11 @@ on_accepted(struct node *n, struct instance *in, int from, const struct fields *
 
 /* Decides. That needs no record: a node that misses or forgets the value finds it with a ballot of its own. */
 static void
-on_chosen(struct node *n, struct instance *in, int from, const struct fields *m)
+on_chosen(struct node *n, struct instance *in, int, const struct fields *m)
 {
 	const struct paxos *paxos = node_state(n);
 	uint64_t claim = (uint64_t)m->value + 1;
 
-	(void)from;
 	if (!paxos->ignore_accepted && node_claim(n, "chosen", in->number, 0, claim) != claim)
 		node_broken("two values are chosen: in instance %d", in->number);
 	decision_make(&in->decision, m->value);

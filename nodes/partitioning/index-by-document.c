@@ -114,9 +114,8 @@ unpack_text(struct node *n, const struct message *m, const char *member)
 
 /* The owner may have done a put whose reply is lost, so the error is indefinite. */
 static void
-on_owner_reply(struct node *n, const struct message *reply, void *request)
+on_owner_reply(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply != NULL)
 		request_reply(request, json_copy(reply->body));
 	else
@@ -244,11 +243,10 @@ start(struct node *n)
 }
 
 static json_t *
-describe_entries(void *p, const char *attribute, json_t *entries)
+describe_entries(void *p, const char *attribute, json_t *)
 {
 	json_auto_t *keys = search(p, attribute);
 
-	(void)entries;
 	return shape_brief(keys);
 }
 

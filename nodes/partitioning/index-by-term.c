@@ -170,22 +170,20 @@ send_batch(struct node *n, struct outbox *outbox)
 
 /* A full batch has no reason to wait for the timer. */
 static void
-on_acknowledged(struct node *n, const struct message *reply, void *arg)
+on_acknowledged(struct node *n, const struct message *, void *arg)
 {
 	struct outbox *outbox = arg;
 
-	(void)reply;
 	outbox->waiting = false;
 	if (json_array_size(outbox->batches) > 1)
 		send_batch(n, outbox);
 }
 
 static void
-send_updates(struct node *n, void *unused)
+send_updates(struct node *n, void *)
 {
 	struct partition *p = node_state(n);
 
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++)
 		send_batch(n, &p->outboxes[i]);
 }
@@ -221,9 +219,8 @@ unpack_text(struct node *n, const struct message *m, const char *member)
 
 /* The owner may have done a put whose reply is lost, so the error is indefinite. */
 static void
-on_owner_reply(struct node *n, const struct message *reply, void *request)
+on_owner_reply(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply != NULL)
 		request_reply(request, json_copy(reply->body));
 	else
@@ -293,12 +290,10 @@ start(struct node *n)
 }
 
 static json_t *
-describe_entries(void *unused, const char *attribute, json_t *entries)
+describe_entries(void *, const char *, json_t *entries)
 {
 	json_auto_t *keys = present_keys(entries);
 
-	(void)unused;
-	(void)attribute;
 	return shape_brief(keys);
 }
 

@@ -201,10 +201,8 @@ configuration_apply(void *state, json_t *command)
 
 /* Nobody asks: each node reads its own copy, which may be out of date. */
 static json_t *
-configuration_query(void *state, json_t *query)
+configuration_query(void *, json_t *)
 {
-	(void)state;
-	(void)query;
 	return malformed();
 }
 

@@ -100,10 +100,8 @@ handle_read(struct node *n, const struct message *m)
 }
 
 static void
-finish_write(struct node *n, struct request *request, json_t *version)
+finish_write(struct node *, struct request *request, json_t *)
 {
-	(void)n;
-	(void)version;
 	request_reply_type(request, "write_ok");
 }
 

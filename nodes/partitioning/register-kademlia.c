@@ -47,9 +47,8 @@ has_read(struct request *client, json_t *value)
 }
 
 static void
-has_written(struct request *client, json_t *value)
+has_written(struct request *client, json_t *)
 {
-	(void)value;
 	request_reply_type(client, "write_ok");
 }
 

@@ -275,9 +275,8 @@ rebuild(struct node *n)
 }
 
 static void
-keep_rebuilding(struct node *n, void *unused)
+keep_rebuilding(struct node *n, void *)
 {
-	(void)unused;
 	while (task_sleep(n, RETRY_MS) == TASK_OK)
 		if (failed_disk(n) != -1)
 			rebuild(n);

@@ -263,11 +263,10 @@ handle_read(struct node *n, const struct message *m)
 /* ---- the program -------------------------------------------------------------------- */
 
 static json_t *
-describe_version(void *n, const char *key, json_t *json)
+describe_version(void *n, const char *, json_t *json)
 {
 	struct version version = version_unpack(json);
 
-	(void)key;
 	return json_pack("{s:o, s:I, s:o}", "value", shape_brief(version.value), "time", (json_int_t)version.stamp.time,
 	    "writer", shape_node(n, version.stamp.node));
 }

@@ -298,11 +298,10 @@ handed_off(struct node *n, const struct message *reply, void *arg)
 }
 
 static void
-hand_off_to_all(struct node *n, void *arg)
+hand_off_to_all(struct node *n, void *)
 {
 	struct dynamo *d = node_state(n);
 
-	(void)arg;
 	for (int i = 0; i < node_count(n); i++)
 		hand_off(n, &d->homes[i]);
 }
@@ -354,11 +353,10 @@ context_of(struct node *n, const char *client, const char *key)
 }
 
 static void
-drop_context(void *value, void *arg)
+drop_context(void *value, void *)
 {
 	struct context *context = value;
 
-	(void)arg;
 	json_decref(context->vector);
 	json_decref(context->writer);
 }
@@ -472,10 +470,8 @@ handle_read(struct node *n, const struct message *m)
 
 /* Without a quorum the error is indefinite: this node has a hint, so the write will reach the homes all the same. */
 static void
-finish_write(struct node *n, struct request *request, json_t *merge, json_t *answers)
+finish_write(struct node *, struct request *request, json_t *, json_t *answers)
 {
-	(void)n;
-	(void)merge;
 	if (answers != NULL)
 		request_reply_type(request, "write_ok");
 	else

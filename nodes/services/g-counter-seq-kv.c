@@ -121,9 +121,8 @@ perform_adds(struct node *n, void *arg, struct batch *batch)
 }
 
 static json_t *
-answer_add(struct node *n, struct work *add)
+answer_add(struct node *, struct work *add)
 {
-	(void)n;
 	return add->result != NULL ? json_incref(add->result) : json_pack("{s:s}", "type", "add_ok");
 }
 
@@ -179,9 +178,8 @@ perform_reads(struct node *n, void *arg, struct batch *batch)
 }
 
 static json_t *
-answer_read(struct node *n, struct work *read)
+answer_read(struct node *n, struct work *)
 {
-	(void)read;
 	return json_pack("{s:s, s:o}", "type", "read_ok", "value", encode_wide_integer(total(n)));
 }
 

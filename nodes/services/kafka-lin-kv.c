@@ -255,9 +255,8 @@ topic_of(struct node *n, const char *key)
 }
 
 static json_t *
-answer_send(struct node *n, struct work *send)
+answer_send(struct node *, struct work *send)
 {
-	(void)n;
 	return json_pack("{s:s, s:O}", "type", "send_ok", "offset", send->result);
 }
 
@@ -364,10 +363,8 @@ perform_commits_and_lists(struct node *n, void *arg, struct batch *batch)
 }
 
 static json_t *
-answer_commit_offsets(struct node *n, struct work *commit)
+answer_commit_offsets(struct node *, struct work *)
 {
-	(void)n;
-	(void)commit;
 	return json_pack("{s:s}", "type", "commit_offsets_ok");
 }
 

@@ -165,11 +165,10 @@ handle_heartbeat(struct node *n, const struct message *m)
 }
 
 static void
-beat(struct node *n, void *unused)
+beat(struct node *n, void *)
 {
 	struct member *me = node_state(n);
 
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++)
 		if (i != node_index(n) && me->silence[i] < SESSION_BEATS)
 			me->silence[i]++;
@@ -198,9 +197,8 @@ rebalance(struct node *n)
 }
 
 static void
-run_leader(struct node *n, void *unused)
+run_leader(struct node *n, void *)
 {
-	(void)unused;
 	do
 		rebalance(n);
 	while (task_sleep(n, HEARTBEAT_MS) == TASK_OK);

@@ -152,11 +152,10 @@ free_work(void *arg)
 
 /* Answers the proxy. */
 static void
-work_done(struct node *n, void *arg)
+work_done(struct node *, void *arg)
 {
 	struct work *work = arg;
 
-	(void)n;
 	request_reply(work->request, json_pack("{s:s, s:O}", "type", "work_ok", "echo", work->value));
 	free_work(work);
 }

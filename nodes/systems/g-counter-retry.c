@@ -156,21 +156,19 @@ call_ended(struct node *n, const struct message *result, void *unused)
 
 /* Keeps the server's value, unless a newer one has overtaken it. */
 static void
-fetched(struct node *n, const struct message *result, void *unused)
+fetched(struct node *n, const struct message *result, void *)
 {
 	struct counter *counter = node_state(n);
 	json_int_t value;
 
-	(void)unused;
 	if (result != NULL && json_unpack(result->body, "{s:I}", "value", &value) == 0 && value > counter->value)
 		counter->value = value;
 }
 
 /* Asks for the counter ahead of time, so that reads need not wait for the server. */
 static void
-fetch(struct node *n, void *unused)
+fetch(struct node *n, void *)
 {
-	(void)unused;
 	node_rpc(n, node_peer(n, SERVER), json_pack("{s:s}", "type", "get"), TIMEOUT_MS, fetched, NULL, NULL);
 }
 

@@ -173,9 +173,8 @@ try_take(struct node *n, const char *name, const struct take *take)
 
 /* Gives the client the home's decision. */
 static void
-home_answered(struct node *n, const struct message *reply, void *request)
+home_answered(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (message_error(reply) == -1)
 		request_reply_type(request, "take_ok");
 	else if (message_error(reply) == ERROR_TEMPORARILY_UNAVAILABLE)

@@ -38,11 +38,10 @@ map(const char *split, struct mapreduce_output *output)
 
 /* The sum is unsigned, so that a forged count cannot make it overflow. */
 static json_t *
-reduce(const char *word, const json_t *counts)
+reduce(const char *, const json_t *counts)
 {
 	uint64_t sum = 0;
 
-	(void)word;
 	for (size_t i = 0; i < json_array_size(counts); i++)
 		sum += (uint64_t)json_integer_value(json_array_get(counts, i));
 	return json_integer((json_int_t)sum);

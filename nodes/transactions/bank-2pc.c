@@ -165,13 +165,12 @@ handle_vote(struct node *n, int from, const char *id, json_t *message)
 
 /* Until it has decided, the coordinator may always abort. */
 static void
-abort_overdue(struct node *n, void *unused)
+abort_overdue(struct node *n, void *)
 {
 	struct bank *bank = node_state(n);
 	struct transaction *txn, *next;
 	bool has_aborted = false;
 
-	(void)unused;
 	TAILQ_FOREACH_SAFE (txn, &bank->undecided, entry, next)
 		if (txn->deadline_ms <= node_now_ms(n)) {
 			abort_transaction(n, txn, ERROR_TEMPORARILY_UNAVAILABLE, "a participant did not vote in time");
@@ -239,12 +238,11 @@ handle_prepare(struct node *n, int from, const char *id, json_t *message)
 
 /* The commit repeats the change as "money", so that snapshots see it in flight. */
 static void
-handle_commit(struct node *n, int from, const char *id, json_t *message)
+handle_commit(struct node *n, int, const char *id, json_t *message)
 {
 	struct bank *bank = node_state(n);
 	struct account_lock *lock = account_lock_find(&bank->locks, id);
 
-	(void)from;
 	if (lock != NULL) {
 		branch_add(branch_part(n, "balances"), json_object_get(message, "money"));
 		account_lock_remove(&bank->locks, lock);
@@ -253,13 +251,11 @@ handle_commit(struct node *n, int from, const char *id, json_t *message)
 }
 
 static void
-handle_abort(struct node *n, int from, const char *id, json_t *message)
+handle_abort(struct node *n, int, const char *id, json_t *)
 {
 	struct bank *bank = node_state(n);
 	struct account_lock *lock = account_lock_find(&bank->locks, id);
 
-	(void)from;
-	(void)message;
 	if (lock != NULL)
 		account_lock_remove(&bank->locks, lock);
 	cast_votes(n);

@@ -33,9 +33,8 @@ struct bank {
 };
 
 static json_t *
-transfer_ok(json_t *balances)
+transfer_ok(json_t *)
 {
-	(void)balances;
 	return json_pack("{s:s}", "type", "transfer_ok");
 }
 

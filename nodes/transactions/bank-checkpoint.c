@@ -144,12 +144,11 @@ branch_count(const struct node *n)
 
 /* A stored checkpoint is an image of the books: all their numbers in one array. */
 static json_t *
-encode_books(const struct node *n, const void *books)
+encode_books(const struct node *, const void *books)
 {
 	const int64_t *numbers = books;
 	json_t *image = json_array();
 
-	(void)n;
 	for (size_t i = 0; i < BOOKS_NUMBERS; i++)
 		json_array_append_new(image, json_integer(numbers[i]));
 	return image;
@@ -157,11 +156,10 @@ encode_books(const struct node *n, const void *books)
 
 /* Only a forged message can lead to a number that must be cut off. */
 static bool
-decode_books(const struct node *n, json_t *image, void *books)
+decode_books(const struct node *, json_t *image, void *books)
 {
 	int64_t *numbers = books;
 
-	(void)n;
 	for (size_t i = 0; i < BOOKS_NUMBERS; i++)
 		numbers[i] = MAX(0, MIN(json_integer_value(json_array_get(image, i)), NUMBER_MAX));
 	return json_array_size(image) == BOOKS_NUMBERS;
@@ -537,9 +535,8 @@ run_round(struct node *n, const char *need, const char *type)
 
 /* A round begins only when all have heard the last decision, so rounds never overlap. Rollbacks come first. */
 static void
-initiate(struct node *n, void *unused)
+initiate(struct node *n, void *)
 {
-	(void)unused;
 	for (;;) {
 		bool all_have_heard = announce(n);
 
@@ -554,9 +551,8 @@ initiate(struct node *n, void *unused)
 
 /* Passes the reply to a forwarded request on to the client. */
 static void
-relay(struct node *n, const struct message *reply, void *request)
+relay(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(request, ERROR_TIMEOUT, "the branch does not answer");
 	else

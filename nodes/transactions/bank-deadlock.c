@@ -415,12 +415,11 @@ on_grant(struct node *n, int from, const struct body *m)
 
 /* At the home of k: drops the probe if k has ended, declares a deadlock if k is i, and else passes it on. */
 static void
-on_probe(struct node *n, int from, const struct body *m)
+on_probe(struct node *n, int, const struct body *m)
 {
 	struct bank *bank = node_state(n);
 	struct transaction *k = &bank->running;
 
-	(void)from;
 	if (!is_same(m->k, k->process.txn) || !note_dependent(&k->process, m->i))
 		return;
 	if (is_same(m->k, m->i)) {

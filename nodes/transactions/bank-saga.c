@@ -95,11 +95,10 @@ book(struct node *n, int account, int amount, int64_t most)
 }
 
 static void
-handle_debit(struct node *n, int sender, const char *id, json_t *message)
+handle_debit(struct node *n, int, const char *id, json_t *message)
 {
 	struct saga saga;
 
-	(void)sender;
 	if (!decode_saga(n, id, message, &saga))
 		return;
 	if (book(n, saga.from, -saga.amount, INT64_MAX))
@@ -109,12 +108,11 @@ handle_debit(struct node *n, int sender, const char *id, json_t *message)
 }
 
 static void
-handle_credit(struct node *n, int sender, const char *id, json_t *message)
+handle_credit(struct node *n, int, const char *id, json_t *message)
 {
 	struct bank *bank = node_state(n);
 	struct saga saga;
 
-	(void)sender;
 	if (!decode_saga(n, id, message, &saga))
 		return;
 	if (book(n, saga.to, saga.amount, bank->ceiling))
@@ -125,11 +123,10 @@ handle_credit(struct node *n, int sender, const char *id, json_t *message)
 
 /* A compensation must not fail, so it ignores the ceiling. */
 static void
-handle_refund(struct node *n, int sender, const char *id, json_t *message)
+handle_refund(struct node *n, int, const char *id, json_t *message)
 {
 	struct saga saga;
 
-	(void)sender;
 	if (!decode_saga(n, id, message, &saga))
 		return;
 	book(n, saga.from, saga.amount, INT64_MAX);
@@ -197,28 +194,22 @@ handle_transfer(struct node *n, const struct message *m)
 }
 
 static void
-handle_done(struct node *n, int sender, const char *id, json_t *message)
+handle_done(struct node *n, int, const char *id, json_t *)
 {
-	(void)sender;
-	(void)message;
 	json_object_del(open_sagas(n), id);
 	branch_reply(n, id, json_pack("{s:s}", "type", "transfer_ok"));
 }
 
 static void
-handle_undone(struct node *n, int sender, const char *id, json_t *message)
+handle_undone(struct node *n, int, const char *id, json_t *)
 {
-	(void)sender;
-	(void)message;
 	json_object_del(open_sagas(n), id);
 	branch_error(n, id, ERROR_ABORT, "the receiver would have too much; the money is back");
 }
 
 static void
-handle_refused(struct node *n, int sender, const char *id, json_t *message)
+handle_refused(struct node *n, int, const char *id, json_t *)
 {
-	(void)sender;
-	(void)message;
 	json_object_del(open_sagas(n), id);
 	branch_error(n, id, ERROR_PRECONDITION_FAILED, "too little money");
 }
@@ -226,9 +217,8 @@ handle_refused(struct node *n, int sender, const char *id, json_t *message)
 /* ---- reads: each node says what it has when the question comes ------------------------------- */
 
 static json_t *
-tell_balances(struct node *n, json_t *question)
+tell_balances(struct node *n, json_t *)
 {
-	(void)question;
 	return json_pack("{s:s, s:o*}", "type", "balances_ok", "value", json_copy(branch_part(n, "balances")));
 }
 
@@ -239,13 +229,11 @@ handle_balances(struct node *n, const struct message *m)
 }
 
 static void
-finish_read(struct node *n, struct request *request, json_t *question, json_t *answers)
+finish_read(struct node *, struct request *request, json_t *, json_t *answers)
 {
 	json_t *balances, *answer;
 	const char *node;
 
-	(void)n;
-	(void)question;
 	if (answers == NULL) {
 		request_error(request, ERROR_TEMPORARILY_UNAVAILABLE, "not all nodes answer");
 		return;

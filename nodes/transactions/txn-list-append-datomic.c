@@ -347,9 +347,8 @@ perform(struct node *n, void *arg, struct batch *batch)
 }
 
 static json_t *
-answer(struct node *n, struct work *work)
+answer(struct node *, struct work *work)
 {
-	(void)n;
 	return txn_ok(json_incref(work->result));
 }
 

@@ -19,11 +19,10 @@ hotstuff_advance(struct hotstuff *h)
 }
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct hotstuff *h = arg;
 
-	(void)n;
 	hotstuff_pacemaker_tick(h);
 	hotstuff_status_tick(h);
 	hotstuff_advance(h);

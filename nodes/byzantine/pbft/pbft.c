@@ -70,11 +70,10 @@ pbft_advance(struct pbft *p)
 }
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct pbft *p = arg;
 
-	(void)n;
 	pbft_requests_tick(p);
 	pbft_view_tick(p);
 	pbft_status_tick(p);

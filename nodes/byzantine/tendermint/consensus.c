@@ -91,33 +91,30 @@ vote(struct tendermint *t, enum tendermint_type step, int64_t id)
 /* ---- time-outs -------------------------------------------------------------------- */
 
 static void
-on_timeout_propose(struct node *n, void *arg)
+on_timeout_propose(struct node *, void *arg)
 {
 	struct tendermint *t = arg;
 
-	(void)n;
 	if (t->at.step == PROPOSAL)
 		vote(t, PREVOTE, TENDERMINT_NIL);
 	tendermint_advance(t);
 }
 
 static void
-on_timeout_prevote(struct node *n, void *arg)
+on_timeout_prevote(struct node *, void *arg)
 {
 	struct tendermint *t = arg;
 
-	(void)n;
 	if (t->at.step == PREVOTE)
 		vote(t, PRECOMMIT, TENDERMINT_NIL);
 	tendermint_advance(t);
 }
 
 static void
-on_timeout_precommit(struct node *n, void *arg)
+on_timeout_precommit(struct node *, void *arg)
 {
 	struct tendermint *t = arg;
 
-	(void)n;
 	start_round(t, MIN(t->at.round, TENDERMINT_ROUND_MAX - 1) + 1);
 	tendermint_advance(t);
 }

@@ -25,9 +25,8 @@ answer(void *arg, struct request_id id)
 }
 
 static void
-tick(struct node *n, void *t)
+tick(struct node *, void *t)
 {
-	(void)n;
 	tendermint_gossip_tick(t);
 	tendermint_advance(t);
 }

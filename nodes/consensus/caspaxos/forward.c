@@ -99,13 +99,12 @@ dropped(void *arg)
  * reads. Error 0 may mean that the home was started again, so its incarnation must be learned anew.
  */
 static void
-answered(struct node *n, const struct message *reply, void *arg)
+answered(struct node *, const struct message *reply, void *arg)
 {
 	struct operation *op = arg;
 	struct caspaxos *paxos = op->paxos;
 	int code = message_error(reply);
 
-	(void)n;
 	if (reply == NULL)
 		avoid(paxos, op->home);
 	else

@@ -43,12 +43,11 @@ is_thrifty(const struct caspaxos *paxos)
 }
 
 static void
-timed_out(struct node *n, void *arg)
+timed_out(struct node *, void *arg)
 {
 	struct reg *reg = arg;
 	struct caspaxos *paxos = reg->paxos;
 
-	(void)n;
 	reg->timer = 0;
 	proposer_timeout(reg);
 	acceptor_sync(paxos);

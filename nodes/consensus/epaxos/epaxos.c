@@ -41,11 +41,10 @@ epaxos_timeout(const struct epaxos *e, int repeats)
 }
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct epaxos *e = arg;
 
-	(void)n;
 	e->timer = 0;
 	epaxos_leader_tick(e);
 	epaxos_catch_up_tick(e);

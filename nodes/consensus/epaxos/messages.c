@@ -70,9 +70,8 @@ is_new_command(const struct epaxos *e, const struct epaxos_message *m)
 
 /* A replica that has committed an instance sends the commit instead of a report. */
 static bool
-is_open(const struct epaxos *e, const struct epaxos_message *m)
+is_open(const struct epaxos *, const struct epaxos_message *m)
 {
-	(void)e;
 	return m->status < EPAXOS_COMMITTED && m->accepted_ballot <= m->ballot;
 }
 

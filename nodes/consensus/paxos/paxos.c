@@ -31,11 +31,10 @@ paxos_compare_ballots(struct paxos *p, const struct paxos_message *sender)
 /* ---- beginning and end --------------------------------------------------- */
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct paxos *p = arg;
 
-	(void)n;
 	paxos_replica_tick(p);
 	paxos_leader_tick(p);
 }

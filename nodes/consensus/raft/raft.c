@@ -151,11 +151,10 @@ raft_finish(struct raft *r)
 }
 
 static void
-tick(struct node *node, void *arg)
+tick(struct node *, void *arg)
 {
 	struct raft *r = arg;
 
-	(void)node;
 	r->turn.timer_due = INT64_MAX;
 	election_timer_tick(r);
 	raft_requests_tick(r);
@@ -165,11 +164,10 @@ tick(struct node *node, void *arg)
 }
 
 static void
-flush(struct node *node, void *arg)
+flush(struct node *, void *arg)
 {
 	struct raft *r = arg;
 
-	(void)node;
 	r->turn.flushing = false;
 	if (r->role == ROLE_LEADER)
 		replication_flush(r);

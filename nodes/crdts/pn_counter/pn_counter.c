@@ -163,11 +163,10 @@ pn_counter_read(struct node *n, const struct message *m)
 
 /* In an older store a record is one entry, not an array of them. */
 static json_t *
-load_old_record(struct node *n, json_t *record)
+load_old_record(struct node *, json_t *record)
 {
 	bool is_entry = json_is_string(json_array_get(record, 0));
 
-	(void)n;
 	return is_entry ? json_pack("[O]", record) : NULL;
 }
 

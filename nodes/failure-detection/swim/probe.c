@@ -58,11 +58,10 @@ struct relay {
 };
 
 static void
-finish_relay(struct node *n, const struct message *reply, void *arg)
+finish_relay(struct node *, const struct message *reply, void *arg)
 {
 	struct relay *relay = arg;
 
-	(void)n;
 	if (receive_ack(relay->swim, reply))
 		request_reply(relay->ping_req, make_ack(relay->swim, relay->target));
 	else
@@ -103,11 +102,10 @@ make_request(const struct probe *probe, const char *type)
 }
 
 static void
-helper_replied(struct node *n, const struct message *reply, void *arg)
+helper_replied(struct node *, const struct message *reply, void *arg)
 {
 	struct probe *probe = arg;
 
-	(void)n;
 	if (receive_ack(probe->swim, reply))
 		probe->is_acked = true;
 }

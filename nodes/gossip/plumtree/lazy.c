@@ -57,12 +57,11 @@ await_missing(struct tree *tree)
 
 /* A graft uses up the announcement. A peer that is alive makes it again. */
 static void
-timer_expired(struct node *n, void *arg)
+timer_expired(struct node *, void *arg)
 {
 	struct tree *tree = arg;
 	int peer = plumtree_count(tree) < tree->awaited ? next_announcer(tree) : -1;
 
-	(void)n;
 	tree->is_timed = false;
 	if (peer != -1) {
 		tree->branches[peer].announced = false;

@@ -140,10 +140,8 @@ describe_ring(const struct chord *c)
 }
 
 static json_t *
-describe_version(void *arg, const char *key, json_t *version)
+describe_version(void *, const char *, json_t *version)
 {
-	(void)arg;
-	(void)key;
 	return shape_brief(chord_version_value(version));
 }
 

@@ -177,7 +177,7 @@ forget_if_stray(struct chord *c, const char *key, json_t *version)
 
 /* After a failure the keys wait for the next period. */
 static void
-transferred(struct node *n, const struct message *reply, void *arg)
+transferred(struct node *, const struct message *reply, void *arg)
 {
 	struct neighbour *neighbour = arg;
 	struct chord *c = neighbour->chord;
@@ -186,7 +186,6 @@ transferred(struct node *n, const struct message *reply, void *arg)
 	const char *key;
 	json_t *version;
 
-	(void)n;
 	neighbour->sent = NULL;
 	json_object_foreach (sent, key, version) {
 		if (is_stored && neighbour == &c->previous)

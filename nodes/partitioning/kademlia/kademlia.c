@@ -8,9 +8,8 @@
 #include "tables.h"
 
 static void
-tick(struct node *n, void *dht)
+tick(struct node *, void *dht)
 {
-	(void)n;
 	kademlia_tend_buckets(dht);
 	kademlia_hand_over(dht);
 }
@@ -66,10 +65,8 @@ describe_bucket(const struct node *n, const struct kademlia_bucket *bucket)
 }
 
 static json_t *
-describe_version(void *arg, const char *key, json_t *version)
+describe_version(void *, const char *, json_t *version)
 {
-	(void)arg;
-	(void)key;
 	return shape_brief(json_array_get(version, 1));
 }
 

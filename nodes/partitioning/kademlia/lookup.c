@@ -72,12 +72,11 @@ answer_client(struct lookup *lookup)
 
 /* If no node has stored the version, this one keeps it. It will hand it over when they are back. */
 static void
-on_stored(struct kademlia *dht, int node, const struct kademlia_message *answer, void *arg)
+on_stored(struct kademlia *dht, int, const struct kademlia_message *answer, void *arg)
 {
 	struct lookup *lookup = arg;
 	bool is_last = --lookup->storing == 0;
 
-	(void)node;
 	if (answer == NULL && is_last && lookup->client != NULL)
 		kademlia_keep(dht, lookup->key, lookup->version);
 	if (answer != NULL || is_last)
@@ -225,11 +224,10 @@ take_answer(struct lookup *lookup, struct candidate *from, const struct kademlia
 }
 
 static void
-on_answer(struct kademlia *dht, int node, const struct kademlia_message *answer, void *arg)
+on_answer(struct kademlia *, int node, const struct kademlia_message *answer, void *arg)
 {
 	struct lookup *lookup = arg;
 
-	(void)dht;
 	if (!lookup->has_ended) {
 		lookup->asking--;
 		if (answer != NULL)
@@ -242,9 +240,8 @@ on_answer(struct kademlia *dht, int node, const struct kademlia_message *answer,
 }
 
 static void
-on_time(struct node *n, void *arg)
+on_time(struct node *, void *arg)
 {
-	(void)n;
 	end(arg);
 	release(arg);
 }

@@ -46,11 +46,10 @@ isr_retry_ms(const struct isr_broker *b)
 }
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct isr_broker *b = arg;
 
-	(void)n;
 	for (struct isr_partition *p = b->partitions; p < b->partitions + b->options.partitions; p++) {
 		isr_producer_tick(p);
 		if (p->leads)

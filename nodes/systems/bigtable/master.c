@@ -83,9 +83,8 @@ place_tablets(struct round *r)
 }
 
 static void
-watch_server(struct node *n, void *lock)
+watch_server(struct node *, void *lock)
 {
-	(void)n;
 	bigtable_lock_watch(lock);
 }
 

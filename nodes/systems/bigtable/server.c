@@ -27,9 +27,8 @@ unload(struct tablet *t)
 
 /* The task of a tablet. It begins with a wait for METADATA, so the tablet outlives the handler that has opened it. */
 static void
-run_tablet(struct node *n, void *tablet)
+run_tablet(struct node *, void *tablet)
 {
-	(void)n;
 	if (bigtable_tablet_load(tablet))
 		bigtable_tablet_serve(tablet);
 	unload(tablet);

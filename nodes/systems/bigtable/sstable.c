@@ -136,11 +136,8 @@ bigtable_sstable_find(const struct sstable *sstable, const char *key)
 }
 
 static void
-ignore_reply(struct node *n, const struct message *reply, void *unused)
+ignore_reply(struct node *, const struct message *, void *)
 {
-	(void)n;
-	(void)reply;
-	(void)unused;
 }
 
 /* Overwrites the file, since the service cannot delete a key. It does not wait: a failure only wastes space. */

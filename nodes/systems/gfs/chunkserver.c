@@ -106,12 +106,11 @@ struct clone {
 
 /* A replica that has this version already may have been appended to since the source has answered. */
 static void
-on_copied(struct node *n, const struct message *reply, void *arg)
+on_copied(struct node *, const struct message *reply, void *arg)
 {
 	struct clone *clone = arg;
 	struct gfs_message m;
 
-	(void)n;
 	if (gfs_read_answer(clone->gfs, GFS_READ_CHUNK, reply, &m) &&
 	    version_of(clone->gfs, clone->handle) < clone->version)
 		gfs_put_replica(clone->gfs, clone->handle, clone->version, m.data);
@@ -142,7 +141,7 @@ struct heartbeat {
 
 /* An extension counts from the heartbeat, so the lease ends here before it ends at the master. */
 static void
-on_heartbeat_answer(struct node *n, const struct message *reply, void *arg)
+on_heartbeat_answer(struct node *, const struct message *reply, void *arg)
 {
 	struct heartbeat heartbeat = *(struct heartbeat *)arg;
 	struct gfs *gfs = heartbeat.gfs;
@@ -152,7 +151,6 @@ on_heartbeat_answer(struct node *n, const struct message *reply, void *arg)
 	json_t *item;
 	size_t i;
 
-	(void)n;
 	free(arg);
 	if (!gfs_read_answer(gfs, GFS_HEARTBEAT, reply, &m))
 		return;

@@ -51,7 +51,7 @@ ask(struct operation *op, int server, enum gfs_type type, const struct gfs_messa
 static reply_fn on_primary, on_located;
 
 static void
-ask_master(struct node *n, void *arg)
+ask_master(struct node *, void *arg)
 {
 	struct operation *op = arg;
 	const struct gfs_lease *lease = &op->lease;
@@ -61,7 +61,6 @@ ask_master(struct node *n, void *arg)
 	    .version = lease->version,
 	    .is_full = op->is_full};
 
-	(void)n;
 	if (request_closed(op->client))
 		finish(op, node_error_body(ERROR_TIMEOUT, "there was no time left"));
 	else if (op->record != NULL)
@@ -167,12 +166,11 @@ push(struct operation *op)
 }
 
 static void
-on_primary(struct node *n, const struct message *reply, void *arg)
+on_primary(struct node *, const struct message *reply, void *arg)
 {
 	struct operation *op = arg;
 	struct gfs_message m;
 
-	(void)n;
 	if (!gfs_read_answer(op->gfs, GFS_FIND_PRIMARY, reply, &m)) {
 		take_refusal(op, reply);
 		return;
@@ -219,12 +217,11 @@ on_data(struct node *n, const struct message *reply, void *arg)
 
 /* The paper's clients cache locations, and so they may read a replica that has become stale since (2.7.1). */
 static void
-on_located(struct node *n, const struct message *reply, void *arg)
+on_located(struct node *, const struct message *reply, void *arg)
 {
 	struct operation *op = arg;
 	struct gfs_message m;
 
-	(void)n;
 	if (gfs_read_answer(op->gfs, GFS_LOCATE, reply, &m))
 		ask(op, m.servers.nodes[op->replica % m.servers.count], GFS_READ_CHUNK, &m, 1, on_data);
 	else

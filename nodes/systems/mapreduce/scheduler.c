@@ -87,10 +87,8 @@ begin_attempt(struct mapreduce *mr, struct job *job, enum task_kind kind, int nu
 typedef bool need_fn(const struct mapreduce *, const struct job *, const struct task *);
 
 static bool
-is_idle(const struct mapreduce *mr, const struct job *job, const struct task *task)
+is_idle(const struct mapreduce *, const struct job *, const struct task *task)
 {
-	(void)mr;
-	(void)job;
 	return task->location == NOBODY && task->attempts[0].worker == NOBODY && task->attempts[1].worker == NOBODY;
 }
 

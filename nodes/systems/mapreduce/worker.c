@@ -76,12 +76,11 @@ static void run_next(struct mapreduce *);
 
 /* The output appears all at once, so nobody ever sees a part of it. */
 static void
-finish(struct node *n, void *arg)
+finish(struct node *, void *arg)
 {
 	struct mapreduce *mr = arg;
 	struct work *work = mr->running;
 
-	(void)n;
 	work->output = work->kind == TASK_MAP ? run_map(mr, work) : run_reduce(mr, work);
 	work->state = DONE;
 	mr->running = NULL;

@@ -8,11 +8,10 @@
 #define LINKS_PER_START 1000000000 /* the numbers of links must grow across restarts, too */
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct zab *z = arg;
 
-	(void)n;
 	if (z->role == ROLE_LOOKING)
 		zab_looking_tick(z);
 	else if (z->role == ROLE_FOLLOWING)

@@ -43,9 +43,8 @@ read_znode(struct zk_connection *c, const struct zk_operation *op)
 }
 
 static void
-end_wait(struct node *n, void *arg)
+end_wait(struct node *, void *arg)
 {
-	(void)n;
 	zk_reply(arg, zk_success(ZK_WAIT));
 }
 

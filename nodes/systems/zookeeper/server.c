@@ -45,11 +45,10 @@ on_service(void *arg, enum zab_service service)
 }
 
 static void
-tick(struct node *n, void *arg)
+tick(struct node *, void *arg)
 {
 	struct zookeeper *server = arg;
 
-	(void)n;
 	zk_send_connects(server);
 	zk_send_touches(server);
 	if (server->service == ZAB_SERVING_AS_LEADER)

@@ -21,10 +21,8 @@ apply(void *c, json_t *batch)
 
 /* Only a faulty peer forwards a query. */
 static json_t *
-query(void *c, json_t *question)
+query(void *, json_t *)
 {
-	(void)c;
-	(void)question;
 	return node_error_body(ERROR_MALFORMED_REQUEST, "reads go through the log");
 }
 

@@ -45,11 +45,10 @@ send_outbox(struct calvin *c, int peer)
 }
 
 static void
-flush(struct node *n, void *arg)
+flush(struct node *, void *arg)
 {
 	struct calvin *c = arg;
 
-	(void)n;
 	c->exchange.flush_timer = 0;
 	for (int peer = 0; peer < c->count; peer++)
 		send_outbox(c, peer);

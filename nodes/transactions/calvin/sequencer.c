@@ -97,13 +97,12 @@ take_inputs(struct calvin_sequencer *s)
 
 /* A task. After an indefinite error the clients go on waiting: the batch may still turn up in the log. */
 static void
-propose(struct node *n, void *arg)
+propose(struct node *, void *arg)
 {
 	struct calvin *c = arg;
 	json_auto_t *inputs = take_inputs(&c->sequencer), *reply = NULL;
 	int64_t end_id = c->sequencer.next_id;
 
-	(void)n;
 	c->sequencer.proposals++;
 	reply = task_raft_propose(c->raft, compile_batch(c, inputs));
 	if (reply == NULL)

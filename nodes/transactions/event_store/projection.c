@@ -126,9 +126,8 @@ event_store_catch_up(struct event_store *store)
 }
 
 static void
-found_snapshot(struct event_store *store, int64_t unused, json_t *snapshot)
+found_snapshot(struct event_store *store, int64_t, json_t *snapshot)
 {
-	(void)unused;
 	if (event_store_restore(store, snapshot)) {
 		check_projection(store);
 		store->round_version = store->version;

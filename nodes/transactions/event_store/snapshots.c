@@ -44,9 +44,8 @@ swapped(struct event_store *store, bool has_succeeded)
 }
 
 static void
-compare_with_stored(struct event_store *store, int64_t unused, json_t *stored)
+compare_with_stored(struct event_store *store, int64_t, json_t *stored)
 {
-	(void)unused;
 	if (version_of(stored) >= version_of(store->saving))
 		finish_saving(store);
 	else

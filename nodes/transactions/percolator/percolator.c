@@ -364,9 +364,8 @@ transact(struct node *n, struct percolator *p, struct work *work)
 }
 
 static json_t *
-answer(struct node *n, struct work *work)
+answer(struct node *, struct work *work)
 {
-	(void)n;
 	if (work->result != NULL)
 		return txn_ok(json_incref(work->result));
 	return json_pack("{s:s, s:i}", "type", "error", "code", ERROR_TEMPORARILY_UNAVAILABLE);

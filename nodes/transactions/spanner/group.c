@@ -273,10 +273,8 @@ handle_advance(struct group *group, json_t *keys, int64_t t)
 
 /* The reply to a command that only a faulty peer can have sent, and to all queries: reads go by timestamps. */
 static json_t *
-malformed(void *arg, json_t *json)
+malformed(void *, json_t *)
 {
-	(void)arg;
-	(void)json;
 	return node_error_body(ERROR_MALFORMED_REQUEST, "that is no command of this group");
 }
 

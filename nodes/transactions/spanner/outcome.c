@@ -27,12 +27,11 @@ struct delivery {
 };
 
 static void
-deliver(struct node *node, void *arg)
+deliver(struct node *, void *arg)
 {
 	struct delivery *delivery = arg;
 	json_auto_t *reply = NULL;
 
-	(void)node;
 	delivery->error = spanner_propose(delivery->group, delivery->command, &reply);
 }
 
@@ -59,12 +58,11 @@ tell(const struct outcome *outcome, unsigned groups, enum command_kind kind)
 
 /* The Commit Wait rule (Spanner §4.1.2): nobody sees the writes until TT.after(s). */
 static void
-apply_everywhere(struct node *node, void *arg)
+apply_everywhere(struct node *, void *arg)
 {
 	const struct outcome outcome = *(struct outcome *)arg;
 	const unsigned coordinator = GROUP_BIT(outcome.txn.coordinator);
 
-	(void)node;
 	if (!truetime_wait_after(&outcome.spanner->truetime, outcome.s))
 		return;
 	if (tell(&outcome, outcome.txn.groups, COMMAND_APPLY) && outcome.txn.groups != coordinator)
@@ -72,11 +70,10 @@ apply_everywhere(struct node *node, void *arg)
 }
 
 static void
-abort_at_groups(struct node *node, void *arg)
+abort_at_groups(struct node *, void *arg)
 {
 	const struct outcome outcome = *(struct outcome *)arg;
 
-	(void)node;
 	tell(&outcome, outcome.groups, COMMAND_ABORT);
 }
 

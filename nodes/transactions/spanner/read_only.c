@@ -59,12 +59,11 @@ advance(struct reader *reader)
 }
 
 static void
-read_group(struct node *node, void *arg)
+read_group(struct node *, void *arg)
 {
 	struct reader *reader = arg;
 	struct group *group = reader->group;
 
-	(void)node;
 	if (read_here(reader))
 		return;
 	if (reader->status == READ_BEHIND && (!advance(reader) || reader->status == READ_DONE))

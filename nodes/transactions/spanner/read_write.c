@@ -82,7 +82,7 @@ wound(struct spanner *sp, const json_t *victims)
 
 /* The vote comes by spanner_count_vote(), now or later. */
 static void
-ask_to_prepare(struct node *node, void *arg)
+ask_to_prepare(struct node *, void *arg)
 {
 	const struct errand errand = *(struct errand *)arg; /* the original ends at the first wait */
 	struct spanner *sp = errand.group->spanner;
@@ -90,7 +90,6 @@ ask_to_prepare(struct node *node, void *arg)
 	int error = spanner_propose(errand.group, &errand.command, &reply);
 	struct attempt *attempt = find_attempt(sp, errand.command.txn.id);
 
-	(void)node;
 	if (attempt == NULL)
 		return;
 	if (error == -1) {

@@ -172,9 +172,8 @@ spanner_propose(struct group *group, const struct command *command, json_t **rep
 /* ---- clients -------------------------------------------------------------- */
 
 static void
-wake(struct node *node, void *arg)
+wake(struct node *, void *arg)
 {
-	(void)node;
 	task_wake(*(struct task **)arg);
 }
 

@@ -56,11 +56,10 @@ note_committed(struct transaction *txn, int rank)
 }
 
 void
-three_phase_ask_stragglers(struct node *n, void *arg)
+three_phase_ask_stragglers(struct node *, void *arg)
 {
 	struct transaction *txn = arg;
 
-	(void)n;
 	for (int rank = 0; rank < txn->count; rank++)
 		if (rank != txn->self && !txn->processes[rank].has_committed)
 			three_phase_tell(txn, rank, DECISION_REQ);

@@ -20,20 +20,18 @@ const char *const three_phase_state_names[] = {
 };
 
 static json_t *
-encode_transfer(const struct node *n, const void *member)
+encode_transfer(const struct node *, const void *member)
 {
 	const struct work *work = member;
 
-	(void)n;
 	return work->is_read ? NULL : branch_encode_transfer(&work->transfer);
 }
 
 static bool
-decode_transfer(const struct node *n, json_t *json, void *member)
+decode_transfer(const struct node *, json_t *json, void *member)
 {
 	struct work *work = member;
 
-	(void)n;
 	work->is_read = false;
 	return branch_decode_transfer(json, &work->transfer);
 }

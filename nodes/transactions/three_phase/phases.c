@@ -39,12 +39,11 @@ end_phase_if_complete(struct transaction *txn)
 
 /* A missing vote counts as a no. In the later phases the coordinator goes on without those that have failed. */
 static void
-answers_timed_out(struct node *n, void *arg)
+answers_timed_out(struct node *, void *arg)
 {
 	struct transaction *txn = arg;
 	struct three_phase *site = txn->site;
 
-	(void)n;
 	for (int rank = 0; rank < txn->count; rank++)
 		if (txn->processes[rank].is_awaited)
 			txn->processes[rank].has_failed = true;

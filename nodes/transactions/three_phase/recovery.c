@@ -85,11 +85,10 @@ three_phase_on_decision_req(struct transaction *txn, const struct three_phase_me
 }
 
 static void
-ask_for_decision(struct node *n, void *arg)
+ask_for_decision(struct node *, void *arg)
 {
 	struct transaction *txn = arg;
 
-	(void)n;
 	three_phase_tell_others(txn, DECISION_REQ);
 	three_phase_tell_others(txn, RECOVERED);
 	three_phase_set_timer(txn, PARTICIPANT_WAITS, ask_for_decision);

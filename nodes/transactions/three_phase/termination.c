@@ -55,12 +55,11 @@ elect_next(struct transaction *txn)
 
 /* A read needs no election: by now its home has answered the client, or never will. */
 static void
-coordinator_timed_out(struct node *n, void *arg)
+coordinator_timed_out(struct node *, void *arg)
 {
 	struct transaction *txn = arg;
 	struct three_phase *site = txn->site;
 
-	(void)n;
 	if (txn->state == NOT_VOTED || txn->work.is_read)
 		three_phase_abort(txn, ERROR_TEMPORARILY_UNAVAILABLE);
 	else

@@ -24,9 +24,8 @@ home(struct node *n, int account)
 }
 
 static void
-start(struct node *n)
+start(struct node *)
 {
-	(void)n;
 	for (int account = 0; account < ACCOUNTS; account++)
 		balances[account] = 10;
 }

@@ -22,9 +22,8 @@ handle_broadcast(struct node *n, const struct message *m)
 }
 
 static void
-handle_news(struct node *n, const struct message *m)
+handle_news(struct node *, const struct message *m)
 {
-	(void)n;
 	json_array_append(values, json_object_get(m->body, "value"));
 }
 

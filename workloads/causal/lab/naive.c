@@ -22,9 +22,8 @@ handle_post(struct node *n, const struct message *m)
 }
 
 static void
-handle_news(struct node *n, const struct message *m)
+handle_news(struct node *, const struct message *m)
 {
-	(void)n;
 	json_array_append(posts, json_object_get(m->body, "post"));
 }
 

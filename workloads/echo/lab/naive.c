@@ -5,10 +5,8 @@ static struct request *request;
 static json_t *echo;
 
 static void
-answer(struct node *n, void *arg)
+answer(struct node *, void *)
 {
-	(void)n;
-	(void)arg;
 	if (request != NULL)
 		request_reply(request, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", echo));
 	request = NULL;

@@ -6,9 +6,8 @@
 static json_t *waiting; /* [client, msg_id], by ticket */
 
 static void
-start(struct node *n)
+start(struct node *)
 {
-	(void)n;
 	waiting = json_object();
 }
 

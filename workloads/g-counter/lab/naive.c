@@ -29,11 +29,10 @@ handle_add(struct node *n, const struct message *m)
 }
 
 static json_t *
-read_total(struct node *n, json_t *arg)
+read_total(struct node *n, json_t *)
 {
 	json_auto_t *total = NULL;
 
-	(void)arg;
 	task_kv_read(n, SEQ_KV, key, 1000, &total);
 	return json_pack("{s:s, s:I}", "type", "read_ok", "value", json_integer_value(total));
 }

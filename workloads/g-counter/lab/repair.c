@@ -54,12 +54,11 @@ answer_add(struct node *n, json_t *delta)
 }
 
 static json_t *
-answer_read(struct node *n, json_t *arg)
+answer_read(struct node *n, json_t *)
 {
 	json_int_t total;
 	int result;
 
-	(void)arg;
 	do {
 		json_auto_t *fresh = json_integer((json_int_t)node_random(n, 1ULL << 50));
 

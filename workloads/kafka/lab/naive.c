@@ -35,9 +35,8 @@ handle_send(struct node *n, const struct message *m)
 }
 
 static void
-handle_copy(struct node *n, const struct message *m)
+handle_copy(struct node *, const struct message *m)
 {
-	(void)n;
 	append(json_object_get(m->body, "key"), json_object_get(m->body, "msg"));
 }
 

@@ -69,11 +69,10 @@ leave_round(void *arg)
 }
 
 static void
-on_reply(struct node *n, const struct message *reply, void *arg)
+on_reply(struct node *, const struct message *reply, void *arg)
 {
 	struct round *round = arg;
 
-	(void)n;
 	if (message_error(reply) < 0)
 		json_array_append(round->replies, reply->body);
 	task_wake(round->waiter);

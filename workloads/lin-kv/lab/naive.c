@@ -62,9 +62,8 @@ execute(const struct message *m)
 }
 
 static void
-pass_back(struct node *n, const struct message *reply, void *request)
+pass_back(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(request, ERROR_TIMEOUT, "the leader did not answer in time");
 	else

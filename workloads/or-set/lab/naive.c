@@ -33,9 +33,8 @@ handle_add(struct node *n, const struct message *m)
 }
 
 static void
-handle_added(struct node *n, const struct message *m)
+handle_added(struct node *, const struct message *m)
 {
-	(void)n;
 	elements[element_of(m)] = true;
 }
 
@@ -48,9 +47,8 @@ handle_remove(struct node *n, const struct message *m)
 }
 
 static void
-handle_removed(struct node *n, const struct message *m)
+handle_removed(struct node *, const struct message *m)
 {
-	(void)n;
 	elements[element_of(m)] = false;
 }
 

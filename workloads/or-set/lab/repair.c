@@ -62,11 +62,10 @@ pack_totals(struct node *n, const int *totals)
 }
 
 static void
-gossip(struct node *n, void *arg)
+gossip(struct node *n, void *)
 {
 	json_auto_t *ups = pack_totals(n, up), *downs = pack_totals(n, down);
 
-	(void)arg;
 	for (int i = 0; i < node_count(n); i++)
 		if (i != node_index(n))
 			node_send(n, node_peer(n, i),

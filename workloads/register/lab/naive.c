@@ -40,11 +40,10 @@ end_copy(void *arg)
 }
 
 static void
-on_copied(struct node *n, const struct message *reply, void *arg)
+on_copied(struct node *, const struct message *reply, void *arg)
 {
 	struct write *write = arg;
 
-	(void)n;
 	if (message_error(reply) < 0 && --write->missing == 0)
 		request_reply_type(write->request, "write_ok");
 	end_copy(write);

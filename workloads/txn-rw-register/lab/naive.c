@@ -50,9 +50,8 @@ handle_txn(struct node *n, const struct message *m)
 }
 
 static void
-handle_put(struct node *n, const struct message *m)
+handle_put(struct node *, const struct message *m)
 {
-	(void)n;
 	json_object_set(values, text_of(json_object_get(m->body, "key")), json_object_get(m->body, "value"));
 }
 

@@ -78,9 +78,8 @@ answer_from_store(struct node *n, const struct message *m, const struct command 
 
 /* Without an answer nobody knows whether the leader has the command. So it must not be sent again. */
 static void
-relay_reply(struct node *n, const struct message *reply, void *client)
+relay_reply(struct node *, const struct message *reply, void *client)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(client, ERROR_TIMEOUT, "no answer from the leader");
 	else

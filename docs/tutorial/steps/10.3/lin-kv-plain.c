@@ -115,11 +115,10 @@ send_heartbeats(struct node *n)
 
 /* Heartbeats keep followers from starting elections (5.2). */
 static void
-heartbeat(struct node *n, void *unused)
+heartbeat(struct node *n, void *)
 {
 	const struct server *s = node_state(n);
 
-	(void)unused;
 	if (s->role == LEADER)
 		send_heartbeats(n);
 }
@@ -137,9 +136,8 @@ become_leader(struct node *n)
 
 /* The election timer has run out. So far the server asks nobody. */
 static void
-start_election(struct node *n, void *unused)
+start_election(struct node *n, void *)
 {
-	(void)unused;
 	become_leader(n);
 }
 
@@ -157,9 +155,8 @@ handle_heartbeat(struct node *n, const struct message *m)
 
 /* Without an answer nobody knows whether the leader has the command. So it must not be sent again. */
 static void
-relay_reply(struct node *n, const struct message *reply, void *client)
+relay_reply(struct node *, const struct message *reply, void *client)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(client, ERROR_TIMEOUT, "no answer from the leader");
 	else

@@ -150,11 +150,10 @@ send_heartbeats(struct node *n)
 
 /* Heartbeats keep followers from starting elections (5.2). */
 static void
-heartbeat(struct node *n, void *unused)
+heartbeat(struct node *n, void *)
 {
 	const struct server *s = node_state(n);
 
-	(void)unused;
 	if (s->role == LEADER)
 		send_heartbeats(n);
 }
@@ -197,12 +196,11 @@ send_request_vote(struct node *n, int voter)
 
 /* The election timer has run out: a follower has heard of no leader, or an election had no winner (5.2). */
 static void
-start_election(struct node *n, void *unused)
+start_election(struct node *n, void *)
 {
 	struct server *s = node_state(n);
 	int me = node_index(n);
 
-	(void)unused;
 	assert(s->role != LEADER);
 	s->current_term++;
 	s->voted_for = me;
@@ -280,9 +278,8 @@ handle_heartbeat(struct node *n, const struct message *m)
 
 /* Without an answer nobody knows whether the leader has the command. So it must not be sent again. */
 static void
-relay_reply(struct node *n, const struct message *reply, void *client)
+relay_reply(struct node *, const struct message *reply, void *client)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(client, ERROR_TIMEOUT, "no answer from the leader");
 	else

@@ -62,9 +62,8 @@ unpack_offsets(struct node *n, const struct message *m)
 
 /* Without a reply this node cannot know whether the owner has appended the message, so the error is indefinite. */
 static void
-relay_reply(struct node *n, const struct message *reply, void *request)
+relay_reply(struct node *, const struct message *reply, void *request)
 {
-	(void)n;
 	if (reply == NULL)
 		request_error(request, ERROR_TIMEOUT, "the key's owner did not answer");
 	else

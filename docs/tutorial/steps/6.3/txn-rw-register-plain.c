@@ -115,22 +115,19 @@ handle_txn(struct node *n, const struct message *m)
 }
 
 static void
-on_acknowledged(struct node *n, const struct message *reply, void *arg)
+on_acknowledged(struct node *, const struct message *, void *arg)
 {
 	struct peer *peer = arg;
 
-	(void)n;
-	(void)reply;
 	peer->waiting = false;
 }
 
 /* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version for each key. */
 static void
-send_batches(struct node *n, void *unused)
+send_batches(struct node *n, void *)
 {
 	struct store *s = node_state(n);
 
-	(void)unused;
 	for (int i = 0; i < node_count(n); i++) {
 		struct peer *peer = &s->peers[i];
 		json_t *batch;

@@ -128,19 +128,17 @@ node_array(struct node *n, size_t size)
 
 /* A value that lives as long as the node needs no bookkeeping, since it is never freed. */
 static inline json_t *
-node_keep(struct node *n, json_t *value)
+node_keep(struct node *, json_t *value)
 {
-	(void)n;
 	return value;
 }
 
 /* Returns a number below the bound, or with 0 any number. The system seeds it, so it differs after a restart. */
 static inline uint64_t
-node_random(struct node *n, uint64_t bound)
+node_random(struct node *, uint64_t bound)
 {
 	uint64_t bits;
 
-	(void)n;
 	if (getentropy(&bits, sizeof(bits)) == -1)
 		err(1, "getentropy");
 	return bound > 0 ? bits % bound : bits;

@@ -141,19 +141,17 @@ node_array(struct node *n, size_t size)
 
 /* A value that lives as long as the node needs no bookkeeping, since it is never freed. */
 static inline json_t *
-node_keep(struct node *n, json_t *value)
+node_keep(struct node *, json_t *value)
 {
-	(void)n;
 	return value;
 }
 
 /* Returns a number below the bound, or with 0 any number. The system seeds it, so it differs after a restart. */
 static inline uint64_t
-node_random(struct node *n, uint64_t bound)
+node_random(struct node *, uint64_t bound)
 {
 	uint64_t bits;
 
-	(void)n;
 	if (getentropy(&bits, sizeof(bits)) == -1)
 		err(1, "getentropy");
 	return bound > 0 ? bits % bound : bits;
@@ -275,17 +273,15 @@ add_timer(struct node *n, int64_t delay_ms, int64_t period_ms, timer_fn *callbac
 
 /* Calls callback(n, arg) once, after delay_ms. */
 static inline void
-node_after(struct node *n, int64_t delay_ms, timer_fn *callback, void *arg, drop_fn *drop)
+node_after(struct node *n, int64_t delay_ms, timer_fn *callback, void *arg, drop_fn *)
 {
-	(void)drop;
 	add_timer(n, delay_ms, 0, callback, arg);
 }
 
 /* Calls callback(n, arg) every period_ms. */
 static inline void
-node_every(struct node *n, int64_t period_ms, timer_fn *callback, void *arg, drop_fn *drop)
+node_every(struct node *n, int64_t period_ms, timer_fn *callback, void *arg, drop_fn *)
 {
-	(void)drop;
 	add_timer(n, period_ms, period_ms, callback, arg);
 }
 
@@ -377,12 +373,10 @@ on_timeout(struct node *n, void *arg)
 
 /* Sends a request, and calls callback(n, reply, arg) with its reply, or with NULL after timeout_ms. */
 static inline void
-node_rpc(
-    struct node *n, const char *dest, json_t *body, int64_t timeout_ms, reply_fn *callback, void *arg, drop_fn *drop)
+node_rpc(struct node *n, const char *dest, json_t *body, int64_t timeout_ms, reply_fn *callback, void *arg, drop_fn *)
 {
 	struct call *call = memory_alloc(sizeof(*call));
 
-	(void)drop;
 	*call = (struct call){.next = n->calls, .msg_id = ++n->last_msg_id, .callback = callback, .arg = arg};
 	n->calls = call;
 	json_object_set_new(body, "msg_id", json_integer(call->msg_id));

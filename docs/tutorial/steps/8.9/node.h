@@ -147,19 +147,17 @@ node_array(struct node *n, size_t size)
 
 /* A value that lives as long as the node needs no bookkeeping, since it is never freed. */
 static inline json_t *
-node_keep(struct node *n, json_t *value)
+node_keep(struct node *, json_t *value)
 {
-	(void)n;
 	return value;
 }
 
 /* Returns a number below the bound, or with 0 any number. The system seeds it, so it differs after a restart. */
 static inline uint64_t
-node_random(struct node *n, uint64_t bound)
+node_random(struct node *, uint64_t bound)
 {
 	uint64_t bits;
 
-	(void)n;
 	if (getentropy(&bits, sizeof(bits)) == -1)
 		err(1, "getentropy");
 	return bound > 0 ? bits % bound : bits;
@@ -281,17 +279,15 @@ add_timer(struct node *n, int64_t delay_ms, int64_t period_ms, timer_fn *callbac
 
 /* Calls callback(n, arg) once, after delay_ms. */
 static inline void
-node_after(struct node *n, int64_t delay_ms, timer_fn *callback, void *arg, drop_fn *drop)
+node_after(struct node *n, int64_t delay_ms, timer_fn *callback, void *arg, drop_fn *)
 {
-	(void)drop;
 	add_timer(n, delay_ms, 0, callback, arg);
 }
 
 /* Calls callback(n, arg) every period_ms. */
 static inline void
-node_every(struct node *n, int64_t period_ms, timer_fn *callback, void *arg, drop_fn *drop)
+node_every(struct node *n, int64_t period_ms, timer_fn *callback, void *arg, drop_fn *)
 {
-	(void)drop;
 	add_timer(n, period_ms, period_ms, callback, arg);
 }
 
@@ -398,12 +394,11 @@ attempt(struct node *n, void *arg)
 
 /* Repeats a request until it is answered, and calls callback(n, reply, arg). The receiver may get it many times. */
 static inline void
-node_rpc_retry(struct node *n, const char *dest, json_t *body, const struct retry *retry, reply_fn *callback, void *arg,
-    drop_fn *drop)
+node_rpc_retry(
+    struct node *n, const char *dest, json_t *body, const struct retry *retry, reply_fn *callback, void *arg, drop_fn *)
 {
 	struct call *call = memory_alloc(sizeof(*call));
 
-	(void)drop;
 	*call = (struct call){.next = n->calls, .msg_id = ++n->last_msg_id, .callback = callback, .arg = arg};
 	n->calls = call;
 	call->dest = copy_text(dest);

@@ -101,11 +101,10 @@ found_by(const struct message *reply)
 }
 
 static void
-on_committed(struct node *n, const struct message *reply, void *arg)
+on_committed(struct node *, const struct message *reply, void *arg)
 {
 	struct transaction *t = arg;
 
-	(void)n;
 	if (message_error(reply) == -1)
 		succeed(t);
 	else if (message_error(reply) == ERROR_PRECONDITION_FAILED)

@@ -156,11 +156,10 @@ stored_lists(const struct transaction *t, struct bucket bucket)
 }
 
 static void
-on_committed(struct node *n, const struct message *reply, void *arg)
+on_committed(struct node *, const struct message *reply, void *arg)
 {
 	struct transaction *t = arg;
 
-	(void)n;
 	if (message_error(reply) == -1)
 		succeed(t);
 	else if (message_error(reply) == ERROR_PRECONDITION_FAILED)
