@@ -144,7 +144,7 @@ static const struct route routes[] = {
     {"topology", broadcast_star_topology},
     {"push", broadcast_star_push},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 const struct program broadcast_program = {

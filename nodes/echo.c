@@ -14,7 +14,7 @@ handle_echo(struct node *n, const struct message *m)
 		node_reply(n, m, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", value));
 }
 
-static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
+static const struct route routes[] = {{"echo", handle_echo}, {}};
 
 const struct program echo_program = {
     .name = "echo",

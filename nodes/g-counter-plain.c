@@ -163,7 +163,7 @@ static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
     {"gossip", handle_gossip},
-    {NULL, NULL},
+    {},
 };
 
 const struct program g_counter_plain_program = {

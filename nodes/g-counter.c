@@ -187,7 +187,7 @@ describe(struct node *n)
 	return replication_describe(n, json_pack("{s:o, s:o}", "value", describe_sum(g->value), "increments", by_node));
 }
 
-static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}, REPLICATION_ROUTE, {NULL, NULL}};
+static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}, REPLICATION_ROUTE, {}};
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
@@ -197,7 +197,7 @@ static const struct option_spec options[] = {
 	.initial = 350,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program g_counter_program = {

@@ -590,7 +590,7 @@ static const struct route routes[] = {
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -613,7 +613,7 @@ static const struct option_spec options[] = {
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct kafka, acks),
 	.text = "owner"},
-    {.name = NULL},
+    {},
 };
 
 const struct program kafka_program = {

@@ -196,7 +196,7 @@ describe(struct node *n)
 	return replication_describe(n, description);
 }
 
-static const struct route routes[] = {{"txn", handle_txn}, REPLICATION_ROUTE, {NULL, NULL}};
+static const struct route routes[] = {{"txn", handle_txn}, REPLICATION_ROUTE, {}};
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
@@ -207,7 +207,7 @@ static const struct option_spec options[] = {
 	.initial = 150,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program txn_rw_register_hat_program = {

@@ -72,7 +72,7 @@ struct store {
 static struct timestamp
 timestamp_of(json_t *version)
 {
-	struct timestamp t = {0};
+	struct timestamp t = {};
 
 	json_unpack(version, "{s:I, s:i}", "time", &t.time, "node", &t.node);
 	return t;
@@ -255,7 +255,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"txn", handle_txn},
     {"replicate", handle_replicate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program txn_rw_register_plain_program = {

@@ -91,7 +91,7 @@ describe(struct node *n)
 	    "incarnation", shape_digest(u->incarnation));
 }
 
-static const struct route routes[] = {{"generate", handle_generate}, {"time", handle_time}, {NULL, NULL}};
+static const struct route routes[] = {{"generate", handle_generate}, {"time", handle_time}, {}};
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
@@ -101,7 +101,7 @@ static const struct option_spec options[] = {
 	.initial = 100,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program unique_ids_hlc_program = {

@@ -61,7 +61,7 @@ describe(struct node *n)
 	    "{s:o, s:I}", "prefix", json_sprintf("%06" PRIx64 "…", u->high >> 40), "count", (json_int_t)u->count);
 }
 
-static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
+static const struct route routes[] = {{"generate", handle_generate}, {}};
 
 const struct program unique_ids_program = {
     .name = "unique-ids",

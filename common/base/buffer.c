@@ -70,5 +70,5 @@ void
 buffer_free(struct buffer *buffer)
 {
 	free(buffer->bytes);
-	*buffer = (struct buffer){0};
+	*buffer = (struct buffer){};
 }

@@ -110,7 +110,7 @@ forget(struct block *block)
 			gap = i;
 		}
 	}
-	slots[gap] = (struct block){0};
+	slots[gap] = (struct block){};
 	used--;
 }
 

@@ -132,7 +132,7 @@ checked_on_undefined(const char *kind, const char *message, const char *file, un
 static bool
 is_end_of_stack(uintptr_t address)
 {
-	void *frames[DEEP_FRAMES] = {0};
+	void *frames[DEEP_FRAMES] = {};
 
 	if ((uintptr_t)checked_process.stack_top - address < STACK_BYTES)
 		return true;

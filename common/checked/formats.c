@@ -25,7 +25,7 @@ static const struct need {
     {"%", CHECKED_WORD, CHECKED_TO_WORD, "a size_t"},
     {"fF", CHECKED_DOUBLE, CHECKED_TO_DOUBLE, "a double"},
     {"oO", CHECKED_JSON, CHECKED_TO_JSON, "a json_t *"},
-    {0},
+    {},
 };
 
 static const char *const type_names[] = {

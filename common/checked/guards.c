@@ -59,7 +59,7 @@ checked_guards_begin(void)
 const char *
 checked_guards_freed_at(const void *start)
 {
-	struct freed freed = {0};
+	struct freed freed = {};
 
 	if (frees_seen != NULL && !atomic_flag_test_and_set(&frees_lock)) {
 		freed = *slot_for(start);

@@ -141,7 +141,7 @@ static void
 warn(const struct leak *leak)
 {
 	const char *site = leak->site != NULL ? leak->site : checked_site_of(&leak->frame, 1);
-	struct buffer stored = {0};
+	struct buffer stored = {};
 
 	if (site == NULL)
 		return;
@@ -188,7 +188,7 @@ count_leak(struct leak leaks[LINES_MAX], const struct block *block)
 void
 checked_leaks_find(void)
 {
-	struct leak leaks[LINES_MAX] = {0};
+	struct leak leaks[LINES_MAX] = {};
 	size_t slot_count;
 	const struct block *slots = checked_blocks(&slot_count);
 	struct search s = {.blocks = checked_own_memory(slot_count * sizeof(*s.blocks)),

@@ -28,7 +28,7 @@ checked_site_function(const char *site)
 const char *
 checked_site_new(const char *file, unsigned line)
 {
-	struct buffer site = {0};
+	struct buffer site = {};
 
 	buffer_printf(&site, "%s:%u:", file, line);
 	return buffer_string(&site);
@@ -123,7 +123,7 @@ checked_site_of(void *const frames[], size_t count)
 const char *
 checked_site_here(void)
 {
-	void *frames[FRAMES_MAX] = {0};
+	void *frames[FRAMES_MAX] = {};
 
 	if (checked_process.call != NULL || checked_process.sanitizer == NULL)
 		return checked_process.call;
@@ -136,8 +136,8 @@ struct heap_callers
 checked_heap_callers(void *block, bool of_free)
 {
 	const struct checked_sanitizer *sanitizer = checked_process.sanitizer;
-	struct heap_callers callers = {0};
-	void *frames[HEAP_CALLERS + 1] = {0};
+	struct heap_callers callers = {};
+	void *frames[HEAP_CALLERS + 1] = {};
 	int thread = 0;
 	const size_t count =
 	    (of_free ? sanitizer->freed_at : sanitizer->allocated_at)(block, frames, HEAP_CALLERS + 1, &thread);

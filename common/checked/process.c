@@ -176,7 +176,7 @@ retire_message(struct decoded *decoded)
 {
 	checked_blocks_retire(decoded->src_text.bytes, decoded->src_text.capacity);
 	checked_blocks_retire(decoded->dest_text.bytes, decoded->dest_text.capacity);
-	decoded->src_text = decoded->dest_text = (struct buffer){0};
+	decoded->src_text = decoded->dest_text = (struct buffer){};
 	decoded_free(decoded);
 }
 

@@ -128,7 +128,7 @@ print_once(const char *prefix, uint64_t key, const char *site, const char *text,
 	static struct keys printed;
 	const char *files = checked_process.files != NULL ? checked_process.files : "\n/the program\n";
 	const char *end = strchr(files + 1, '\n'), *name = end;
-	struct buffer line = {0};
+	struct buffer line = {};
 
 	if (!add_key(&printed, key))
 		return;

@@ -93,7 +93,7 @@ checked_history_end(struct block *block)
 struct origin
 checked_history_origin(const struct block *block)
 {
-	struct origin origin = {0};
+	struct origin origin = {};
 
 	for (int i = 0; block->history != NULL && i < block->history->count; i++) {
 		const struct event *event = &block->history->events[i];

@@ -80,7 +80,7 @@ write_value(struct buffer *text, json_t *value, real_text_fn *spell)
 static char *
 text_of(const json_t *value, real_text_fn *spell)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	char *exact;
 
 	if (value == NULL)
@@ -100,7 +100,7 @@ canonical_text(const json_t *value)
 uint64_t
 canonical_hash(const json_t *value)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	uint64_t hash;
 
 	if (value == NULL)

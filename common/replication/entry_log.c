@@ -158,7 +158,7 @@ entry_log_append(struct entry_log *log, json_t *json, int source)
 void
 entry_log_make_text(struct entry *entry)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	if (entry->is_text)
 		return;

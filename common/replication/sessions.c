@@ -95,7 +95,7 @@ release(struct sessions *l, struct session *session)
 {
 	json_decref(session->request);
 	free(session->results);
-	*session = (struct session){0};
+	*session = (struct session){};
 	l->busy--;
 }
 

@@ -31,7 +31,7 @@ framing_borrow(struct framing *framing, struct buffer *spare)
 	if (framing->buffer.bytes != NULL)
 		return;
 	framing->buffer = *spare;
-	*spare = (struct buffer){0};
+	*spare = (struct buffer){};
 }
 
 void
@@ -42,7 +42,7 @@ framing_return(struct framing *framing, struct buffer *spare)
 	framing->buffer.length = framing->scanned = framing->start = 0;
 	if (spare->bytes == NULL) {
 		*spare = framing->buffer;
-		framing->buffer = (struct buffer){0};
+		framing->buffer = (struct buffer){};
 	}
 	buffer_free(&framing->buffer);
 }

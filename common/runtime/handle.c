@@ -26,7 +26,7 @@ take_slot(struct handles *handles)
 	}
 	assert(handles->count < SLOTS_MAX);
 	ARRAY_GROW(handles->slots, handles->count, handles->capacity);
-	handles->slots[handles->count] = (struct handle_slot){0};
+	handles->slots[handles->count] = (struct handle_slot){};
 	return handles->count++;
 }
 

@@ -17,7 +17,7 @@ void
 library_main_offer(const char *path)
 {
 	const char *slash = strrchr(path, '/');
-	struct buffer name = {0};
+	struct buffer name = {};
 
 	for (const char *c = slash != NULL ? slash + 1 : path; *c != '\0' && *c != '.'; c++)
 		buffer_append_char(&name, *c == '-' ? '_' : *c);

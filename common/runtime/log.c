@@ -37,7 +37,7 @@ cut(struct buffer *line, size_t start)
 void
 node_log(struct node *node, enum log_level level, const char *fmt, ...)
 {
-	struct buffer line = {0};
+	struct buffer line = {};
 	size_t start;
 	va_list ap;
 

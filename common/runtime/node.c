@@ -235,7 +235,7 @@ node_output(struct node *node)
 void
 node_fail(struct node *node, const char *fmt, ...)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	va_list ap;
 
 	va_start(ap, fmt);

@@ -166,7 +166,7 @@ static struct record_file *
 record_file_new(const char *dir, const char *id)
 {
 	struct record_file *file = memory_zero(sizeof(*file));
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	buffer_printf(&text, "%s/%s.records", dir, id);
 	file->path = memory_copy(text.bytes, text.length);
@@ -244,7 +244,7 @@ save_cut(struct record_file *file, const struct buffer *cut, struct buffer *why)
 static bool
 note_synced(struct record_file *file)
 {
-	struct buffer line = {0};
+	struct buffer line = {};
 	bool written;
 
 	if (file->identity == NULL || file->noted == file->size)
@@ -274,7 +274,7 @@ append(struct record_file *file, const struct storing *storing, struct buffer *w
 static bool
 write_identity(struct record_file *file, int fd, const struct storing *storing)
 {
-	struct buffer line = {0};
+	struct buffer line = {};
 	bool written;
 
 	json_decref(file->identity);

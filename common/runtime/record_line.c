@@ -252,7 +252,7 @@ is_beginning_of_line(const struct buffer *file, const struct record_line *line)
 static struct record_survey
 survey_lines(const struct buffer *file)
 {
-	struct record_survey survey = {0};
+	struct record_survey survey = {};
 	enum record_kind before = RECORD_UNMARKED;
 
 	for (size_t at = 0; at < file->length;) {
@@ -279,7 +279,7 @@ static uint64_t
 synced_bytes(const struct buffer *file)
 {
 	const size_t digits = strlen(SYNCED_BEFORE), after = digits + SYNCED_DIGITS;
-	const struct record_line line = record_line_next(file, &(size_t){0});
+	const struct record_line line = record_line_next(file, &(size_t){});
 
 	if (line.kind == RECORD_UNMARKED || line.json_length < after + strlen(SYNCED_AFTER) ||
 	    memcmp(line.json, SYNCED_BEFORE, digits) != 0 ||

@@ -217,7 +217,7 @@ node_rpc_retry(struct node *node, const char *dest, json_t *body, const struct r
     drop_fn *drop)
 {
 	struct rpc *rpc = rpc_new(node, dest, reply, arg, drop);
-	struct buffer line = {0};
+	struct buffer line = {};
 
 	assert(retry->initial_ms > 0 && retry->cap_ms >= retry->initial_ms);
 	send_write(node, &line, NULL, dest, body, "msg_id", rpc->msg_id);

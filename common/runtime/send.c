@@ -29,7 +29,7 @@ make_ascii(struct buffer *text)
 json_t *
 error_body_v(int code, const char *fmt, va_list ap)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	json_t *body = type_body("error"), *string;
 
 	buffer_vprintf(&text, fmt, ap);

@@ -94,7 +94,7 @@ static bool
 load(void *arg, const char *dir, const char *id, struct buffer *bytes)
 {
 	struct process *process = arg;
-	struct buffer why = {0};
+	struct buffer why = {};
 
 	process->file = record_file_open(dir, id, bytes, &why);
 	if (process->file == NULL)
@@ -112,7 +112,7 @@ static bool
 store(struct process *process)
 {
 	const struct storing *storing = node_storing(process->node);
-	struct buffer why = {0};
+	struct buffer why = {};
 	bool stored;
 
 	if (node_has_failed(process->node))
@@ -360,7 +360,7 @@ int
 node_main(const struct program *program, int argc, char *argv[])
 {
 	struct process process = {.framing.limit = NODE_LINE_MAX, .status = -1};
-	struct buffer text = {0};
+	struct buffer text = {};
 	const char *seed = getenv("EDDY_SEED");
 	enum configure configured;
 	int status = 0;

@@ -33,7 +33,7 @@ check_identity(struct node *node, struct record_survey *intact)
 {
 	struct storage *storage = &node->storage;
 	json_auto_t *found = intact->lines > 0 ? identity_read(&storage->loaded, &storage->at) : NULL;
-	struct buffer why = {0};
+	struct buffer why = {};
 
 	storage->storing.identity = identity_new(node);
 	storage->is_named = found != NULL;

@@ -86,7 +86,7 @@ write_records(struct turns *t, const struct storing *storing)
 static void
 show_state(struct turns *t)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	json_t *state;
 
 	t->described -= NODE_DESCRIBED_PER_TURN;
@@ -141,7 +141,7 @@ turns_main(const struct program *program, int argc, char *argv[], const char *se
 	static const struct host host = {
 	    .wall_ms = turn_wall_ms, .random = turn_random, .log = turn_log, .load = turn_load};
 	struct turns t = {.random = strtoull(seed, NULL, 10)};
-	struct buffer text = {0};
+	struct buffer text = {};
 	char *line = NULL;
 	size_t size = 0;
 	bool running = true;

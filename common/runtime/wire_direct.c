@@ -79,7 +79,7 @@ wire_direct_decode(const struct node *node, const struct wire_member *members, s
 		if (m->kind == WIRE_KIND_INLINE)
 			fits = wire_direct_decode(node, m->members, from, (char *)to + m->offset);
 		else if (m->kind == WIRE_KIND_WHOLE || m->kind == WIRE_KIND_EXACTLY)
-			fits = wire_decode(node, (const struct wire_member[]){*m, {0}}, decoded_body(from), to);
+			fits = wire_decode(node, (const struct wire_member[]){*m, {}}, decoded_body(from), to);
 		else
 			fits = wire_decode_member(node, m, decoded_get(from, wire_name(m)), to);
 	}

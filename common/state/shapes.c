@@ -121,7 +121,7 @@ say_list(struct buffer *text, json_t *list)
 json_t *
 shape_brief(json_t *value)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	if (value == NULL)
 		return json_null();
@@ -186,7 +186,7 @@ shape_command(json_t *command)
 {
 	json_t *txn = json_is_object(command) ? json_object_get(command, "txn") : command;
 	void *first = json_object_iter(command);
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	if (command == NULL)
 		return json_string("no-op");
@@ -207,7 +207,7 @@ json_t *
 shape_command_at(const char *key, json_t *command)
 {
 	json_auto_t *name = json_string(key);
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	say_register_command(&text, name, command);
 	return finish(&text);
@@ -249,7 +249,7 @@ shape_add_some(json_t *description, const char *name, json_t *some, size_t total
 
 	json_object_set_new(description, name, some);
 	if (shown < total) {
-		struct buffer omitted = {0};
+		struct buffer omitted = {};
 
 		buffer_append_string(&omitted, name);
 		buffer_append_string(&omitted, "_omitted");

@@ -29,7 +29,7 @@ note_outcome(struct breaker *b, int64_t now_ms, int outcome)
 		b->timeouts = 0;
 	else if (b->timeouts < BREAKER_TIMEOUTS)
 		b->timeouts++;
-	b->probes = (struct bucket){0};
+	b->probes = (struct bucket){};
 	bucket_set(&b->probes, now_ms, TOKENS_PER_SECOND, probe_cost());
 }
 

@@ -110,11 +110,11 @@ work_queue_free(struct work_queue *queue)
 static struct batch
 take(struct node *n, struct work_queue *queue)
 {
-	struct batch batch = {0};
+	struct batch batch = {};
 	struct batch all = queue->waiting;
 	size_t most = node_limit(n, "work batch", WORK_BATCH_MAX, 2);
 
-	queue->waiting = (struct batch){0};
+	queue->waiting = (struct batch){};
 	for (size_t i = 0; i < all.count; i++) {
 		struct work *work = all.works[i];
 
@@ -135,7 +135,7 @@ put_back(struct work_queue *queue, struct batch *batch)
 {
 	struct batch later = queue->waiting;
 
-	queue->waiting = (struct batch){0};
+	queue->waiting = (struct batch){};
 	for (size_t i = 0; i < batch->count; i++)
 		if (batch->works[i] != NULL)
 			append(&queue->waiting, batch->works[i]);

@@ -41,7 +41,7 @@ start(struct node *n)
 	store->hotstuff = hotstuff_new(n, &store->machine);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, HOTSTUFF_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, HOTSTUFF_ROUTES(handle_peer), {}};
 
 const struct program lin_kv_hotstuff_program = {
     .name = "lin-kv-hotstuff",

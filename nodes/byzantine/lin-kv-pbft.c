@@ -31,7 +31,7 @@ start(struct node *n)
 	store->pbft = pbft_new(n, &store->machine);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, PBFT_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, PBFT_ROUTES(handle_peer), {}};
 
 const struct program lin_kv_pbft_program = {
     .name = "lin-kv-pbft",

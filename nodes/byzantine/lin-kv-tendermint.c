@@ -38,14 +38,14 @@ start(struct node *n)
 	store->tendermint = tendermint_new(n, &store->machine, store->no_locks);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, TENDERMINT_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, TENDERMINT_ROUTES(handle_peer), {}};
 
 static const struct option_spec options[] = {
     {.name = "no-locks",
 	.help = "unsafe: forget the locked and the valid block at each new round",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct store, no_locks)},
-    {0},
+    {},
 };
 
 const struct program lin_kv_tendermint_program = {

@@ -212,7 +212,7 @@ receive_record(struct node *n, json_t *encoded)
 {
 	const struct forum *f = node_state(n);
 	int me = node_index(n);
-	struct record r = {0};
+	struct record r = {};
 	bool is_next;
 
 	if (json_unpack(encoded, "{s:o, s:i, s:I}", "post", &r.post, "node", &r.node, "time", &r.time) == -1)
@@ -349,7 +349,7 @@ static const struct route routes[] = {
     {"post", handle_post},
     {"read", handle_read},
     {"gossip", handle_gossip},
-    {NULL, NULL},
+    {},
 };
 
 const struct program causal_matrix_program = {

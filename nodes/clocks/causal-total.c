@@ -297,7 +297,7 @@ static const struct route routes[] = {
     {"post", handle_post},
     {"read", handle_read},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -308,7 +308,7 @@ static const struct option_spec options[] = {
 	.initial = 100,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program causal_total_program = {

@@ -234,7 +234,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"now", handle_now},
     {"time", handle_time},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -244,7 +244,7 @@ static const struct option_spec options[] = {
 	.offset = offsetof(struct clock_sync, drift_ppm),
 	.initial = 50000,
 	.max = 500000},
-    {0},
+    {},
 };
 
 const struct program clock_sync_program = {

@@ -33,7 +33,7 @@ start(struct node *n)
 	store->caspaxos = caspaxos_new(n, register_apply);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, CASPAXOS_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, CASPAXOS_ROUTES(handle_peer), {}};
 
 const struct program lin_kv_caspaxos_program = {
     .name = "lin-kv-caspaxos",

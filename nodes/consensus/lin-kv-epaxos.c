@@ -45,7 +45,7 @@ start(struct node *n)
 	store->epaxos = epaxos_new(n, register_apply, store->keep);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, EPAXOS_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, EPAXOS_ROUTES(handle_peer), {}};
 
 static const struct option_spec options[] = {
     {.name = "keep",
@@ -54,7 +54,7 @@ static const struct option_spec options[] = {
 	.offset = offsetof(struct store, keep),
 	.initial = 128,
 	.max = EPAXOS_KEEP_MAX},
-    {.name = NULL},
+    {},
 };
 
 const struct program lin_kv_epaxos_program = {

@@ -68,7 +68,7 @@ start(struct node *n)
 	store->paxos = paxos_new_flexible(n, &store->machine, store->keep, store->quorums != NULL ? &quorums : NULL);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, PAXOS_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, PAXOS_ROUTES(handle_peer), {}};
 
 static const struct option_spec options[] = {
     {.name = "keep",
@@ -81,7 +81,7 @@ static const struct option_spec options[] = {
 	.help = "Q1,Q2: so many nodes make a leader, and so many choose a value (default: majorities)",
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct store, quorums)},
-    {.name = NULL},
+    {},
 };
 
 const struct program lin_kv_paxos_program = {

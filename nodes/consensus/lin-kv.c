@@ -180,7 +180,7 @@ static const struct route routes[] = {
     {"write", handle_update},
     {"cas", handle_update},
     RAFT_ROUTES(handle_raft),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -193,7 +193,7 @@ static const struct option_spec options[] = {
 	.type = OPTION_INT,
 	.offset = offsetof(struct store, reconfigure_ms),
 	.max = RECONFIGURE_MAX_MS},
-    {.name = NULL},
+    {},
 };
 
 const struct program lin_kv_program = {

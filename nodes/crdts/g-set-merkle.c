@@ -294,7 +294,7 @@ static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
     {"compare", handle_compare},
-    {NULL, NULL},
+    {},
 };
 
 const struct program g_set_merkle_program = {

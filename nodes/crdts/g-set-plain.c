@@ -144,7 +144,7 @@ static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
     {"gossip", handle_gossip},
-    {NULL, NULL},
+    {},
 };
 
 const struct program g_set_plain_program = {

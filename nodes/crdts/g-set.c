@@ -100,7 +100,7 @@ stop(struct node *n)
 	json_set_free(&s->elements);
 }
 
-static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}, REPLICATION_ROUTE, {NULL, NULL}};
+static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}, REPLICATION_ROUTE, {}};
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
@@ -110,7 +110,7 @@ static const struct option_spec options[] = {
 	.initial = 300,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program g_set_program = {

@@ -419,7 +419,7 @@ static const struct route routes[] = {
     {"remove", handle_remove},
     {"read", handle_read},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -430,7 +430,7 @@ static const struct option_spec options[] = {
 	.initial = 300,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };
 
 const struct program or_set_program = {

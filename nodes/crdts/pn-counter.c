@@ -49,7 +49,7 @@ static const struct route routes[] = {
     {"add", handle_add},
     {"read", pn_counter_read},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 const struct program pn_counter_program = {

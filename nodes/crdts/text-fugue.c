@@ -43,10 +43,10 @@ struct edit {
 	const char *text;
 };
 
-static const struct wire_member read_members[] = {{WIRE_TEXT(struct edit, doc)}, {0}};
+static const struct wire_member read_members[] = {{WIRE_TEXT(struct edit, doc)}, {}};
 static const struct wire_member delete_members[] = {
-    {WIRE_ALSO(read_members)}, {WIRE_NUMBER(struct edit, index), .max = INT64_MAX}, {0}};
-static const struct wire_member insert_members[] = {{WIRE_ALSO(delete_members)}, {WIRE_TEXT(struct edit, text)}, {0}};
+    {WIRE_ALSO(read_members)}, {WIRE_NUMBER(struct edit, index), .max = INT64_MAX}, {}};
+static const struct wire_member insert_members[] = {{WIRE_ALSO(delete_members)}, {WIRE_TEXT(struct edit, text)}, {}};
 
 static bool
 fits(const struct message *m, const char *member, size_t bytes)
@@ -161,7 +161,7 @@ static const struct route routes[] = {
     {"delete", handle_delete},
     {"read", handle_read},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -176,7 +176,7 @@ static const struct option_spec options[] = {
 	.help = "place characters as RGA does, which mixes words that are typed backwards",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct editor, rga)},
-    {0},
+    {},
 };
 
 const struct program text_fugue_program = {

@@ -253,7 +253,7 @@ static const struct route routes[] = {
     {"elect", handle_elect},
     {"alive", handle_alive},
     {"lead", handle_lead},
-    {NULL, NULL},
+    {},
 };
 
 const struct program election_bully_program = {

@@ -236,7 +236,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"leader", handle_leader},
     CHANNEL_ROUTES,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -245,7 +245,7 @@ static const struct option_spec options[] = {
 	.type = OPTION_INT,
 	.offset = offsetof(struct floodmax, diam),
 	.max = 1000},
-    {.name = NULL},
+    {},
 };
 
 const struct program election_floodmax_program = {

@@ -305,7 +305,7 @@ static const struct route routes[] = {
     {"ask_vote", handle_ask_vote},
     {"vote", handle_vote},
     {"lead", handle_lead},
-    {NULL, NULL},
+    {},
 };
 
 const struct program election_raft_program = {

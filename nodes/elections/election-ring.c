@@ -376,7 +376,7 @@ static const struct route routes[] = {
     {"leader", handle_leader},
     {"elect", handle_elect},
     {"lead", handle_lead},
-    {NULL, NULL},
+    {},
 };
 
 const struct program election_ring_program = {

@@ -342,7 +342,7 @@ static const struct route routes[] = {
     {"release", handle_release},
     {"write", handle_write},
     RAFT_ROUTES(handle_raft),
-    {NULL, NULL},
+    {},
 };
 
 const struct program lock_lease_program = {

@@ -137,7 +137,7 @@ handle_delete(struct node *n, const struct message *m)
 	json_int_t value;
 
 	if (node_unpack(n, m, "{s:I}", "value", &value) && value == redlock->key.value)
-		redlock->key = (struct key){0};
+		redlock->key = (struct key){};
 }
 
 /* ---- the algorithm ---------------------------------------------------------- */
@@ -298,7 +298,7 @@ handle_release(struct node *n, const struct message *m)
 		return;
 	if (token != 0 && token == redlock->held.token) {
 		unlock_all(n, redlock->held.value);
-		redlock->held = (struct lock){0};
+		redlock->held = (struct lock){};
 	}
 	node_reply_type(n, m, "release_ok");
 }
@@ -333,7 +333,7 @@ static const struct route routes[] = {
     {"release", handle_release},
     {"set", handle_set},
     {"delete", handle_delete},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -341,7 +341,7 @@ static const struct option_spec options[] = {
 	.help = "let the storage refuse a writer that a later holder has overtaken",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct redlock, fence)},
-    {0},
+    {},
 };
 
 const struct program lock_redlock_program = {

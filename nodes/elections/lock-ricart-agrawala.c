@@ -309,7 +309,7 @@ static const struct route routes[] = {
     {"write", handle_write},
     {"ask", handle_ask},
     {"agree", handle_agree},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lock_ricart_agrawala_program = {

@@ -147,7 +147,7 @@ describe(struct node *n)
 	return json_pack("{s:o, s:o}", "alive", detector_list(n, is_alive), "seconds_silent", silences);
 }
 
-static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {NULL, NULL}};
+static const struct route routes[] = {{"members", handle_members}, {"ask", handle_ask}, {}};
 
 const struct program members_heartbeat_program = {
     .name = "members-heartbeat",

@@ -64,7 +64,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"members", handle_members},
     SWIM_ROUTES(handle_swim),
-    {NULL, NULL},
+    {},
 };
 
 const struct program members_swim_program = {

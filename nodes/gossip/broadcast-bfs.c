@@ -266,7 +266,7 @@ static const struct option_spec options[] = {
 	.help = "a node searches as soon as it is found, so the tree need not be breadth-first",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct bfs, no_layers)},
-    {.name = NULL},
+    {},
 };
 
 const struct program broadcast_bfs_program = {

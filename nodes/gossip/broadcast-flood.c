@@ -179,7 +179,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"topology", handle_topology},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 const struct program broadcast_flood_program = {

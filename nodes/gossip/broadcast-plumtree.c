@@ -187,7 +187,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"topology", handle_topology},
     PLUMTREE_ROUTES(handle_plumtree),
-    {NULL, NULL},
+    {},
 };
 
 const struct program broadcast_plumtree_program = {

@@ -101,26 +101,26 @@ struct fields {
 
 static const struct wire_member instance_members[] = {
     {WIRE_NUMBER(struct fields, instance), .max = INSTANCE_MAX},
-    {0},
+    {},
 };
 
 static const struct wire_member value_members[] = {
     {WIRE_ALSO(instance_members)},
     {WIRE_NUMBER(struct fields, value), .max = 1},
-    {0},
+    {},
 };
 
 static const struct wire_member report_members[] = {
     {WIRE_ALSO(instance_members)},
     {WIRE_NUMBER(struct fields, round), .min = 1},
     {WIRE_NUMBER(struct fields, x), .max = 1},
-    {0},
+    {},
 };
 
 static const struct wire_member proposal_members[] = {
     {WIRE_ALSO(report_members)},
     {WIRE_NAME(struct fields, value, value_names)},
-    {0},
+    {},
 };
 
 enum { REPORT, PROPOSAL, DECIDED, REPEAT };
@@ -385,13 +385,13 @@ static const struct route routes[] = {
     {"proposal", handle_peer},
     {"decided", handle_peer},
     {"repeat", handle_peer},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
     {"no-coin", "keep the estimate instead of tossing a coin", OPTION_FLAG, offsetof(struct ben_or, no_coin), 0, 0, 0,
 	NULL},
-    {0},
+    {},
 };
 
 const struct program consensus_ben_or_program = {

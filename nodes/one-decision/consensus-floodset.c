@@ -10,7 +10,7 @@
  *
  * Messages:
  *	propose {instance, value}   client to node; the reply is propose_ok {value}
- *	flood {instance, began, w}  node to node; w is 1 for {0}, 2 for {1} and 3 for {0, 1}
+ *	flood {instance, began, w}  node to node; w is 1 for {}, 2 for {1} and 3 for {0, 1}
  *
  * Promises: agreement and validity. Every living node decides f + 1 rounds after the round in which
  * it was asked, or earlier. It needs no majority: f (--crashes) may be all nodes but one. But
@@ -77,14 +77,14 @@ struct fields {
 static const struct wire_member propose_members[] = {
     {WIRE_NUMBER(struct fields, instance), .max = INSTANCE_MAX},
     {WIRE_NUMBER(struct fields, value), .max = 1},
-    {0},
+    {},
 };
 
 static const struct wire_member flood_members[] = {
     {WIRE_NUMBER(struct fields, instance), .max = INSTANCE_MAX},
     {WIRE_NUMBER(struct fields, began)},
     {WIRE_NUMBER(struct fields, w), .min = ONLY_0, .max = BOTH},
-    {0},
+    {},
 };
 
 static const struct wire_type flood_type = {"flood", flood_members};
@@ -208,7 +208,7 @@ handle_flood(struct node *n, const struct message *m)
 static json_t *
 describe_instance(const struct instance *in)
 {
-	static const char *const sets[] = {"{}", "{0}", "{1}", "{0, 1}"};
+	static const char *const sets[] = {"{}", "{}", "{1}", "{0, 1}"};
 
 	return json_pack("{s:i, s:I, s:s, s:o}", "instance", in->number, "round", (json_int_t)in->round, "W",
 	    sets[in->w], "decision", decision_describe(&in->decision));
@@ -242,14 +242,14 @@ stop(struct node *n)
 static const struct route routes[] = {
     {"propose", handle_propose},
     {"flood", handle_flood},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
     {"crashes", "f, the number of crashes to tolerate", OPTION_INT, offsetof(struct floodset, f), 2, 0, 100, NULL},
     {"rounds", "decide after so many rounds; 0: f + 1", OPTION_INT, offsetof(struct floodset, rounds), 0, 0, 100, NULL},
     {"round-ms", "the length of a round", OPTION_INT, offsetof(struct floodset, round_ms), 300, 1, 60000, NULL},
-    {0},
+    {},
 };
 
 const struct program consensus_floodset_program = {

@@ -128,38 +128,38 @@ struct fields {
 static const struct wire_member proposal_members[] = {
     {WIRE_NUMBER(struct proposal, ballot)},
     {WIRE_NUMBER(struct proposal, value)},
-    {0},
+    {},
 };
 
 static const struct wire_member stable_members[] = {
     {WIRE_NUMBER(struct stable, tried)},
     {WIRE_NUMBER(struct stable, promised)},
     {WIRE_TUPLE(struct stable, accepted, proposal_members)},
-    {0},
+    {},
 };
 
 static const struct wire_member value_members[] = {
     {WIRE_NUMBER(struct fields, instance), .max = INSTANCE_MAX},
     {WIRE_NUMBER(struct fields, value)},
-    {0},
+    {},
 };
 
 static const struct wire_member ballot_members[] = {
     {WIRE_NUMBER(struct fields, instance), .max = INSTANCE_MAX},
     {WIRE_NUMBER(struct fields, ballot), .min = 1},
-    {0},
+    {},
 };
 
 static const struct wire_member promise_members[] = {
     {WIRE_ALSO(ballot_members)},
     {WIRE_TUPLE(struct fields, accepted, proposal_members)},
-    {0},
+    {},
 };
 
 static const struct wire_member accept_members[] = {
     {WIRE_ALSO(ballot_members)},
     {WIRE_NUMBER(struct fields, value)},
-    {0},
+    {},
 };
 
 typedef void step_fn(struct node *, struct instance *, int from, const struct fields *);
@@ -297,7 +297,7 @@ prepare(struct node *n, struct instance *in)
 	in->stable.tried = ballot;
 	store(n, in);
 	in->preparing = true;
-	in->highest = (struct proposal){0};
+	in->highest = (struct proposal){};
 	memset(in->promised_by, 0, (size_t)node_count(n) * sizeof(bool));
 	send_to_all(n, in, PREPARE, (struct fields){.ballot = ballot});
 	retry_later(n, in);
@@ -431,7 +431,7 @@ handle_propose(struct node *n, const struct message *m)
 static void
 handle_peer(struct node *n, const struct message *m)
 {
-	struct fields fields = {0};
+	struct fields fields = {};
 	const struct type *type = WIRE_READ(n, types, m->body, &fields);
 	int from = node_find(n, m->src);
 
@@ -479,7 +479,7 @@ static const struct route routes[] = {
     {"accepted", handle_peer},
     {"rejected", handle_peer},
     {"chosen", handle_peer},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -489,7 +489,7 @@ static const struct option_spec options[] = {
 	.help = "propose the node's own value, whatever the acceptors report: two values may be chosen",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct paxos, ignore_accepted)},
-    {0},
+    {},
 };
 
 const struct program consensus_paxos_program = {

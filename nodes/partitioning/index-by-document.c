@@ -265,7 +265,7 @@ static const struct route routes[] = {
     {"get", handle_get},
     {"find", handle_find},
     {"search", handle_search},
-    {NULL, NULL},
+    {},
 };
 
 const struct program index_by_document_program = {

@@ -318,7 +318,7 @@ static const struct route routes[] = {
     {"get", handle_get},
     {"find", handle_find},
     {"update", handle_update},
-    {NULL, NULL},
+    {},
 };
 
 const struct program index_by_term_program = {

@@ -368,7 +368,7 @@ last_move(const struct store *store)
 static int
 next_owner(const struct store *store, int shard)
 {
-	int load[GROUPS] = {0};
+	int load[GROUPS] = {};
 	int next;
 
 	for (int i = 0; i < SHARDS; i++)
@@ -543,7 +543,7 @@ handle_raft(struct node *n, const struct message *m)
 static void
 place_shards(struct store *store)
 {
-	int load[GROUPS] = {0};
+	int load[GROUPS] = {};
 
 	for (int shard = 0; shard < SHARDS; shard++) {
 		int owner = ring_place(&store->to_group, shard_names[shard], load, GROUP_SHARDS_MAX);
@@ -645,7 +645,7 @@ static const struct route routes[] = {
     {"write", handle_update},
     {"cas", handle_update},
     RAFT_ROUTES(handle_raft),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -655,7 +655,7 @@ static const struct option_spec options[] = {
 	.offset = offsetof(struct store, move_every_ms),
 	.initial = 1000,
 	.max = 86400000},
-    {.name = NULL},
+    {},
 };
 
 const struct program lin_kv_sharded_program = {

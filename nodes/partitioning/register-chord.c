@@ -163,7 +163,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_write},
     CHORD_ROUTES(handle_chord),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -171,7 +171,7 @@ static const struct option_spec options[] = {
 	.help = "only what the papers have: rings that a partition has left stay apart",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct registers, no_merge)},
-    {.name = NULL},
+    {},
 };
 
 const struct program register_chord_program = {

@@ -103,7 +103,7 @@ static const struct route routes[] = {
     {"read", handle_client},
     {"write", handle_client},
     KADEMLIA_ROUTES(handle_peer),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -121,7 +121,7 @@ static const struct option_spec options[] = {
 	.initial = 3,
 	.min = 1,
 	.max = KADEMLIA_K_MAX},
-    {0},
+    {},
 };
 
 const struct program register_kademlia_program = {

@@ -83,7 +83,7 @@ struct block {
 static const struct wire_member block_members[] = {
     {WIRE_NUMBER(struct block, stripe), .max = KEY_MAX},
     {WIRE_NUMBER(struct block, bits), .max = INT64_MAX, .optional = true},
-    {0},
+    {},
 };
 
 /* ---- a disk ----------------------------------------------------------------- */
@@ -291,13 +291,13 @@ struct operation {
 
 static const struct wire_member read_members[] = {
     {WIRE_NUMBER(struct operation, key), .max = KEY_MAX},
-    {0},
+    {},
 };
 
 static const struct wire_member write_members[] = {
     {WIRE_ALSO(read_members)},
     {WIRE_NUMBER(struct operation, value), .min = 1, .max = INT64_MAX},
-    {0},
+    {},
 };
 
 /* Returns the block for the key of a request. */
@@ -352,14 +352,14 @@ forward(struct node *n, json_t *request)
 static void
 handle_read(struct node *n, const struct message *m)
 {
-	if (wire_unpack(n, m, read_members, &(struct operation){0}))
+	if (wire_unpack(n, m, read_members, &(struct operation){}))
 		node_answer_by_task(n, m, node_index(n) == CONTROLLER ? read_key : forward, json_incref(m->body));
 }
 
 static void
 handle_write(struct node *n, const struct message *m)
 {
-	if (wire_unpack(n, m, write_members, &(struct operation){0}))
+	if (wire_unpack(n, m, write_members, &(struct operation){}))
 		node_answer_by_task(n, m, node_index(n) == CONTROLLER ? write_key : forward, json_incref(m->body));
 }
 
@@ -403,7 +403,7 @@ static const struct route routes[] = {
     {"write", handle_write},
     {"read_block", handle_block},
     {"write_block", handle_block},
-    {NULL, NULL},
+    {},
 };
 
 const struct program register_parity_program = {

@@ -153,7 +153,7 @@ static const struct route routes[] = {
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
     ISR_ROUTES(handle_broker),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -195,7 +195,7 @@ static const struct option_spec options[] = {
 	.initial = 1000,
 	.min = 40,
 	.max = 60000},
-    {.name = NULL},
+    {},
 };
 
 const struct program kafka_isr_program = {

@@ -48,7 +48,7 @@ start(struct node *n)
 		chain_read_without_lease(store->chain);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, CHAIN_ROUTES(handle_peer), {NULL, NULL}};
+static const struct route routes[] = {KV_SHELL_ROUTES, CHAIN_ROUTES(handle_peer), {}};
 
 static const struct option_spec options[] = {
     {.name = "lease-ms",
@@ -63,7 +63,7 @@ static const struct option_spec options[] = {
 	.help = "as in the paper: assume that a removed member has stopped. If it has not, its reads are stale",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct store, no_lease)},
-    {.name = NULL},
+    {},
 };
 
 const struct program lin_kv_chain_program = {

@@ -285,7 +285,7 @@ static const struct route routes[] = {
     {"write", handle_write},
     {"query", handle_query},
     {"update", handle_update},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -293,7 +293,7 @@ static const struct option_spec options[] = {
 	.help = "a read skips its second round: a later read may return an older value",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct abd, no_write_back)},
-    {.name = NULL},
+    {},
 };
 
 const struct program register_abd_program = {

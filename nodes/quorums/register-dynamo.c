@@ -641,7 +641,7 @@ static const struct route routes[] = {
     {"write", handle_write},
     {"merge", handle_merge},
     {"hand_off", handle_hand_off},
-    {NULL, NULL},
+    {},
 };
 
 const struct program register_dynamo_program = {

@@ -446,7 +446,7 @@ static const struct route routes[] = {
     {"poll", handle_poll},
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
-    {NULL, NULL},
+    {},
 };
 
 const struct program kafka_lin_kv_program = {

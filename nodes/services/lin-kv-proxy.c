@@ -79,7 +79,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_write},
     {"cas", handle_cas},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_proxy_program = {

@@ -381,7 +381,7 @@ static const struct route routes[] = {
     {"get", handle_get},
     {"put", handle_put},
     {"admit", handle_admit},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -399,7 +399,7 @@ static const struct option_spec options[] = {
 	.initial = 1 << 20,
 	.min = 0,
 	.max = 1 << 30},
-    {.name = NULL},
+    {},
 };
 
 const struct program cache_program = {

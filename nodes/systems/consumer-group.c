@@ -429,7 +429,7 @@ static const struct route routes[] = {
     {"produce", handle_produce},
     {"fetch", handle_fetch},
     {"heartbeat", handle_heartbeat},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -438,7 +438,7 @@ static const struct option_spec options[] = {
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct member, semantics_name),
 	.text = "exactly-once"},
-    {0},
+    {},
 };
 
 const struct program consumer_group_program = {

@@ -476,7 +476,7 @@ describe(struct node *n)
 	return shape_add_some(state, "pools", rows, total);
 }
 
-static const struct route routes[] = {{"echo", handle_echo}, {"work", handle_work}, {NULL, NULL}};
+static const struct route routes[] = {{"echo", handle_echo}, {"work", handle_work}, {}};
 
 static const struct option_spec options[] = {
     {.name = "choices",
@@ -512,7 +512,7 @@ static const struct option_spec options[] = {
 	.help = "the id of a node whose backend needs 20 times as long",
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct balancer, slow)},
-    {0},
+    {},
 };
 
 const struct program echo_balancer_program = {

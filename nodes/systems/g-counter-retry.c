@@ -245,7 +245,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"increment", handle_increment},
     {"get", handle_get},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -254,7 +254,7 @@ static const struct option_spec options[] = {
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct counter, semantics_name),
 	.text = "exactly-once"},
-    {0},
+    {},
 };
 
 const struct program g_counter_retry_program = {

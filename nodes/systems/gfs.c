@@ -56,7 +56,7 @@ describe(struct node *n)
 	return gfs_describe(fs->gfs);
 }
 
-static const struct route routes[] = {GFS_ROUTES(handle), {NULL, NULL}};
+static const struct route routes[] = {GFS_ROUTES(handle), {}};
 
 static const struct option_spec options[] = {
     {.name = "replicas",
@@ -77,7 +77,7 @@ static const struct option_spec options[] = {
 	.help = "unsafe: the master takes stale replicas for up to date",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct file_system, no_versions)},
-    {0},
+    {},
 };
 
 const struct program gfs_program = {

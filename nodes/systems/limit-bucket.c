@@ -433,7 +433,7 @@ describe(struct node *n)
 	return shape_add_some(json_pack("{s:o}", "open_breakers", open), "limits", table.rows, count);
 }
 
-static const struct route routes[] = {{"take", handle_take}, {"borrow", handle_borrow}, {NULL, NULL}};
+static const struct route routes[] = {{"take", handle_take}, {"borrow", handle_borrow}, {}};
 
 static const struct option_spec options[] = {
     {.name = "bytes",
@@ -443,7 +443,7 @@ static const struct option_spec options[] = {
 	.initial = 16 << 20,
 	.min = 0,
 	.max = 1 << 30},
-    {.name = NULL},
+    {},
 };
 
 const struct program limit_bucket_program = {

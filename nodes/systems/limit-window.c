@@ -279,14 +279,14 @@ describe(struct node *n)
 	    json_pack("{s:s}", "window", limiter->fixed ? "fixed" : "sliding"), "limits", rows, total);
 }
 
-static const struct route routes[] = {{"take", handle_take}, {NULL, NULL}};
+static const struct route routes[] = {{"take", handle_take}, {}};
 
 static const struct option_spec options[] = {
     {.name = "fixed",
 	.help = "use fixed windows, which let two bursts pass at an edge",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct limiter, fixed)},
-    {0},
+    {},
 };
 
 const struct program limit_window_program = {

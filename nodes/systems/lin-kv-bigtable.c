@@ -67,7 +67,7 @@ static const struct route routes[] = {
     {"apply", handle_peer},
     {"load", handle_peer},
     {"move", handle_peer},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -89,7 +89,7 @@ static const struct option_spec options[] = {
 	.help = "unsafe: a server goes on serving when its lock has expired",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct store, config.no_lock_check)},
-    {0},
+    {},
 };
 
 const struct program lin_kv_bigtable_program = {

@@ -300,7 +300,7 @@ answer_run(struct node *n, json_t *request)
 {
 	struct spark *s = node_state(n);
 	json_auto_t *pairs = json_object();
-	struct run run = {0};
+	struct run run = {};
 	int failed;
 
 	if (!unpack_run(n, request, &run))
@@ -539,7 +539,7 @@ static const struct route routes[] = {
     {"job", handle_job},
     {"run", handle_run},
     {"fetch", handle_fetch},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -547,7 +547,7 @@ static const struct option_spec options[] = {
 	.help = "unsafe: draw a task's salt at random, so that two attempts may differ",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct spark, random_salt)},
-    {0},
+    {},
 };
 
 const struct program mapreduce_spark_program = {

@@ -115,7 +115,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"job", handle_job},
     MAPREDUCE_ROUTES(handle_engine),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -138,7 +138,7 @@ static const struct option_spec options[] = {
 	.help = "unsafe: append the output of every attempt of a reduce task",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct word_count, no_atomic_commit)},
-    {0},
+    {},
 };
 
 const struct program mapreduce_program = {

@@ -55,7 +55,7 @@ describe(struct node *n)
 	return zookeeper_describe(server_of(n));
 }
 
-static const struct route routes[] = {ZOOKEEPER_ROUTES(handle), {NULL, NULL}};
+static const struct route routes[] = {ZOOKEEPER_ROUTES(handle), {}};
 
 const struct program zookeeper_program = {
     .name = "zookeeper",

@@ -509,7 +509,7 @@ static const struct branch_route steps[] = {
     {"vote", handle_vote},
     {"commit", handle_commit},
     {"abort", handle_abort},
-    {NULL, NULL},
+    {},
 };
 
 static void
@@ -574,7 +574,7 @@ static const struct route routes[] = {
     {"transfer", handle_transfer},
     {"read", handle_read},
     BRANCH_ROUTES,
-    {NULL, NULL},
+    {},
 };
 
 const struct program bank_2pc_program = {

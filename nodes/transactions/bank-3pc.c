@@ -84,7 +84,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"snapshot", handle_snapshot},
     THREE_PHASE_ROUTES,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -99,7 +99,7 @@ static const struct option_spec options[] = {
 	.help = "claim each decision, so that eddy ends a run as soon as two nodes disagree",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct bank, options.claims)},
-    {.name = NULL},
+    {},
 };
 
 const struct program bank_3pc_program = {

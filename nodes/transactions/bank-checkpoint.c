@@ -171,20 +171,20 @@ static const char *const phases[] = {"running", "tentative", "ready to roll", NU
 static const struct wire_member label_members[] = {
     {WIRE_NUMBER(struct labelled, round)},
     {WIRE_NUMBER(struct labelled, label), .max = TOP},
-    {0},
+    {},
 };
 
 static const struct wire_member payment_members[] = {
     {WIRE_ALSO(label_members)},
     {WIRE_NUMBER(struct labelled, account), .max = BRANCH_ACCOUNTS - 1},
     {WIRE_NUMBER(struct labelled, total), .max = NUMBER_MAX},
-    {0},
+    {},
 };
 
 static const struct wire_member decision_members[] = {
     {WIRE_NUMBER(struct decision, round), .max = NUMBER_MAX},
     {WIRE_FLAG(struct decision, commit)},
-    {0},
+    {},
 };
 
 static const struct wire_member stable_members[] = {
@@ -194,7 +194,7 @@ static const struct wire_member stable_members[] = {
     {WIRE_NUMBER(struct bank, round)},
     {WIRE_NUMBER(struct bank, rollback_round)},
     {WIRE_STRUCT(struct bank, decision, decision_members)},
-    {0},
+    {},
 };
 
 /* Writes the stable storage. No message of this turn leaves before that is done. */
@@ -692,7 +692,7 @@ static const struct route routes[] = {
     {"take_checkpoint", handle_take_checkpoint},
     {"prepare_to_roll_back", handle_prepare_to_roll_back},
     {"decision", handle_decision},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -700,7 +700,7 @@ static const struct option_spec options[] = {
 	.help = "take checkpoints without cohorts, so that a kill can make or lose money",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct bank, uncoordinated)},
-    {0},
+    {},
 };
 
 const struct program bank_checkpoint_program = {

@@ -125,33 +125,33 @@ struct body {
 static const struct wire_member stamp_members[] = {
     {WIRE_NUMBER(struct lamport_stamp, time), .min = 1},
     {WIRE_NODE(struct lamport_stamp, node)},
-    {0},
+    {},
 };
 
 static const struct wire_member lock_members[] = {
     {WIRE_TUPLE(struct body, txn, stamp_members)},
     {WIRE_NUMBER(struct body, accounts), .max = ALL_ACCOUNTS},
     {WIRE_FLAG(struct body, exclusive)},
-    {0},
+    {},
 };
 
 static const struct wire_member money_members[] = {
     {WIRE_TUPLE(struct body, txn, stamp_members)},
     {WIRE_OBJECT(struct body, money)},
-    {0},
+    {},
 };
 
 static const struct wire_member probe_members[] = {
     {WIRE_TUPLE(struct body, i, stamp_members)},
     {WIRE_TUPLE(struct body, j, stamp_members)},
     {WIRE_TUPLE(struct body, k, stamp_members)},
-    {0},
+    {},
 };
 
 static const struct wire_member chase_members[] = {
     {WIRE_TUPLE(struct body, i, stamp_members)},
     {WIRE_TUPLE(struct body, k, stamp_members)},
-    {0},
+    {},
 };
 
 typedef void body_fn(struct node *, int from, const struct body *);
@@ -181,7 +181,7 @@ tell(struct node *n, int to, enum body_type type, struct body body)
 static void
 deliver(struct node *n, int from, json_t *message)
 {
-	struct body body = {0};
+	struct body body = {};
 	const struct type *type = WIRE_READ(n, types, message, &body);
 
 	if (type != NULL)
@@ -538,7 +538,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"snapshot", handle_snapshot},
     CHANNEL_ROUTES,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -546,7 +546,7 @@ static const struct option_spec options[] = {
 	.help = "do not look for deadlocks, so that the first one lasts for ever",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct bank, no_probes)},
-    {0},
+    {},
 };
 
 const struct program bank_deadlock_program = {

@@ -156,7 +156,7 @@ static const struct route routes[] = {
     {"transfer", handle_transfer},
     {"read", handle_read},
     {"snapshot", handle_snapshot},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -178,7 +178,7 @@ static const struct option_spec options[] = {
 	.initial = 20,
 	.min = 0,
 	.max = 1000000000},
-    {.name = NULL},
+    {},
 };
 
 const struct program bank_events_program = {

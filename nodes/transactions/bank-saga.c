@@ -261,7 +261,7 @@ static const struct branch_route steps[] = {
     {"done", handle_done},
     {"undone", handle_undone},
     {"refused", handle_refused},
-    {NULL, NULL},
+    {},
 };
 
 static void
@@ -287,7 +287,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"balances", handle_balances},
     BRANCH_ROUTES,
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -298,7 +298,7 @@ static const struct option_spec options[] = {
 	.initial = 20,
 	.min = 0,
 	.max = INT32_MAX},
-    {.name = NULL},
+    {},
 };
 
 const struct program bank_saga_program = {

@@ -86,7 +86,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"txn", handle_txn},
     CALVIN_ROUTES(handle_peer),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -97,7 +97,7 @@ static const struct option_spec options[] = {
 	.initial = 2,
 	.min = 1,
 	.max = 1024},
-    {.name = NULL},
+    {},
 };
 
 const struct program txn_list_append_calvin_program = {

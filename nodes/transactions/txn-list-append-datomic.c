@@ -400,7 +400,7 @@ describe(struct node *n)
 
 static const struct route routes[] = {
     {"txn", handle_txn},
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -411,7 +411,7 @@ static const struct option_spec options[] = {
 	.initial = 64,
 	.min = 0,
 	.max = 4096},
-    {.name = NULL},
+    {},
 };
 
 const struct program txn_list_append_datomic_program = {

@@ -11,7 +11,7 @@ handle_txn(struct node *n, const struct message *m)
 	percolator_txn_listed(n, m, TXN_APPEND);
 }
 
-static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
+static const struct route routes[] = {{"txn", handle_txn}, {}};
 
 const struct program txn_list_append_mvcc_program = {
     .name = "txn-list-append-mvcc",

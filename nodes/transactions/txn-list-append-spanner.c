@@ -95,7 +95,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"txn", handle_txn},
     SPANNER_ROUTES(handle_peer),
-    {NULL, NULL},
+    {},
 };
 
 static const struct option_spec options[] = {
@@ -111,7 +111,7 @@ static const struct option_spec options[] = {
 	.offset = offsetof(struct database, options.clock_drift_ms),
 	.initial = 6,
 	.max = SPANNER_CLOCK_MAX_MS},
-    {.name = NULL},
+    {},
 };
 
 const struct program txn_list_append_spanner_program = {

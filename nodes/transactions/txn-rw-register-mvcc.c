@@ -36,7 +36,7 @@ handle_txn(struct node *n, const struct message *m)
 	percolator_txn_listed(n, m, TXN_WRITE);
 }
 
-static const struct route routes[] = {{"txn", handle_txn}, {NULL, NULL}};
+static const struct route routes[] = {{"txn", handle_txn}, {}};
 
 const struct program txn_rw_register_mvcc_program = {
     .name = "txn-rw-register-mvcc",

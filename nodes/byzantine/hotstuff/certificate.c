@@ -55,7 +55,7 @@ new_qc(const struct node *n, struct hotstuff_id id)
 struct hotstuff_qc
 hotstuff_genesis_qc(const struct node *n)
 {
-	return new_qc(n, (struct hotstuff_id){0});
+	return new_qc(n, (struct hotstuff_id){});
 }
 
 bool

@@ -43,7 +43,7 @@ make_stable(struct hotstuff *h, const struct hotstuff_qc *qc, json_t *snapshot, 
 	h->stable = json_incref(snapshot);
 	hotstuff_set_root(h, root);
 	json_decref(h->latest.json);
-	h->latest = (struct hotstuff_snapshot){0};
+	h->latest = (struct hotstuff_snapshot){};
 }
 
 void

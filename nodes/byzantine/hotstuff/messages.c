@@ -10,7 +10,7 @@
 const struct wire_member hotstuff_id_members[] = {
     {WIRE_NUMBER(struct hotstuff_id, height), .lenient = true},
     {WIRE_NUMBER(struct hotstuff_id, digest), .lenient = true},
-    {0},
+    {},
 };
 
 /* Nothing else may be in these two: honest nodes pass them on, and a liar could make them too long for that. */
@@ -20,14 +20,14 @@ const struct wire_member hotstuff_qc_members[] = {
     {WIRE_NUMBER(struct hotstuff_qc, id.digest), .as = "digest"},
     {WIRE_OBJECT(struct hotstuff_qc, signatures), .as = "votes"},
     {WIRE_EXACTLY(3)},
-    {0},
+    {},
 };
 const struct wire_member hotstuff_block_members[] = {
     {WIRE_NUMBER(struct hotstuff_block, id.height), .as = "height"},
     {WIRE_STRUCT(struct hotstuff_block, justify, hotstuff_qc_members)},
     {WIRE_ARRAY(struct hotstuff_block, cmd)},
     {WIRE_EXACTLY(3)},
-    {0},
+    {},
 };
 
 bool
@@ -44,32 +44,32 @@ hotstuff_decode_block(const struct hotstuff *h, json_t *json, struct hotstuff_bl
 
 #define M struct hotstuff_message
 
-static const struct wire_member proposal[] = {{WIRE_OBJECT(M, block)}, {0}};
+static const struct wire_member proposal[] = {{WIRE_OBJECT(M, block)}, {}};
 /* A further member would spoil the QC, which keeps the signature but not that member. */
 static const struct wire_member vote[] = {
     {WIRE_INLINE(M, id, hotstuff_id_members)},
     {WIRE_EXACTLY(SIGNED_MEMBERS + 2)},
-    {0},
+    {},
 };
-static const struct wire_member timeout[] = {{WIRE_NUMBER(M, wanted)}, {0}};
+static const struct wire_member timeout[] = {{WIRE_NUMBER(M, wanted)}, {}};
 static const struct wire_member new_view[] = {
     {WIRE_NUMBER(M, term)},
     {WIRE_STRUCT(M, qc, hotstuff_qc_members)},
-    {0},
+    {},
 };
-static const struct wire_member stable[] = {{WIRE_STRUCT(M, qc, hotstuff_qc_members)}, {0}};
+static const struct wire_member stable[] = {{WIRE_STRUCT(M, qc, hotstuff_qc_members)}, {}};
 static const struct wire_member status[] = {
     {WIRE_NUMBER(M, term), .lenient = true},
     {WIRE_NUMBER(M, executed)},
     {WIRE_STRUCT(M, leaf, hotstuff_id_members), .lenient = true},
-    {0},
+    {},
 };
 static const struct wire_member blocks[] = {
     {WIRE_STRUCT(M, qc, hotstuff_qc_members), .lenient = true},
     {WIRE_ARRAY(M, blocks), .lenient = true},
     {WIRE_JSON(M, stable), .optional = true},
     {WIRE_JSON(M, snapshot), .optional = true},
-    {0},
+    {},
 };
 
 static const struct type {

@@ -9,15 +9,15 @@ static const struct wire_member votes_members[] = {
     {WIRE_NUMBER(struct pbft_certificate, slot)},
     {WIRE_NUMBER(struct pbft_certificate, digest)},
     {WIRE_OBJECT(struct pbft_certificate, signatures), .as = "votes"},
-    {0},
+    {},
 };
 /* Nothing else may be in it: honest nodes pass certificates on, and a liar could make them too long for that. */
-static const struct wire_member of_checkpoint[] = {{WIRE_ALSO(votes_members)}, {WIRE_EXACTLY(4)}, {0}};
+static const struct wire_member of_checkpoint[] = {{WIRE_ALSO(votes_members)}, {WIRE_EXACTLY(4)}, {}};
 static const struct wire_member of_batch[] = {
     {WIRE_ALSO(votes_members)},
     {WIRE_JSON(struct pbft_certificate, batch)},
     {WIRE_EXACTLY(5)},
-    {0},
+    {},
 };
 static const struct wire_member *const members[VOTE_PHASES] = {
     [VOTE_PREPARE] = of_batch,
@@ -90,5 +90,5 @@ void
 pbft_certificate_clear(struct pbft_certificate *c)
 {
 	json_decref(c->json);
-	*c = (struct pbft_certificate){0};
+	*c = (struct pbft_certificate){};
 }

@@ -14,46 +14,46 @@ static const struct wire_member pre_prepare[] = {
     {WIRE_NUMBER(M, view)},
     {WIRE_NUMBER(M, slot)},
     {WIRE_ARRAY(M, batch)},
-    {0},
+    {},
 };
 static const struct wire_member vote[] = {
     {WIRE_NUMBER(M, view)},
     {WIRE_NUMBER(M, slot)},
     {WIRE_NUMBER(M, digest), .lenient = true},
     {WIRE_EXACTLY(SIGNED_MEMBERS + 3)},
-    {0},
+    {},
 };
 static const struct wire_member reply[] = {
     {WIRE_NUMBER(M, id.session), .as = "lane"},
     {WIRE_NUMBER(M, id.sequence), .as = "stamp"},
     {WIRE_OBJECT(M, result)},
-    {0},
+    {},
 };
 static const struct wire_member view_change[] = {
     {WIRE_NUMBER(M, view)},
     {WIRE_JSON(M, checkpoint)},
     {WIRE_ARRAY(M, prepared)},
     {WIRE_EXACTLY(SIGNED_MEMBERS + 3)},
-    {0},
+    {},
 };
 static const struct wire_member new_view[] = {
     {WIRE_NUMBER(M, view)},
     {WIRE_ARRAY(M, changes)},
     {WIRE_EXACTLY(SIGNED_MEMBERS + 2)},
-    {0},
+    {},
 };
 static const struct wire_member status[] = {
     {WIRE_NUMBER(M, view)},
     {WIRE_OBJECT(M, wanted), .lenient = true},
     {WIRE_NUMBER(M, stable), .lenient = true},
     {WIRE_NUMBER(M, executed), .lenient = true},
-    {0},
+    {},
 };
 static const struct wire_member missed[] = {
     {WIRE_JSON(M, checkpoint), .optional = true},
     {WIRE_JSON(M, state), .optional = true},
     {WIRE_ARRAY(M, committed), .lenient = true},
-    {0},
+    {},
 };
 
 static const struct type {

@@ -14,28 +14,27 @@ const struct wire_member tendermint_certificate_members[] = {
     {WIRE_OBJECT(C, block)},
     {WIRE_OBJECT(C, signatures)},
     {WIRE_EXACTLY(4)},
-    {0},
+    {},
 };
 
 static const struct wire_member in_round[] = {
     {WIRE_NUMBER(M, height)},
     {WIRE_NUMBER(M, round), .max = TENDERMINT_ROUND_MAX},
-    {0},
+    {},
 };
 static const struct wire_member proposal[] = {
     {WIRE_ALSO(in_round)},
     {WIRE_OBJECT(M, block), .optional = true},
     {WIRE_STRUCT(M, polka, tendermint_certificate_members), .optional = true},
-    {0},
+    {},
 };
 /* A further member would spoil a certificate, which keeps the signature but not that member. */
 static const struct wire_member vote[] = {
-    {WIRE_ALSO(in_round)}, {WIRE_NUMBER(M, id)}, {WIRE_EXACTLY(SIGNED_MEMBERS + 3)}, {0}};
-static const struct wire_member status[] = {
-    {WIRE_ALSO(in_round)}, {WIRE_NUMBER(M, valid_round), .optional = true}, {0}};
-static const struct wire_member polka[] = {{WIRE_STRUCT(M, polka, tendermint_certificate_members)}, {0}};
+    {WIRE_ALSO(in_round)}, {WIRE_NUMBER(M, id)}, {WIRE_EXACTLY(SIGNED_MEMBERS + 3)}, {}};
+static const struct wire_member status[] = {{WIRE_ALSO(in_round)}, {WIRE_NUMBER(M, valid_round), .optional = true}, {}};
+static const struct wire_member polka[] = {{WIRE_STRUCT(M, polka, tendermint_certificate_members)}, {}};
 static const struct wire_member decisions[] = {
-    {WIRE_ARRAY(M, decisions)}, {WIRE_JSON(M, snapshot), .optional = true}, {0}};
+    {WIRE_ARRAY(M, decisions)}, {WIRE_JSON(M, snapshot), .optional = true}, {}};
 
 static const struct type {
 	struct wire_type wire;

@@ -20,7 +20,7 @@ static const struct wire_member promises_members[] = {
     {WIRE_NUMBER(P, precommit), .optional = true},
     {WIRE_NUMBER(P, locked_id)},
     {WIRE_NUMBER(P, locked_round), .optional = true},
-    {0},
+    {},
 };
 
 static json_t *

@@ -97,7 +97,7 @@ static const struct wire_member register_members[] = {
     {WIRE_NUMBER(struct reg, acceptor.promised), .as = "promised", .min = 1, .max = CASPAXOS_BALLOT_MAX - 1},
     {WIRE_NUMBER(struct reg, acceptor.accepted), .as = "accepted"},
     {WIRE_JSON(struct reg, acceptor.state), .as = "state", .optional = true},
-    {0},
+    {},
 };
 
 static json_t *

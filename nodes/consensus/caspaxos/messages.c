@@ -15,26 +15,26 @@ static const struct wire_member question[] = {
     {WIRE_JSON(M, round), .optional = true},
     {WIRE_JSON(M, sent), .optional = true},
     {WIRE_INTEGER(M, incarnation), .as = "life", .lenient = true},
-    {0},
+    {},
 };
 static const struct wire_member prepare_members[] = {
     {BALLOT(ballot), .min = 1},
     {WIRE_INTEGER(M, known)},
     {WIRE_ALSO(question)},
-    {0},
+    {},
 };
 static const struct wire_member accept_members[] = {
     {BALLOT(ballot), .min = 1},
     {BALLOT(next)},
     {WIRE_OBJECT(M, state)},
     {WIRE_ALSO(question)},
-    {0},
+    {},
 };
 static const struct wire_member read_members[] = {
     {BALLOT(ballot)},
     {WIRE_OBJECT(M, state), .optional = true},
     {WIRE_ALSO(question)},
-    {0},
+    {},
 };
 static const struct wire_member state_members[] = {
     {WIRE_INTEGER(M, incarnation), .as = "life"},
@@ -44,7 +44,7 @@ static const struct wire_member state_members[] = {
     {BALLOT(promised)},
     {BALLOT(accepted)},
     {WIRE_JSON(M, state), .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member forward_members[] = {
     {WIRE_INTEGER(M, to)},
@@ -52,7 +52,7 @@ static const struct wire_member forward_members[] = {
     {WIRE_JSON(M, command)},
     {WIRE_NUMBER(M, id), .min = 1, .max = INT64_MAX / 2},
     {WIRE_INTEGER(M, incarnation), .as = "life"},
-    {0},
+    {},
 };
 
 static const struct type {

@@ -33,7 +33,7 @@ static bool
 lags(const struct epaxos *e)
 {
 	int64_t overdue_ms = node_now_ms(e->node) - epaxos_timeout(e, 0) * 3 / 2;
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	const struct epaxos_instance *instance;
 
 	for (int r = 0; r < e->count; r++)

@@ -109,7 +109,7 @@ epaxos_new(struct node *n, epaxos_apply_fn *apply, int64_t keep)
 void
 epaxos_free(struct epaxos *e)
 {
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	struct epaxos_instance *instance;
 
 	if (e == NULL)
@@ -173,7 +173,7 @@ epaxos_describe(const struct epaxos *e)
 	json_auto_t *open = json_array(), *registers = epaxos_describe_registers(e);
 	json_t *description = json_object();
 
-	for (struct epaxos_id id = {0}; epaxos_next_open(e, &id) != NULL;)
+	for (struct epaxos_id id = {}; epaxos_next_open(e, &id) != NULL;)
 		json_array_append_new(open, describe_id(e, id));
 	json_object_set_new(description, "fast", json_integer(e->fast_commits));
 	json_object_set_new(description, "slow", json_integer(e->slow_commits));

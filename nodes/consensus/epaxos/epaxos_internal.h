@@ -230,7 +230,7 @@ struct epaxos_instance *epaxos_find(const struct epaxos *, struct epaxos_id);
 struct epaxos_instance *epaxos_instance(struct epaxos *, struct epaxos_id);
 /* Returns the highest index of a row that can be in memory. */
 int64_t epaxos_top(const struct epaxos *, int replica);
-/* Steps `id`, which begins as {0}, to the next instance beyond `executed` that is in memory. Returns it, or NULL. */
+/* Steps `id`, which begins as {}, to the next instance beyond `executed` that is in memory. Returns it, or NULL. */
 struct epaxos_instance *epaxos_next_open(const struct epaxos *, struct epaxos_id *);
 /* Frees a row's instances up to an index, which count as executed from now on. */
 void epaxos_forget(struct epaxos *, int replica, int64_t index);

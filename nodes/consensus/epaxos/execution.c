@@ -149,7 +149,7 @@ void
 epaxos_execute(struct epaxos *e)
 {
 	int64_t stale = e->visits;
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	struct epaxos_instance *instance;
 
 	while ((instance = epaxos_next_open(e, &id)) != NULL) {

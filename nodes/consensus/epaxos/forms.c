@@ -42,7 +42,7 @@ const struct wire_member epaxos_command_members[] = {
     {WIRE_TEXT(struct epaxos_command, key)},
     {WIRE_OBJECT(struct epaxos_command, operation)},
     {WIRE_NUMBER(struct epaxos_command, room), .optional = true, .lenient = true},
-    {0},
+    {},
 };
 
 const char *const epaxos_status_names[] = {
@@ -59,13 +59,13 @@ const char *const epaxos_status_names[] = {
 const struct wire_member epaxos_id_members[] = {
     {WIRE_NUMBER(M, id.replica), .as = "replica"},
     {WIRE_NUMBER(M, id.index), .as = "index", .min = 1},
-    {0},
+    {},
 };
 const struct wire_member epaxos_value_members[] = {
     {WIRE_ALSO(epaxos_id_members)},
     {WIRE_STRUCT(M, value.command, epaxos_command_members), .as = "command", .optional = true},
     {WIRE_CUSTOM(M, value.deps, &epaxos_vector_codec), .as = "deps"},
-    {0},
+    {},
 };
 const struct wire_member epaxos_report_members[] = {
     {WIRE_ALSO(epaxos_value_members)},
@@ -73,7 +73,7 @@ const struct wire_member epaxos_report_members[] = {
     {WIRE_NAME(M, status, epaxos_status_names)},
     {WIRE_NUMBER(M, accepted_ballot)},
     {WIRE_FLAG(M, unchanged), .lenient = true},
-    {0},
+    {},
 };
 
 struct epaxos_message
@@ -100,7 +100,7 @@ epaxos_encode(const struct epaxos *e, const struct wire_member *form, const stru
 bool
 epaxos_decode(const struct epaxos *e, const struct wire_member *form, json_t *json, struct epaxos_message *m)
 {
-	*m = (struct epaxos_message){0};
+	*m = (struct epaxos_message){};
 	return wire_decode(e->node, form, json, m) && m->id.replica < e->count;
 }
 
@@ -110,7 +110,7 @@ static const struct wire_member snapshot_members[] = {
     {WIRE_CUSTOM(struct epaxos_snapshot, executed, &epaxos_vector_codec)},
     {WIRE_ARRAY(struct epaxos_snapshot, beyond)},
     {WIRE_JSON(struct epaxos_snapshot, registers), .check = epaxos_are_registers},
-    {0},
+    {},
 };
 
 json_t *
@@ -119,7 +119,7 @@ epaxos_encode_snapshot(const struct epaxos *e)
 	json_auto_t *beyond = json_array();
 	json_auto_t *registers = json_copy(e->registers);
 	const struct epaxos_snapshot snapshot = {.executed = e->executed, .beyond = beyond, .registers = registers};
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	const struct epaxos_instance *instance;
 
 	while ((instance = epaxos_next_open(e, &id)) != NULL)
@@ -133,7 +133,7 @@ epaxos_decode_snapshot(const struct epaxos *e, json_t *json, struct epaxos_snaps
 {
 	struct epaxos_message commit;
 
-	*snapshot = (struct epaxos_snapshot){0};
+	*snapshot = (struct epaxos_snapshot){};
 	if (!wire_decode(e->node, snapshot_members, json, snapshot))
 		return false;
 	for (size_t i = 0; i < json_array_size(snapshot->beyond); i++)

@@ -166,7 +166,7 @@ epaxos_on_pre_accept_ok(struct epaxos *e, const struct epaxos_message *m)
 void
 epaxos_leader_tick(struct epaxos *e)
 {
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	struct epaxos_instance *instance;
 	int stale = 0;
 

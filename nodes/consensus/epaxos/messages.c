@@ -11,45 +11,45 @@
 #define M struct epaxos_message
 
 /* An answer's "asked_ms" is its request's "sent_ms", which measures the round trip. */
-static const struct wire_member request[] = {{WIRE_NUMBER(M, sent_ms), .lenient = true}, {0}};
-static const struct wire_member answer[] = {{WIRE_NUMBER(M, sent_ms), .as = "asked_ms", .lenient = true}, {0}};
+static const struct wire_member request[] = {{WIRE_NUMBER(M, sent_ms), .lenient = true}, {}};
+static const struct wire_member answer[] = {{WIRE_NUMBER(M, sent_ms), .as = "asked_ms", .lenient = true}, {}};
 
 static const struct wire_member proposal[] = {
     {WIRE_ALSO(epaxos_value_members)},
     {WIRE_NUMBER(M, ballot)},
     {WIRE_ALSO(request)},
-    {0},
+    {},
 };
 static const struct wire_member pre_accept_ok[] = {
     {WIRE_ALSO(epaxos_id_members)},
     {WIRE_NUMBER(M, ballot)},
     {WIRE_CUSTOM(M, value.deps, &epaxos_vector_codec), .as = "deps"},
     {WIRE_ALSO(answer)},
-    {0},
+    {},
 };
 static const struct wire_member accept_ok[] = {
     {WIRE_ALSO(epaxos_id_members)},
     {WIRE_NUMBER(M, ballot)},
     {WIRE_ALSO(answer)},
-    {0},
+    {},
 };
 static const struct wire_member prepare[] = {
     {WIRE_ALSO(epaxos_id_members)},
     {WIRE_NUMBER(M, ballot), .min = 1},
     {WIRE_ALSO(request)},
-    {0},
+    {},
 };
-static const struct wire_member prepare_ok[] = {{WIRE_ALSO(epaxos_report_members)}, {WIRE_ALSO(answer)}, {0}};
+static const struct wire_member prepare_ok[] = {{WIRE_ALSO(epaxos_report_members)}, {WIRE_ALSO(answer)}, {}};
 static const struct wire_member fetch[] = {
     {WIRE_CUSTOM(M, committed, &epaxos_vector_codec)},
     {WIRE_ALSO(request)},
-    {0},
+    {},
 };
 static const struct wire_member missed[] = {
     {WIRE_ARRAY(M, commits), .lenient = true},
     {WIRE_OBJECT(M, snapshot), .lenient = true},
     {WIRE_ALSO(answer)},
-    {0},
+    {},
 };
 
 /* Only the replica that a ballot belongs to may speak as its leader. */

@@ -27,7 +27,7 @@ all_records(void *arg)
 {
 	const struct epaxos *e = arg;
 	json_t *records = json_pack("[o]", epaxos_encode_snapshot(e));
-	struct epaxos_id id = {0};
+	struct epaxos_id id = {};
 	const struct epaxos_instance *instance;
 
 	while ((instance = epaxos_next_open(e, &id)) != NULL)

@@ -34,7 +34,7 @@ note_report(struct epaxos_round *round, const struct epaxos_message *report)
 static void
 try_to_end_prepare(struct epaxos *e, struct epaxos_instance *instance)
 {
-	static const struct epaxos_value noop = {0};
+	static const struct epaxos_value noop = {};
 	const struct epaxos_round *round = instance->round;
 	bool was_accepted = round->accepted_ballot != -1;
 	bool may_be_fast = round->unchanged >= epaxos_majority(e);

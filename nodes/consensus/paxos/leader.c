@@ -36,7 +36,7 @@ forget_proposal(struct paxos_proposal *proposal)
 {
 	json_decref(proposal->value);
 	free(proposal->accepted);
-	*proposal = (struct paxos_proposal){0};
+	*proposal = (struct paxos_proposal){};
 }
 
 /* Sends a new proposal. */
@@ -207,7 +207,7 @@ forget_scout(struct paxos_scout *scout)
 		json_decref(scout->reported[i].value);
 	free(scout->reported);
 	free(scout->promised);
-	*scout = (struct paxos_scout){0};
+	*scout = (struct paxos_scout){};
 }
 
 /*
@@ -217,7 +217,7 @@ forget_scout(struct paxos_scout *scout)
 static void
 propose_reported(struct paxos *p)
 {
-	struct paxos_pvalue highest[PAXOS_WINDOW] = {0}; /* of the slots from `first` on */
+	struct paxos_pvalue highest[PAXOS_WINDOW] = {}; /* of the slots from `first` on */
 	int64_t first = p->applied + 1;
 	int64_t last = p->applied;
 

@@ -8,7 +8,7 @@ const struct wire_member paxos_pvalue_members[] = {
     {WIRE_NUMBER(struct paxos_pvalue, slot), .min = 1},
     {WIRE_NUMBER(struct paxos_pvalue, ballot), .min = 1},
     {WIRE_JSON(struct paxos_pvalue, value)},
-    {0},
+    {},
 };
 
 #define M struct paxos_message
@@ -16,24 +16,24 @@ const struct wire_member paxos_pvalue_members[] = {
 static const struct wire_member sender[] = {
     {WIRE_NUMBER(M, ballot)},
     {WIRE_NUMBER(M, applied)},
-    {0},
+    {},
 };
-static const struct wire_member request[] = {{WIRE_JSON(M, request)}, {0}};
+static const struct wire_member request[] = {{WIRE_JSON(M, request)}, {}};
 static const struct wire_member proposal[] = {
     {WIRE_NUMBER(M, slot), .min = 1},
     {WIRE_JSON(M, value)},
-    {0},
+    {},
 };
-static const struct wire_member accepted[] = {{WIRE_NUMBER(M, slot)}, {0}};
+static const struct wire_member accepted[] = {{WIRE_NUMBER(M, slot)}, {}};
 static const struct wire_member missed[] = {
     {WIRE_ARRAY(M, values), .optional = true},
     {WIRE_JSON(M, state), .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member promise[] = {
     {WIRE_ALSO(missed)},
     {WIRE_ARRAY(M, accepted)},
-    {0},
+    {},
 };
 
 static const struct type {

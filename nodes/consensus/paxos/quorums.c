@@ -96,6 +96,6 @@ paxos_has_same_quorums(const struct paxos *p, json_t *object, struct paxos_quoru
 
 	*named = (struct paxos_quorums){.phase1 = majority(p), .phase2 = majority(p)};
 	if (sizes != NULL && json_unpack(sizes, "[i, i!]", &named->phase1, &named->phase2) != 0)
-		*named = (struct paxos_quorums){0};
+		*named = (struct paxos_quorums){};
 	return named->phase1 == p->quorums.phase1 && named->phase2 == p->quorums.phase2;
 }

@@ -7,18 +7,18 @@ struct record {
 };
 
 /* The node has promised this ballot. The record also has the "quorums", unless they are majorities. */
-static const struct wire_member promise[] = {{WIRE_NUMBER(struct record, promised)}, {0}};
+static const struct wire_member promise[] = {{WIRE_NUMBER(struct record, promised)}, {}};
 /* It has applied this value in this slot. Without a value, it has applied the one that it had accepted. */
 static const struct wire_member chosen[] = {
     {WIRE_NUMBER(struct record, chosen)},
     {WIRE_JSON(struct record, value), .optional = true},
-    {0},
+    {},
 };
 /* This was its state after this slot. */
 static const struct wire_member snapshot[] = {
     {WIRE_NUMBER(struct record, applied)},
     {WIRE_JSON(struct record, state)},
-    {0},
+    {},
 };
 
 /* ---- storing ------------------------------------------------------------- */

@@ -30,7 +30,7 @@ forget_oldest_slot(struct paxos *p)
 	struct paxos_slot *oldest = paxos_slot(p, p->base + 1);
 
 	json_decref(oldest->value);
-	*oldest = (struct paxos_slot){0};
+	*oldest = (struct paxos_slot){};
 	p->base++;
 }
 

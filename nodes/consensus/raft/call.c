@@ -33,7 +33,7 @@ withdraw(struct raft *r, const struct raft_call *call)
 static json_t *
 perform(struct raft *r, bool is_query, json_t *command)
 {
-	struct raft_call call = {0};
+	struct raft_call call = {};
 
 	raft_request_submit(r, is_query, (struct raft_client){.call = &call}, command);
 	raft_finish(r);

@@ -84,7 +84,7 @@ bool
 configuration_is_valid(const struct raft *r, const json_t *entry)
 {
 	const json_t *old_voters = json_object_get(entry, "old_voters");
-	struct raft_voters voters = {0};
+	struct raft_voters voters = {};
 	bool valid = decode_voters(r, json_object_get(entry, "voters"), &voters) &&
 		     (old_voters == NULL || decode_voters(r, old_voters, &voters));
 
@@ -97,7 +97,7 @@ configuration_is_valid(const struct raft *r, const json_t *entry)
 static void
 trace(struct raft *r)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 
 	if (!node_logs(r->node, LOG_LEVEL_DEBUG))
 		return;

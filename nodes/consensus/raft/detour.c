@@ -80,9 +80,9 @@ detour_tick(struct raft *r)
 			continue;
 		detour->probe_due = raft_now(r) + raft_timeout_ms(r);
 		if (detour->via != -1)
-			send_by(r, -1, i, RAFT_PROBE, (struct raft_message){0});
+			send_by(r, -1, i, RAFT_PROBE, (struct raft_message){});
 		if (silent && (detour->tried = next_candidate(r, detour->tried)) != -1)
-			send_by(r, detour->tried, i, RAFT_PROBE, (struct raft_message){0});
+			send_by(r, detour->tried, i, RAFT_PROBE, (struct raft_message){});
 	}
 }
 
@@ -114,7 +114,7 @@ void
 detour_probe(struct raft *r, const struct raft_message *m)
 {
 	if (has_arrived(r, RAFT_PROBE, m))
-		send_by(r, way_of(m), m->from, RAFT_PROBE_OK, (struct raft_message){0});
+		send_by(r, way_of(m), m->from, RAFT_PROBE_OK, (struct raft_message){});
 }
 
 void

@@ -201,7 +201,7 @@ unstash(struct raft *r)
 	json_t *body;
 
 	while ((body = reorder_take(&r->follower.stash, r->follower.match_index)) != NULL) {
-		struct raft_message m = {0};
+		struct raft_message m = {};
 
 		if (wire_decode(r->node, raft_append_members, body, &m))
 			take_entries(r, m.prev, m.entries, m.commit);

@@ -154,7 +154,7 @@ void
 membership_forget(struct raft *r)
 {
 	free(r->membership.change.voters.has);
-	r->membership.change = (struct raft_change){0};
+	r->membership.change = (struct raft_change){};
 }
 
 bool

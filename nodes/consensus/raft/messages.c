@@ -24,7 +24,7 @@ static const struct wire_member vote[] = {
     {WIRE_NUMBER(M, last_term)},
     {WIRE_INTEGER(M, at)},
     {WIRE_FLAG(M, transfer)},
-    {0},
+    {},
 };
 
 static const struct wire_member vote_ok[] = {
@@ -34,7 +34,7 @@ static const struct wire_member vote_ok[] = {
     {WIRE_INTEGER(M, at)},
     {WIRE_NUMBER(M, last_index), .as = "last"},
     {WIRE_NUMBER(M, last_term)},
-    {0},
+    {},
 };
 
 /* ---- what a leader adds to its messages, and what comes back -------------- */
@@ -45,7 +45,7 @@ static const struct wire_member stamp[] = {
     {WIRE_INTEGER(M, round)},
     {WIRE_INTEGER(M, timeout)},
     {WIRE_INTEGER(M, promise)},
-    {0},
+    {},
 };
 
 static const struct wire_member echo[] = {
@@ -53,7 +53,7 @@ static const struct wire_member echo[] = {
     {WIRE_INTEGER(M, at)},
     {WIRE_INTEGER(M, round)},
     {WIRE_INTEGER(M, promise), .optional = true},
-    {0},
+    {},
 };
 
 /* ---- AppendEntries ------------------------------------------------------- */
@@ -68,13 +68,13 @@ const struct wire_member raft_append_members[] = {
     {WIRE_ARRAY(M, reads), .lenient = true},
     {WIRE_INTEGER(M, last_index), .as = "last", .optional = true},
     {WIRE_ALSO(stamp)},
-    {0},
+    {},
 };
 
 static const struct wire_member place[] = {
     {WIRE_INTEGER(struct raft_place, index)},
     {WIRE_INTEGER(struct raft_place, term)},
-    {0},
+    {},
 };
 
 static const struct wire_member append_ok[] = {
@@ -82,7 +82,7 @@ static const struct wire_member append_ok[] = {
     {WIRE_INTEGER(M, prev), .optional = true},
     {WIRE_TUPLE(M, conflict, place), .optional = true},
     {WIRE_ALSO(echo)},
-    {0},
+    {},
 };
 
 /* ---- InstallSnapshot ----------------------------------------------------- */
@@ -95,19 +95,19 @@ static const struct wire_member snapshot[] = {
     {WIRE_FLAG(M, done)},
     {WIRE_JSON(M, data), .check = is_string},
     {WIRE_ALSO(stamp)},
-    {0},
+    {},
 };
 
 static const struct wire_member chunk_ok[] = {
     {WIRE_INTEGER(M, index)},
     {WIRE_INTEGER(M, offset)},
     {WIRE_ALSO(echo)},
-    {0},
+    {},
 };
 
 /* ---- TimeoutNow, and client requests -------------------------------------- */
 
-static const struct wire_member timeout_now[] = {{WIRE_NUMBER(M, term)}, {0}};
+static const struct wire_member timeout_now[] = {{WIRE_NUMBER(M, term)}, {}};
 
 static const struct wire_member forward[] = {
     {WIRE_NUMBER(M, id), .min = 1, .max = INT64_MAX / 2},
@@ -116,21 +116,21 @@ static const struct wire_member forward[] = {
     {WIRE_JSON(M, command)},
     {WIRE_NUMBER(M, term)},
     {WIRE_INTEGER(M, match)},
-    {0},
+    {},
 };
 
 static const struct wire_member forward_ok[] = {
     {WIRE_INTEGER(M, id)},
     {WIRE_NUMBER(M, term)},
     {WIRE_OBJECT(M, reply), .as = "body", .optional = true},
-    {0},
+    {},
 };
 
 /* ---- detours -------------------------------------------------------------- */
 
-static const struct wire_member way[] = {{WIRE_NODE(M, from)}, {WIRE_NODE(M, to)}, {0}};
+static const struct wire_member way[] = {{WIRE_NODE(M, from)}, {WIRE_NODE(M, to)}, {}};
 
-static const struct wire_member detour[] = {{WIRE_ALSO(way)}, {WIRE_OBJECT(M, json), .as = "body"}, {0}};
+static const struct wire_member detour[] = {{WIRE_ALSO(way)}, {WIRE_OBJECT(M, json), .as = "body"}, {}};
 
 /* ---- all of them ---------------------------------------------------------- */
 
@@ -161,7 +161,7 @@ struct sender {
 static const struct wire_member sender_members[] = {
     {WIRE_TEXT(struct sender, group), .optional = true},
     {WIRE_INTEGER(struct sender, life), .optional = true},
-    {0},
+    {},
 };
 
 void

@@ -44,14 +44,14 @@ struct record {
 #define R struct record
 
 /* This node was started for the Nth time. */
-static const struct wire_member start[] = {{WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1}, {0}};
+static const struct wire_member start[] = {{WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1}, {}};
 
 /* The current term and vote, which is null if there is none, and the longest promise not to vote. */
 static const struct wire_member vote[] = {
     {WIRE_NUMBER(R, term)},
     {WIRE_NODE(R, voted_for), .as = "vote", .lenient = true},
     {WIRE_NUMBER(R, promise_ms), .as = "promise", .max = 2 * RAFT_TIMEOUT_MAX_MS},
-    {0},
+    {},
 };
 
 /* The state machine after an entry, and the latest configuration up to there. It stands for all these entries. */
@@ -60,7 +60,7 @@ static const struct wire_member snapshot[] = {
     {WIRE_NUMBER(R, term), .min = 1},
     {WIRE_JSON(R, configuration), .optional = true},
     {WIRE_JSON(R, state)},
-    {0},
+    {},
 };
 
 /* An entry, whose command may be a configuration. An older entry with its index is gone, with all that followed. */
@@ -68,7 +68,7 @@ static const struct wire_member append[] = {
     {WIRE_NUMBER(R, index), .as = "append"},
     {WIRE_NUMBER(R, term), .min = 1},
     {WIRE_JSON(R, command), .optional = true},
-    {0},
+    {},
 };
 
 static json_t *

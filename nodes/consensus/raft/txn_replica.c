@@ -148,7 +148,7 @@ txn_replica_describe_timer(struct node *n)
 const struct route txn_replica_routes[] = {
     {"txn", handle_txn},
     RAFT_ROUTES(handle_raft),
-    {NULL, NULL},
+    {},
 };
 
 const struct option_spec txn_replica_options[] = {
@@ -156,5 +156,5 @@ const struct option_spec txn_replica_options[] = {
 	.help = "answer reads on a lease: assumes that the nodes' clocks run at nearly the same rate",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct txn_replica, lease)},
-    {.name = NULL},
+    {},
 };

@@ -73,7 +73,7 @@ static const char *const side_names[] = {[LEFT] = "left", [RIGHT] = "right", NUL
 static const struct wire_member id_members[] = {
     {WIRE_NUMBER(struct id, time)},
     {WIRE_INTEGER(struct id, author)},
-    {0},
+    {},
 };
 static const struct wire_member change_members[] = {
     {WIRE_TUPLE(struct change, id, id_members)},
@@ -81,7 +81,7 @@ static const struct wire_member change_members[] = {
     {WIRE_TUPLE(struct change, parent, id_members), .optional = true},
     {WIRE_NAME(struct change, side, side_names), .optional = true},
     {WIRE_TEXT(struct change, text), .optional = true, .check = is_character},
-    {0},
+    {},
 };
 
 /* ---- finding characters ------------------------------------------------------------ */
@@ -267,7 +267,7 @@ apply_insert(struct fugue *f, const struct change *change)
 enum fugue_outcome
 fugue_apply(struct fugue *f, json_t *json)
 {
-	struct change change = {0};
+	struct change change = {};
 	struct character *c;
 
 	if (!wire_decode(f->node, change_members, json, &change))
@@ -286,7 +286,7 @@ fugue_apply(struct fugue *f, json_t *json)
 json_t *
 fugue_text(const struct fugue *f, const char *doc)
 {
-	struct buffer text = {0};
+	struct buffer text = {};
 	json_t *string;
 
 	for (const struct character *c = find_root(f, doc); c != NULL; c = successor(c))

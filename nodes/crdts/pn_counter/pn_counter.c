@@ -236,5 +236,5 @@ const struct option_spec pn_counter_options[] = {
 	.initial = 350,
 	.min = 1,
 	.max = 2000},
-    {.name = NULL},
+    {},
 };

@@ -180,7 +180,7 @@ const struct route broadcast_star_routes[] = {
     {"topology", broadcast_star_topology},
     {"push", broadcast_star_push},
     REPLICATION_ROUTE,
-    {NULL, NULL},
+    {},
 };
 
 const struct option_spec broadcast_star_options[] = {
@@ -203,5 +203,5 @@ const struct option_spec broadcast_star_options[] = {
 	    "tell every value at once to everybody, as broadcast-direct does: the shortest latency, for many messages",
 	.type = OPTION_FLAG,
 	.offset = offsetof(struct broadcast_star, direct)},
-    {.name = NULL},
+    {},
 };

@@ -22,18 +22,18 @@ static const struct wire_member gossip[] = {
     {WIRE_ARRAY(M, values), .check = has_values},
     {WIRE_NUMBER(M, round), .min = ROUND_UNKNOWN, .max = NUMBER_MAX},
     {WIRE_FLAG(M, more), .optional = true},
-    {0},
+    {},
 };
-static const struct wire_member prune[] = {{WIRE_TEXT(M, sender)}, {0}};
+static const struct wire_member prune[] = {{WIRE_TEXT(M, sender)}, {}};
 static const struct wire_member graft[] = {
     {WIRE_TEXT(M, sender)},
     {WIRE_NUMBER(M, first), .max = NUMBER_MAX},
-    {0},
+    {},
 };
 static const struct wire_member ihave[] = {
     {WIRE_NUMBER(M, incarnation), .min = 1, .max = INT64_MAX},
     {WIRE_OBJECT(M, have), .check = has_few_senders},
-    {0},
+    {},
 };
 
 static const struct type {

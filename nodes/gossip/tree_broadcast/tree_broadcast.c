@@ -134,5 +134,5 @@ const struct route tree_broadcast_routes[] = {
     {"read", handle_read},
     {"topology", handle_topology},
     {"channel", handle_channel},
-    {NULL, NULL},
+    {},
 };

@@ -69,44 +69,44 @@ static const struct wire_member lookup[] = {
     {WIRE_NODE(struct lookup, origin)},
     {WIRE_NUMBER(struct lookup, serial), .max = NUMBER_MAX},
     {WIRE_NUMBER(struct lookup, attempt), .max = NUMBER_MAX},
-    {0},
+    {},
 };
 static const struct wire_member get[] = {
     {WIRE_INLINE(M, lookup, lookup)},
     {WIRE_JSON(M, lookup.key), .as = "key", .check = is_key},
     {WIRE_FLAG(M, lookup.last), .as = "last", .lenient = true},
-    {0},
+    {},
 };
 static const struct wire_member put[] = {
     {WIRE_INLINE(M, lookup, lookup)},
     {WIRE_JSON(M, lookup.key), .as = "key", .check = is_key},
     {WIRE_JSON(M, lookup.version), .as = "version", .check = chord_is_version},
     {WIRE_FLAG(M, lookup.last), .as = "last", .lenient = true},
-    {0},
+    {},
 };
 static const struct wire_member find_predecessor[] = {
     {WIRE_INLINE(M, lookup, lookup)},
     {WIRE_NUMBER(M, lookup.id), .as = "id", .max = NUMBER_MAX},
-    {0},
+    {},
 };
 static const struct wire_member found[] = {
     {WIRE_NUMBER(M, serial), .max = NUMBER_MAX},
     {WIRE_CUSTOM(M, successors, &list_codec), .optional = true},
     {WIRE_JSON(M, version), .check = chord_is_version, .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member query_ok[] = {
     {WIRE_CUSTOM(M, successors, &list_codec)},
     {WIRE_NODE(M, predecessor)},
     {WIRE_NUMBER(M, epoch), .max = NUMBER_MAX},
-    {0},
+    {},
 };
 static const struct wire_member notify[] = {
     {WIRE_CUSTOM(M, predecessors, &list_codec)},
     {WIRE_NUMBER(M, epoch), .max = NUMBER_MAX},
-    {0},
+    {},
 };
-static const struct wire_member transfer[] = {{WIRE_OBJECT(M, versions), .check = are_versions}, {0}};
+static const struct wire_member transfer[] = {{WIRE_OBJECT(M, versions), .check = are_versions}, {}};
 
 static const struct type {
 	struct wire_type wire;

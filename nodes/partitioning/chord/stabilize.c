@@ -37,7 +37,7 @@ extend(const struct chord *c, struct node_list *list, enum direction direction, 
 static struct node_list
 list_behind(const struct chord *c, enum direction direction, int first, const struct node_list *rest)
 {
-	struct node_list list = {0};
+	struct node_list list = {};
 
 	extend(c, &list, direction, first);
 	for (int i = 0; i < rest->count; i++)
@@ -151,7 +151,7 @@ next_listed(const struct chord *c, enum direction direction, int from)
 static struct node_list
 ideal_list(const struct chord *c, enum direction direction)
 {
-	struct node_list list = {0};
+	struct node_list list = {};
 	int node = c->self;
 
 	for (int i = 0; i < SUCCESSORS; i++) {

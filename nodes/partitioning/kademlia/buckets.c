@@ -85,7 +85,7 @@ ping(struct kademlia *dht, struct kademlia_contact *contact)
 	if (contact->pinged_ms != 0 && node_now_ms(dht->node) - contact->pinged_ms < PING_MS)
 		return;
 	contact->pinged_ms = node_now_ms(dht->node);
-	kademlia_ask(dht, contact->node, KADEMLIA_PING, &(struct kademlia_message){0}, NULL, NULL, NULL);
+	kademlia_ask(dht, contact->node, KADEMLIA_PING, &(struct kademlia_message){}, NULL, NULL, NULL);
 }
 
 void
@@ -161,7 +161,7 @@ offer(const struct kademlia *dht, struct kademlia_nodes *closest, int64_t target
 struct kademlia_nodes
 kademlia_closest(const struct kademlia *dht, int64_t target)
 {
-	struct kademlia_nodes closest = {0};
+	struct kademlia_nodes closest = {};
 
 	offer(dht, &closest, target, node_index(dht->node));
 	for (const struct kademlia_bucket *bucket = dht->buckets; bucket < dht->buckets + KADEMLIA_BITS; bucket++)

@@ -47,16 +47,16 @@ are_versions(json_t *versions)
 
 #define M struct kademlia_message
 
-static const struct wire_member find_node[] = {{WIRE_NUMBER(M, target), .max = ((int64_t)1 << KADEMLIA_BITS) - 1}, {0}};
-static const struct wire_member find_node_ok[] = {{WIRE_CUSTOM(M, closest, &nodes_codec)}, {0}};
-static const struct wire_member find_value[] = {{WIRE_TEXT(M, key)}, {0}};
+static const struct wire_member find_node[] = {{WIRE_NUMBER(M, target), .max = ((int64_t)1 << KADEMLIA_BITS) - 1}, {}};
+static const struct wire_member find_node_ok[] = {{WIRE_CUSTOM(M, closest, &nodes_codec)}, {}};
+static const struct wire_member find_value[] = {{WIRE_TEXT(M, key)}, {}};
 static const struct wire_member find_value_ok[] = {
     {WIRE_ARRAY(M, version), .optional = true, .check = kademlia_is_version},
     {WIRE_ALSO(find_node_ok)},
-    {0},
+    {},
 };
-static const struct wire_member store[] = {{WIRE_OBJECT(M, versions), .check = are_versions}, {0}};
-static const struct wire_member nothing[] = {{0}};
+static const struct wire_member store[] = {{WIRE_OBJECT(M, versions), .check = are_versions}, {}};
+static const struct wire_member nothing[] = {{}};
 
 /* ---- answering: each handler adds the answer to the request ----------------------------- */
 
@@ -96,7 +96,7 @@ static const struct type {
 void
 kademlia_receive(struct kademlia *dht, const struct message *m)
 {
-	struct kademlia_message message = {0};
+	struct kademlia_message message = {};
 	int from = node_sender(dht->node, m);
 	const struct type *type;
 
@@ -137,7 +137,7 @@ static void
 on_reply(struct node *n, const struct message *reply, void *arg)
 {
 	struct question *question = arg;
-	struct kademlia_message answer = {0};
+	struct kademlia_message answer = {};
 	bool is_answered =
 	    message_error(reply) == -1 && wire_decode(n, types[question->type].answer.members, reply->body, &answer);
 

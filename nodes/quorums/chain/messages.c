@@ -12,7 +12,7 @@ static const struct wire_member origin_members[] = {
     {WIRE_INTEGER(struct chain_origin, epoch)},
     {WIRE_INTEGER(struct chain_origin, node)},
     {WIRE_INTEGER(struct chain_origin, id)},
-    {0},
+    {},
 };
 
 /* An update without an origin still counts. No client waits for it. */
@@ -22,7 +22,7 @@ const struct wire_member chain_update_members[] = {
     {WIRE_TEXT(struct chain_update, key)},
     {WIRE_JSON(struct chain_update, command)},
     {WIRE_TUPLE(struct chain_update, origin, origin_members), .lenient = true},
-    {0},
+    {},
 };
 
 /* ---- messages ------------------------------------------------------------ */
@@ -33,21 +33,21 @@ static const struct wire_member forward[] = {
     {WIRE_NUMBER(M, id), .min = 1},
     {WIRE_TEXT(M, key)},
     {WIRE_JSON(M, command)},
-    {0},
+    {},
 };
-static const struct wire_member update[] = {{WIRE_STRUCT(M, update, chain_update_members)}, {0}};
-static const struct wire_member ack[] = {{WIRE_NUMBER(M, committed)}, {0}};
+static const struct wire_member update[] = {{WIRE_STRUCT(M, update, chain_update_members)}, {}};
+static const struct wire_member ack[] = {{WIRE_NUMBER(M, committed)}, {}};
 static const struct wire_member progress[] = {
     {WIRE_NUMBER(M, last), .lenient = true},
     {WIRE_NUMBER(M, committed), .lenient = true},
-    {0},
+    {},
 };
-static const struct wire_member sync_ok[] = {{WIRE_JSON(M, copy), .optional = true}, {0}};
-static const struct wire_member version[] = {{WIRE_NUMBER(M, id)}, {0}};
+static const struct wire_member sync_ok[] = {{WIRE_JSON(M, copy), .optional = true}, {}};
+static const struct wire_member version[] = {{WIRE_NUMBER(M, id)}, {}};
 static const struct wire_member version_ok[] = {
     {WIRE_NUMBER(M, id)},
     {WIRE_NUMBER(M, committed)},
-    {0},
+    {},
 };
 
 static const struct type {

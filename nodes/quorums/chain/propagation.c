@@ -63,7 +63,7 @@ static void
 clear_place(struct chain_update *place)
 {
 	json_decref(place->json);
-	*place = (struct chain_update){0};
+	*place = (struct chain_update){};
 }
 
 void

@@ -75,7 +75,7 @@ forget_copy(struct chain *c)
 		json_decref(c->pending[i].json);
 	c->pending_count = 0;
 	json_decref(c->registers.values);
-	c->registers = (struct kv_map){0};
+	c->registers = (struct kv_map){};
 	c->committed = -1;
 }
 

@@ -9,24 +9,24 @@
 
 #define E struct isr_entry
 
-static const struct wire_member name[] = {{WIRE_NUMBER(E, producer)}, {WIRE_NUMBER(E, sequence)}, {0}};
+static const struct wire_member name[] = {{WIRE_NUMBER(E, producer)}, {WIRE_NUMBER(E, sequence)}, {}};
 static const struct wire_member content[] = {
     {WIRE_TEXT(E, key), .optional = true},
     {WIRE_JSON(E, msg), .optional = true},
     {WIRE_OBJECT(E, offsets), .optional = true, .check = partition_logs_are_offsets},
     {WIRE_ALSO(name)},
-    {0},
+    {},
 };
 static const struct wire_member query[] = {
     {WIRE_OBJECT(E, offsets), .check = partition_logs_are_offsets},
     {WIRE_ALSO(name)},
-    {0},
+    {},
 };
 static const struct wire_member entry_members[] = {
     {WIRE_NUMBER(E, epoch), .min = 1},
     {WIRE_ALSO(content)},
     {WIRE_NODE(E, node)},
-    {0},
+    {},
 };
 
 static bool
@@ -51,24 +51,23 @@ isr_entry_decode(const struct node *n, json_t *json, struct isr_entry *entry)
 
 #define M struct isr_message
 
-static const struct wire_member header[] = {{WIRE_NUMBER(M, partition)}, {WIRE_NUMBER(M, leader_epoch)}, {0}};
-static const struct wire_member position[] = {
-    {WIRE_NUMBER(M, fetch_offset)}, {WIRE_NUMBER(M, last_fetched_epoch)}, {0}};
+static const struct wire_member header[] = {{WIRE_NUMBER(M, partition)}, {WIRE_NUMBER(M, leader_epoch)}, {}};
+static const struct wire_member position[] = {{WIRE_NUMBER(M, fetch_offset)}, {WIRE_NUMBER(M, last_fetched_epoch)}, {}};
 static const struct wire_member epoch_end[] = {
     {WIRE_NUMBER(struct isr_epoch_end, epoch)},
     {WIRE_NUMBER(struct isr_epoch_end, end_offset)},
-    {0},
+    {},
 };
 
-static const struct wire_member produce[] = {{WIRE_INLINE(M, entry, content)}, {0}};
-static const struct wire_member consume[] = {{WIRE_INLINE(M, entry, query)}, {0}};
-static const struct wire_member response[] = {{WIRE_OBJECT(M, result)}, {WIRE_INLINE(M, entry, name)}, {0}};
+static const struct wire_member produce[] = {{WIRE_INLINE(M, entry, content)}, {}};
+static const struct wire_member consume[] = {{WIRE_INLINE(M, entry, query)}, {}};
+static const struct wire_member response[] = {{WIRE_OBJECT(M, result)}, {WIRE_INLINE(M, entry, name)}, {}};
 static const struct wire_member fetch[] = {
     {WIRE_ALSO(position)},
     {WIRE_NUMBER(M, incarnation), .min = 1},
     {WIRE_NUMBER(M, process), .min = 1},
     {WIRE_NUMBER(M, answered_ms), .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member fetched[] = {
     {WIRE_NUMBER(M, high_watermark)},
@@ -77,9 +76,9 @@ static const struct wire_member fetched[] = {
     {WIRE_NUMBER(M, verified)},
     {WIRE_NUMBER(M, answered_ms), .optional = true},
     {WIRE_NUMBER(M, network_lag_ms), .optional = true},
-    {0},
+    {},
 };
-static const struct wire_member diverging[] = {{WIRE_INLINE(M, diverging, epoch_end)}, {WIRE_ALSO(position)}, {0}};
+static const struct wire_member diverging[] = {{WIRE_INLINE(M, diverging, epoch_end)}, {WIRE_ALSO(position)}, {}};
 
 /* Which node a message is for, and which it comes from. */
 enum direction {

@@ -204,7 +204,7 @@ isr_producer_free(struct isr_partition *p)
 void
 isr_send(struct isr_broker *b, const struct message *m)
 {
-	struct isr_entry entry = {0};
+	struct isr_entry entry = {};
 	struct call *call;
 
 	if (!partition_logs_unpack_send(b->node, m, &entry.key, &entry.msg))

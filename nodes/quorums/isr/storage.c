@@ -23,7 +23,7 @@ static const struct wire_member first_members[] = {
     {WIRE_NUMBER(struct first, incarnation), .min = 1},
     {WIRE_NUMBER(struct first, partitions)},
     {WIRE_NUMBER(struct first, replication_factor)},
-    {0},
+    {},
 };
 
 struct change {
@@ -38,7 +38,7 @@ static const struct wire_member change_members[] = {
     {WIRE_NUMBER(struct change, offset)},
     {WIRE_ARRAY(struct change, entries)},
     {WIRE_NUMBER(struct change, high_watermark)},
-    {0},
+    {},
 };
 
 /* ---- storing ------------------------------------------------------------- */

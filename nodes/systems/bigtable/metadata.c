@@ -11,7 +11,7 @@ static const struct wire_member location_members[] = {
     {WIRE_NODE(struct location, server)},
     {WIRE_INTEGER(struct location, session)},
     {WIRE_NUMBER(struct location, version)},
-    {0},
+    {},
 };
 
 /* Compares keys as strcmp(3) does, but shorter ones come first, so that 9 is before 10. */

@@ -84,7 +84,7 @@ handle_apply(struct tablet *t, const struct message *m)
 static const struct wire_member move_members[] = {
     {WIRE_NODE(struct move, server)},
     {WIRE_NUMBER(struct move, session)},
-    {0},
+    {},
 };
 
 /* Notes where the tablet should go. Its task first finishes what it is doing. */

@@ -119,7 +119,7 @@ try_again(struct operation *op)
 	struct gfs_lease *entry = cache_entry(op->gfs, op->lease.file);
 
 	if (entry->handle == op->lease.handle && entry->version == op->lease.version)
-		*entry = (struct gfs_lease){0};
+		*entry = (struct gfs_lease){};
 	ask_master(op->gfs->node, op);
 }
 

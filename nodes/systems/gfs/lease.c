@@ -110,7 +110,7 @@ ask(struct gfs_chunk *chunk, enum gfs_type type, int from, int to, int64_t ms, g
 	    .version = chunk->offered,
 	    .least = gfs_least_version(chunk),
 	    .servers = chunk->grant->servers};
-	struct gfs_servers some = {0};
+	struct gfs_servers some = {};
 
 	for (int i = from; i < to; i++)
 		gfs_add(&some, m.servers.nodes[i]);

@@ -50,7 +50,7 @@ gfs_least_version(const struct gfs_chunk *chunk)
 static struct gfs_servers
 living_holders(const struct gfs_chunk *chunk)
 {
-	struct gfs_servers living = {0};
+	struct gfs_servers living = {};
 
 	for (int i = 0; i < chunk->holders.count; i++)
 		if (chunk->gfs->master.peers[chunk->holders.nodes[i]].is_alive)
@@ -95,7 +95,7 @@ void
 gfs_on_locate(struct gfs *gfs, const struct gfs_message *m)
 {
 	const struct gfs_chunk *chunk = find_chunk(&gfs->master, m->file, m->chunk);
-	struct gfs_message answer = {0};
+	struct gfs_message answer = {};
 
 	if (chunk == NULL || chunk->version == 0) {
 		node_error(gfs->node, m->raw, ERROR_KEY_DOES_NOT_EXIST, "the file has no such chunk");

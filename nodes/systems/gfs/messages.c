@@ -76,21 +76,21 @@ is_name(json_t *name)
 
 #define M struct gfs_message
 
-static const struct wire_member file[] = {{WIRE_TEXT(M, file), .check = is_name}, {0}};
-static const struct wire_member place[] = {{WIRE_ALSO(file)}, {WIRE_NUMBER(M, chunk)}, {0}};
+static const struct wire_member file[] = {{WIRE_TEXT(M, file), .check = is_name}, {}};
+static const struct wire_member place[] = {{WIRE_ALSO(file)}, {WIRE_NUMBER(M, chunk)}, {}};
 static const struct wire_member replica[] = {
     {WIRE_NUMBER(M, handle), .max = GFS_CHUNKS_MAX - 1},
     {WIRE_NUMBER(M, version)},
-    {0},
+    {},
 };
-static const struct wire_member replicas[] = {{WIRE_ALSO(replica)}, {WIRE_CUSTOM(M, servers, &servers_codec)}, {0}};
-static const struct wire_member data[] = {{WIRE_TEXT(M, data), .check = gfs_is_data}, {0}};
+static const struct wire_member replicas[] = {{WIRE_ALSO(replica)}, {WIRE_CUSTOM(M, servers, &servers_codec)}, {}};
+static const struct wire_member data[] = {{WIRE_TEXT(M, data), .check = gfs_is_data}, {}};
 
 static const struct wire_member append[] = {
-    {WIRE_ALSO(file)}, {WIRE_TEXT(M, data), .as = "record", .check = gfs_is_data}, {0}};
-static const struct wire_member append_ok[] = {{WIRE_NUMBER(M, chunk)}, {WIRE_NUMBER(M, offset)}, {0}};
-static const struct wire_member read_request[] = {{WIRE_ALSO(place)}, {WIRE_NUMBER(M, replica)}, {0}};
-static const struct wire_member read_ok[] = {{WIRE_NODE(M, server)}, {WIRE_ALSO(data)}, {0}};
+    {WIRE_ALSO(file)}, {WIRE_TEXT(M, data), .as = "record", .check = gfs_is_data}, {}};
+static const struct wire_member append_ok[] = {{WIRE_NUMBER(M, chunk)}, {WIRE_NUMBER(M, offset)}, {}};
+static const struct wire_member read_request[] = {{WIRE_ALSO(place)}, {WIRE_NUMBER(M, replica)}, {}};
+static const struct wire_member read_ok[] = {{WIRE_NODE(M, server)}, {WIRE_ALSO(data)}, {}};
 
 /* The handle and the version are those of a lease that the client could not use. */
 static const struct wire_member find_primary[] = {
@@ -98,29 +98,29 @@ static const struct wire_member find_primary[] = {
     {WIRE_NUMBER(M, handle), .optional = true},
     {WIRE_NUMBER(M, version), .optional = true},
     {WIRE_FLAG(M, is_full), .optional = true},
-    {0},
+    {},
 };
-static const struct wire_member find_primary_ok[] = {{WIRE_NUMBER(M, chunk)}, {WIRE_ALSO(replicas)}, {0}};
+static const struct wire_member find_primary_ok[] = {{WIRE_NUMBER(M, chunk)}, {WIRE_ALSO(replicas)}, {}};
 static const struct wire_member heartbeat[] = {
     {WIRE_ARRAY(M, leases), .optional = true},
     {WIRE_ARRAY(M, replicas), .optional = true},
     {WIRE_NUMBER(M, incarnation)},
-    {0},
+    {},
 };
-static const struct wire_member set_version[] = {{WIRE_ALSO(replicas)}, {WIRE_NUMBER(M, least)}, {0}};
-static const struct wire_member push[] = {{WIRE_ALSO(data)}, {WIRE_NUMBER(M, id)}, {0}};
-static const struct wire_member record_append[] = {{WIRE_ALSO(replica)}, {WIRE_NUMBER(M, id)}, {0}};
+static const struct wire_member set_version[] = {{WIRE_ALSO(replicas)}, {WIRE_NUMBER(M, least)}, {}};
+static const struct wire_member push[] = {{WIRE_ALSO(data)}, {WIRE_NUMBER(M, id)}, {}};
+static const struct wire_member record_append[] = {{WIRE_ALSO(replica)}, {WIRE_NUMBER(M, id)}, {}};
 static const struct wire_member record_append_ok[] = {
     {WIRE_NUMBER(M, offset), .max = GFS_CHUNK_BYTES_MAX},
     {WIRE_FLAG(M, is_full), .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member write_request[] = {
     {WIRE_ALSO(record_append)},
     {WIRE_NUMBER(M, offset), .max = GFS_CHUNK_BYTES_MAX},
-    {0},
+    {},
 };
-static const struct wire_member nothing[] = {{0}};
+static const struct wire_member nothing[] = {{}};
 
 static const struct type {
 	struct wire_type request, answer;
@@ -158,7 +158,7 @@ gfs_answer(const struct gfs *gfs, enum gfs_type type, const struct gfs_message *
 bool
 gfs_read_answer(const struct gfs *gfs, enum gfs_type type, const struct message *reply, struct gfs_message *m)
 {
-	*m = (struct gfs_message){0};
+	*m = (struct gfs_message){};
 	return message_error(reply) == -1 && wire_decode(gfs->node, types[type].answer.members, reply->body, m);
 }
 
@@ -222,7 +222,7 @@ static void
 take_one(struct node *n, const struct message *reply, void *arg)
 {
 	struct round *round = arg;
-	struct gfs_servers failed = {0};
+	struct gfs_servers failed = {};
 
 	if (message_error(reply) == -1)
 		gfs_add(&round->succeeded, node_find(n, reply->src));
@@ -243,7 +243,7 @@ gfs_ask_all(struct gfs *gfs, const struct gfs_servers *servers, json_t *body, in
 	struct round *round;
 
 	if (servers->count == 0) {
-		done(arg, &(struct gfs_servers){0});
+		done(arg, &(struct gfs_servers){});
 		return;
 	}
 	round = memory_alloc(sizeof(*round));

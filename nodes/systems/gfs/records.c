@@ -19,7 +19,7 @@ static const struct wire_member members[] = {
     {WIRE_NUMBER(struct record, version)},
     {WIRE_NUMBER(struct record, offered), .optional = true},
     {WIRE_TEXT(struct record, data), .optional = true, .check = gfs_is_data},
-    {0},
+    {},
 };
 
 static json_t *

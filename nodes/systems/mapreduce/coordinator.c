@@ -202,7 +202,7 @@ find_failures(struct mapreduce *mr)
 static void
 ping_workers(struct mapreduce *mr)
 {
-	const struct mapreduce_message ping = {0};
+	const struct mapreduce_message ping = {};
 
 	mr->pinged_ms = node_now_ms(mr->node);
 	for (int i = 0; i < node_count(mr->node); i++) {

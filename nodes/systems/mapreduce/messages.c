@@ -10,36 +10,36 @@ is_locations(json_t *locations)
 
 #define M struct mapreduce_message
 
-static const struct wire_member job[] = {{WIRE_NUMBER(M, job)}, {0}};
-static const struct wire_member map[] = {{WIRE_ALSO(job)}, {WIRE_NUMBER(M, map)}, {0}};
+static const struct wire_member job[] = {{WIRE_NUMBER(M, job)}, {}};
+static const struct wire_member map[] = {{WIRE_ALSO(job)}, {WIRE_NUMBER(M, map)}, {}};
 static const struct wire_member run_map[] = {
     {WIRE_ALSO(map)},
     {WIRE_NUMBER(M, ms), .max = MAPREDUCE_TASK_MS_MAX},
     {WIRE_NUMBER(M, reducers), .min = 1, .max = MAPREDUCE_REDUCERS_MAX},
     {WIRE_TEXT(M, split)},
-    {0},
+    {},
 };
 static const struct wire_member run_reduce[] = {
     {WIRE_ALSO(job)},
     {WIRE_NUMBER(M, reduce)},
     {WIRE_NUMBER(M, ms), .max = MAPREDUCE_TASK_MS_MAX},
     {WIRE_ARRAY(M, locations), .check = is_locations},
-    {0},
+    {},
 };
 static const struct wire_member reduce_done[] = {
     {WIRE_ALSO(job)},
     {WIRE_NUMBER(M, reduce)},
     {WIRE_OBJECT(M, output)},
-    {0},
+    {},
 };
-static const struct wire_member fetch_failed[] = {{WIRE_ALSO(map)}, {WIRE_NODE(M, holder)}, {0}};
+static const struct wire_member fetch_failed[] = {{WIRE_ALSO(map)}, {WIRE_NODE(M, holder)}, {}};
 static const struct wire_member fetch[] = {
     {WIRE_NODE(M, coordinator)},
     {WIRE_ALSO(map)},
     {WIRE_NUMBER(M, reduce)},
-    {0},
+    {},
 };
-static const struct wire_member region[] = {{WIRE_ALSO(fetch)}, {WIRE_OBJECT(M, pairs), .optional = true}, {0}};
+static const struct wire_member region[] = {{WIRE_ALSO(fetch)}, {WIRE_OBJECT(M, pairs), .optional = true}, {}};
 
 static const struct type {
 	struct wire_type wire;

@@ -104,7 +104,7 @@ zab_on_looking(struct zab *z, const struct zab_message *m)
 	if (z->role == ROLE_LOOKING)
 		zab_note_candidate(z, m);
 	else if (z->role == ROLE_LEADING && z->phase > PHASE_ASK_EPOCH)
-		zab_send(z, m->from, ZAB_LEADING, &(struct zab_message){0});
+		zab_send(z, m->from, ZAB_LEADING, &(struct zab_message){});
 }
 
 /* A node whose own choice has led to nothing yet changes its mind. */

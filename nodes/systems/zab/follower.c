@@ -42,7 +42,7 @@ zab_close_link(struct zab_link *link)
 {
 	reorder_clear(&link->early);
 	json_decref(link->requests);
-	*link = (struct zab_link){0};
+	*link = (struct zab_link){};
 }
 
 void

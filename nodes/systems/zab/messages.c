@@ -6,49 +6,49 @@ const struct wire_member zab_tail_members[] = {
     {WIRE_NUMBER(struct zab_tail, after)},
     {WIRE_JSON(struct zab_tail, snapshot), .optional = true},
     {WIRE_ARRAY(struct zab_tail, entries)},
-    {0},
+    {},
 };
 
 #define M struct zab_message
 
-static const struct wire_member in_link[] = {{WIRE_NUMBER(M, link), .min = 1}, {0}};
+static const struct wire_member in_link[] = {{WIRE_NUMBER(M, link), .min = 1}, {}};
 static const struct wire_member recency[] = {
     {WIRE_NUMBER(M, recency.current_epoch), .as = "current_epoch"},
     {WIRE_NUMBER(M, recency.last_zxid), .as = "last_zxid"},
-    {0},
+    {},
 };
 static const struct wire_member looking[] = {
     {WIRE_NUMBER(M, accepted_epoch), .max = ZAB_EPOCH_MAX - 1},
     {WIRE_ALSO(recency)},
-    {0},
+    {},
 };
-static const struct wire_member follower_info[] = {{WIRE_ALSO(in_link)}, {WIRE_ALSO(looking)}, {0}};
+static const struct wire_member follower_info[] = {{WIRE_ALSO(in_link)}, {WIRE_ALSO(looking)}, {}};
 static const struct wire_member new_epoch[] = {
     {WIRE_ALSO(in_link)},
     {WIRE_NUMBER(M, accepted_epoch), .as = "epoch", .max = ZAB_EPOCH_MAX},
-    {0},
+    {},
 };
 static const struct wire_member ack_epoch[] = {
     {WIRE_ALSO(new_epoch)},
     {WIRE_FLAG(M, is_promise)},
     {WIRE_ALSO(recency)},
     {WIRE_NUMBER(M, delivered)},
-    {0},
+    {},
 };
-static const struct wire_member new_leader[] = {{WIRE_ALSO(in_link)}, {WIRE_INLINE(M, tail, zab_tail_members)}, {0}};
-static const struct wire_member ack[] = {{WIRE_NUMBER(M, zxid)}, {WIRE_ALSO(in_link)}, {0}};
+static const struct wire_member new_leader[] = {{WIRE_ALSO(in_link)}, {WIRE_INLINE(M, tail, zab_tail_members)}, {}};
+static const struct wire_member ack[] = {{WIRE_NUMBER(M, zxid)}, {WIRE_ALSO(in_link)}, {}};
 static const struct wire_member propose[] = {
     {WIRE_ARRAY(M, tail.entries), .as = "entries"},
     {WIRE_NUMBER(M, tail.after), .as = "after"},
     {WIRE_ALSO(in_link)},
-    {0},
+    {},
 };
-static const struct wire_member commit[] = {{WIRE_ALSO(ack)}, {WIRE_NUMBER(M, number), .as = "taken"}, {0}};
+static const struct wire_member commit[] = {{WIRE_ALSO(ack)}, {WIRE_NUMBER(M, number), .as = "taken"}, {}};
 static const struct wire_member request[] = {
     {WIRE_ARRAY(M, requests)},
     {WIRE_NUMBER(M, number)},
     {WIRE_ALSO(in_link)},
-    {0},
+    {},
 };
 
 static const struct type {

@@ -28,18 +28,18 @@ are_watches(json_t *watches)
 
 /* ---- from clients ------------------------------------------------------------ */
 
-static const struct wire_member in_session[] = {{WIRE_NUMBER(O, session)}, {0}};
+static const struct wire_member in_session[] = {{WIRE_NUMBER(O, session)}, {}};
 static const struct wire_member any_session[] = {
     {WIRE_NUMBER(O, session), .optional = true},
     {WIRE_NUMBER(O, timeout), .min = ZOOKEEPER_TIMEOUT_MIN_MS, .max = ZOOKEEPER_TIMEOUT_MAX_MS},
-    {0},
+    {},
 };
-static const struct wire_member at_path[] = {{WIRE_TEXT(O, path), .check = zk_is_path}, {WIRE_ALSO(in_session)}, {0}};
+static const struct wire_member at_path[] = {{WIRE_TEXT(O, path), .check = zk_is_path}, {WIRE_ALSO(in_session)}, {}};
 static const struct wire_member connect_members[] = {
     {WIRE_ALSO(any_session)},
     {WIRE_NUMBER(O, zxid), .optional = true},
     {WIRE_ARRAY(O, watches), .optional = true, .check = are_watches},
-    {0},
+    {},
 };
 static const struct wire_member create_members[] = {
     {WIRE_TEXT(O, path), .check = zk_is_path_prefix},
@@ -47,19 +47,19 @@ static const struct wire_member create_members[] = {
     {WIRE_JSON(O, data)},
     {WIRE_FLAG(O, ephemeral), .optional = true},
     {WIRE_FLAG(O, sequential), .optional = true},
-    {0},
+    {},
 };
 static const struct wire_member delete_members[] = {
     {WIRE_ALSO(at_path)},
     {WIRE_NUMBER(O, version), .min = -1, .optional = true},
-    {0},
+    {},
 };
-static const struct wire_member set_members[] = {{WIRE_ALSO(delete_members)}, {WIRE_JSON(O, data)}, {0}};
-static const struct wire_member read_members[] = {{WIRE_ALSO(at_path)}, {WIRE_FLAG(O, watch), .optional = true}, {0}};
+static const struct wire_member set_members[] = {{WIRE_ALSO(delete_members)}, {WIRE_JSON(O, data)}, {}};
+static const struct wire_member read_members[] = {{WIRE_ALSO(at_path)}, {WIRE_FLAG(O, watch), .optional = true}, {}};
 static const struct wire_member wait_members[] = {
     {WIRE_ALSO(in_session)},
     {WIRE_NUMBER(O, ms), .max = ZOOKEEPER_WAIT_MAX_MS},
-    {0},
+    {},
 };
 
 /* ---- between servers ----------------------------------------------------------- */
@@ -67,11 +67,11 @@ static const struct wire_member wait_members[] = {
 static const struct wire_member error_members[] = {
     {WIRE_NUMBER(O, code), .max = ZOOKEEPER_SESSION_EXPIRED},
     {WIRE_TEXT(O, text)},
-    {0},
+    {},
 };
-static const struct wire_member touch_members[] = {{WIRE_ARRAY(O, sessions)}, {0}};
+static const struct wire_member touch_members[] = {{WIRE_ARRAY(O, sessions)}, {}};
 /* All types have these, too. */
-static const struct wire_member envelope[] = {{WIRE_NUMBER(O, connection)}, {WIRE_NUMBER(O, ticket)}, {0}};
+static const struct wire_member envelope[] = {{WIRE_NUMBER(O, connection)}, {WIRE_NUMBER(O, ticket)}, {}};
 
 static const struct type {
 	struct wire_type wire;               /* between servers */
@@ -144,7 +144,7 @@ zk_decode(const struct node *n, json_t *json, struct zk_operation *op)
 {
 	const struct type *type;
 
-	*op = (struct zk_operation){0};
+	*op = (struct zk_operation){};
 	if ((type = WIRE_READ(n, types, json, op)) == NULL)
 		return false;
 	op->type = (enum zk_type)(type - types);

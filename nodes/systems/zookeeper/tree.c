@@ -268,7 +268,7 @@ static const struct wire_member session_members[] = {
     {WIRE_NUMBER(struct zk_session, id)},
     {WIRE_NUMBER(struct zk_session, timeout), .max = ZOOKEEPER_TIMEOUT_MAX_MS},
     {WIRE_NUMBER(struct zk_session, connection)},
-    {0},
+    {},
 };
 static const struct wire_member znode_members[] = {
     {WIRE_TEXT(struct zk_znode, path), .check = zk_is_path},
@@ -278,7 +278,7 @@ static const struct wire_member znode_members[] = {
     {WIRE_NUMBER(struct zk_znode, sequence)},
     {WIRE_NUMBER(struct zk_znode, changed[ZK_WATCH_DATA]), .as = "mzxid"},
     {WIRE_NUMBER(struct zk_znode, changed[ZK_WATCH_CHILDREN]), .as = "pzxid"},
-    {0},
+    {},
 };
 
 json_t *
@@ -298,8 +298,8 @@ zk_snapshot(const struct node *n, struct zk_tree *tree)
 static bool
 fill(const struct node *n, struct zk_tree *tree, json_t *snapshot)
 {
-	struct zk_session session = {0};
-	struct zk_znode znode = {0};
+	struct zk_session session = {};
+	struct zk_znode znode = {};
 	json_t *item;
 	size_t i;
 

@@ -29,7 +29,7 @@ static const struct wire_member checkpoint_members[] = {
     {WIRE_ARRAY(struct checkpoint, unfinished)},
     {WIRE_JSON(struct checkpoint, lists), .check = calvin_are_lists},
     {WIRE_OBJECT(struct checkpoint, served)},
-    {0},
+    {},
 };
 
 /* ---- checkpoints --------------------------------------------------------- */

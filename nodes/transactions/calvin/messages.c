@@ -5,10 +5,10 @@
 
 #define M struct calvin_message
 
-static const struct wire_member reads[] = {{WIRE_ARRAY(M, reads)}, {0}};
-static const struct wire_member fetch[] = {{WIRE_ARRAY(M, positions)}, {0}};
-static const struct wire_member behind[] = {{WIRE_NUMBER(M, finished)}, {0}};
-static const struct wire_member checkpoint[] = {{WIRE_OBJECT(M, checkpoint)}, {0}};
+static const struct wire_member reads[] = {{WIRE_ARRAY(M, reads)}, {}};
+static const struct wire_member fetch[] = {{WIRE_ARRAY(M, positions)}, {}};
+static const struct wire_member behind[] = {{WIRE_NUMBER(M, finished)}, {}};
+static const struct wire_member checkpoint[] = {{WIRE_OBJECT(M, checkpoint)}, {}};
 
 static const struct type {
 	struct wire_type wire;

@@ -41,7 +41,7 @@ send_outbox(struct calvin *c, int peer)
 		return;
 	calvin_send(c, peer, CALVIN_READS, &(struct calvin_message){.reads = outbox->reads});
 	json_decref(outbox->reads);
-	*outbox = (struct calvin_outbox){0};
+	*outbox = (struct calvin_outbox){};
 }
 
 static void

@@ -386,7 +386,7 @@ begin(struct node *n, const struct message *m, enum txn_f writes, task_fn *task)
 static void
 transact_unlisted(struct node *n, void *work)
 {
-	transact(n, &(struct percolator){0}, work);
+	transact(n, &(struct percolator){}, work);
 }
 
 void

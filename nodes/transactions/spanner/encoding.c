@@ -27,7 +27,7 @@ const struct wire_member spanner_transaction_members[] = {
     {WIRE_NUMBER(struct transaction, client), .max = INT_MAX - 1},
     {WIRE_NUMBER(struct transaction, coordinator), .max = SPANNER_GROUPS - 1},
     {WIRE_NUMBER(struct transaction, groups), .max = GROUP_BIT(SPANNER_GROUPS) - 1},
-    {0},
+    {},
 };
 
 static const struct wire_member vote_members[] = {
@@ -36,7 +36,7 @@ static const struct wire_member vote_members[] = {
     {WIRE_NUMBER(struct vote, group), .max = SPANNER_GROUPS - 1},
     {WIRE_NUMBER(struct vote, timestamp), .lenient = true},
     {WIRE_JSON(struct vote, values), .check = is_object_of_lists},
-    {0},
+    {},
 };
 
 const struct wire_type spanner_vote_type = {"spanner_vote", vote_members};
@@ -46,18 +46,18 @@ static const struct wire_member prepare[] = {
     {WIRE_OBJECT(struct command, reads)},
     {WIRE_JSON(struct command, appends), .check = is_object_of_lists},
     {WIRE_NUMBER(struct command, aborts)},
-    {0},
+    {},
 };
-static const struct wire_member id_only[] = {{WIRE_NUMBER(struct command, txn.id), .as = "id"}, {0}};
+static const struct wire_member id_only[] = {{WIRE_NUMBER(struct command, txn.id), .as = "id"}, {}};
 static const struct wire_member id_and_timestamp[] = {
     {WIRE_ALSO(id_only)},
     {WIRE_NUMBER(struct command, timestamp)},
-    {0},
+    {},
 };
 static const struct wire_member advance[] = {
     {WIRE_OBJECT(struct command, reads)},
     {WIRE_NUMBER(struct command, timestamp)},
-    {0},
+    {},
 };
 
 /* A command has its name as "do". */
@@ -107,7 +107,7 @@ static const struct wire_member record_members[] = {
     {WIRE_JSON(struct record, appends), .check = is_object_of_lists},
     {WIRE_NAME(struct record, stage, stage_names)},
     {WIRE_NUMBER(struct record, timestamp)},
-    {0},
+    {},
 };
 
 struct snapshot {
@@ -123,7 +123,7 @@ static const struct wire_member snapshot_members[] = {
     {WIRE_ARRAY(struct snapshot, records)},
     {WIRE_ARRAY(struct snapshot, aborted)},
     {WIRE_NUMBER(struct snapshot, forgotten)},
-    {0},
+    {},
 };
 
 static json_t *
@@ -173,7 +173,7 @@ bool
 spanner_decode_state(struct node *n, json_t *json, struct group_state *state)
 {
 	struct record record = {.since_ms = node_now_ms(n)};
-	struct snapshot snapshot = {0};
+	struct snapshot snapshot = {};
 	bool valid = wire_decode(n, snapshot_members, json, &snapshot);
 
 	*state = (struct group_state){

@@ -18,7 +18,7 @@ static const struct wire_member state_members[] = {
     {WIRE_NAME(struct three_phase_message, state, three_phase_state_names)},
     {WIRE_NUMBER(struct three_phase_message, coordinator), .max = PROCESSES_MAX - 1},
     {WIRE_JSON(struct three_phase_message, balances), .optional = true}, /* after the commit */
-    {0},
+    {},
 };
 
 /* ---- writing ---------------------------------------------------------------------------- */

@@ -41,12 +41,12 @@ static const struct wire_codec transfer_codec = {encode_transfer, decode_transfe
 const struct wire_member three_phase_id_members[] = {
     {WIRE_NODE(M, id.home), .as = "home"},
     {WIRE_NUMBER(M, id.number), .as = "number", .min = 1, .max = NUMBER_MAX},
-    {0},
+    {},
 };
 const struct wire_member three_phase_work_members[] = {
     {WIRE_INTEGER(M, work.began_ms), .as = "began"},
     {WIRE_CUSTOM(M, work, &transfer_codec), .as = "transfer", .optional = true},
-    {0},
+    {},
 };
 
 /* ---- messages --------------------------------------------------------------------------- */
@@ -59,12 +59,12 @@ is_undecided(json_t *state)
 	       strcmp(json_string_value(state), three_phase_state_names[COMMITTABLE]) == 0;
 }
 
-static const struct wire_member yes[] = {{WIRE_OBJECT(M, balances), .optional = true}, {0}};
-static const struct wire_member no[] = {{WIRE_NUMBER(M, reason), .lenient = true}, {0}};
+static const struct wire_member yes[] = {{WIRE_OBJECT(M, balances), .optional = true}, {}};
+static const struct wire_member no[] = {{WIRE_NUMBER(M, reason), .lenient = true}, {}};
 static const struct wire_member state[] = {
     {WIRE_NAME(M, state, three_phase_state_names), .check = is_undecided},
     {WIRE_NUMBER(M, coordinator), .max = PROCESSES_MAX - 1},
-    {0},
+    {},
 };
 
 static const struct type {

@@ -128,7 +128,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"snapshot", handle_read},
     {"show", handle_show},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive bank", .start = start, .routes = routes};

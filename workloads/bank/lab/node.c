@@ -39,7 +39,7 @@ static const struct route routes[] = {
     {"transfer", handle_transfer},
     {"read", handle_read},
     {"snapshot", handle_snapshot},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my bank", .start = start, .routes = routes};

@@ -44,7 +44,7 @@ static const struct route routes[] = {
     {"news", handle_news},
     {"read", handle_read},
     {"topology", handle_topology},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {

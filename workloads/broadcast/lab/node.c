@@ -38,7 +38,7 @@ static const struct route routes[] = {
     {"topology", handle_topology},
     {"broadcast", handle_broadcast},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my broadcast", .start = start, .routes = routes};

@@ -37,7 +37,7 @@ static const struct route routes[] = {
     {"post", handle_post},
     {"news", handle_news},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive forum", .start = start, .routes = routes};

@@ -23,7 +23,7 @@ handle_echo(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"echo", handle_echo},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive echo", .routes = routes};

@@ -35,7 +35,7 @@ static void
 handle_sound(struct node *n, const struct message *m)
 {
 	const char *ticket = json_string_value(json_object_get(m->body, "ticket"));
-	struct message request = {0};
+	struct message request = {};
 	int msg_id;
 
 	if (json_unpack(json_object_get(waiting, ticket), "[s, i]", &request.src, &msg_id) == -1)
@@ -49,7 +49,7 @@ static const struct route routes[] = {
     {"echo", handle_echo},
     {"shout", handle_shout},
     {"sound", handle_sound},
-    {NULL, NULL},
+    {},
 };
 
 const struct program repair_program = {.name = "repair", .summary = "a relay", .start = start, .routes = routes};

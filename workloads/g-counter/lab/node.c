@@ -33,7 +33,7 @@ handle_read(struct node *n, const struct message *m)
 static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my counter", .start = start, .routes = routes};

@@ -85,7 +85,7 @@ handle_read(struct node *n, const struct message *m)
 static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program repair_program = {

@@ -74,7 +74,7 @@ static const struct route routes[] = {
     {"poll", handle_poll},
     {"commit_offsets", handle_commit},
     {"list_committed_offsets", handle_list},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive log", .start = start, .routes = routes};

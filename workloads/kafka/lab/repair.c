@@ -101,7 +101,7 @@ static const struct route routes[] = {
     {"poll", handle_poll},
     {"commit_offsets", handle_commit},
     {"list_committed_offsets", handle_list},
-    {NULL, NULL},
+    {},
 };
 
 const struct program repair_program = {

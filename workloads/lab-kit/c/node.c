@@ -18,7 +18,7 @@ handle_ping(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"ping", handle_ping},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my node", .start = start, .routes = routes};

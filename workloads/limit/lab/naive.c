@@ -36,7 +36,7 @@ handle_take(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"take", handle_take},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {

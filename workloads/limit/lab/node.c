@@ -23,7 +23,7 @@ handle_take(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"take", handle_take},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my limit", .start = start, .routes = routes};

@@ -75,7 +75,7 @@ handle_put(struct node *n, const struct message *m)
 static const struct route routes[] = {
     {"get", handle_get},
     {"put", handle_put},
-    {NULL, NULL},
+    {},
 };
 
 const struct program repair_program = {.name = "repair", .summary = "a cache", .routes = routes};

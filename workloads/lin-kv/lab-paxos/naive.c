@@ -167,7 +167,7 @@ static const struct route routes[] = {
     {"read", handle_operation},
     {"write", handle_operation},
     {"cas", handle_operation},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive store", .start = start, .routes = routes};

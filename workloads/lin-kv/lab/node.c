@@ -33,7 +33,7 @@ static const struct route routes[] = {
     {"read", handle_operation},
     {"write", handle_operation},
     {"cas", handle_operation},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my lin-kv", .start = start, .routes = routes};

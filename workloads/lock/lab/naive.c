@@ -33,7 +33,7 @@ static const struct route routes[] = {
     {"acquire", handle_acquire},
     {"write", handle_write},
     {"release", handle_release},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive lock", .routes = routes};

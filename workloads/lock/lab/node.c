@@ -47,7 +47,7 @@ static const struct route routes[] = {
     {"acquire", handle_acquire},
     {"write", handle_write},
     {"release", handle_release},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my lock", .start = start, .routes = routes};

@@ -73,7 +73,7 @@ start(struct node *n)
 static const struct route routes[] = {
     {"beat", handle_beat},
     {"leader", handle_leader},
-    {NULL, NULL},
+    {},
 };
 
 const struct program repair_program = {.name = "repair", .summary = "an election", .start = start, .routes = routes};

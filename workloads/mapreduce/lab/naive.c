@@ -138,7 +138,7 @@ static const struct route routes[] = {
     {"job", handle_job},
     {"map", handle_map},
     {"mapped", handle_mapped},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive word count", .routes = routes};

@@ -24,7 +24,7 @@ handle_job(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"job", handle_job},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my MapReduce", .start = start, .routes = routes};

@@ -49,7 +49,7 @@ start(struct node *n)
 static const struct route routes[] = {
     {"here", handle_here},
     {"members", handle_members},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {

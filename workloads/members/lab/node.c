@@ -19,7 +19,7 @@ handle_members(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"members", handle_members},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my members", .start = start, .routes = routes};

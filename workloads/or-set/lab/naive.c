@@ -69,7 +69,7 @@ static const struct route routes[] = {
     {"remove", handle_remove},
     {"removed", handle_removed},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive set", .routes = routes};

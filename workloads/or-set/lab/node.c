@@ -43,7 +43,7 @@ static const struct route routes[] = {
     {"add", handle_add},
     {"remove", handle_remove},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my or-set", .start = start, .routes = routes};

@@ -84,7 +84,7 @@ static const struct route routes[] = {
     {"write", handle_write},
     {"copy", handle_copy},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "a naive register", .start = start, .routes = routes};

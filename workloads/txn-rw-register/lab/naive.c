@@ -58,7 +58,7 @@ handle_put(struct node *, const struct message *m)
 static const struct route routes[] = {
     {"txn", handle_txn},
     {"put", handle_put},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {

@@ -11,7 +11,7 @@ handle_generate(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"generate", handle_generate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_clock_program = {.name = "naive-clock", .summary = "naive ids", .routes = routes};

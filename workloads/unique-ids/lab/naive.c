@@ -13,7 +13,7 @@ handle_generate(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"generate", handle_generate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program naive_program = {.name = "naive", .summary = "naive ids", .routes = routes};

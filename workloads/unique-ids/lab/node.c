@@ -19,7 +19,7 @@ handle_generate(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"generate", handle_generate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program node_program = {.name = "node", .summary = "my unique-ids", .start = start, .routes = routes};

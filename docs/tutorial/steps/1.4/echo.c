@@ -32,7 +32,7 @@ handle_echo(struct node *n, const struct message *m)
 	node_after(n, 100, answer, pending, NULL);
 }
 
-static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
+static const struct route routes[] = {{"echo", handle_echo}, {}};
 
 const struct program echo_program = {
     .name = "echo",

@@ -28,7 +28,7 @@ decode_command(json_t *body, struct command *c)
 {
 	const char *type;
 
-	*c = (struct command){0};
+	*c = (struct command){};
 	if (json_unpack(body, "{s:s, s:o}", "type", &type, "key", &c->key) != 0)
 		return false;
 	if (strcmp(type, "read") == 0) {
@@ -130,7 +130,7 @@ static const struct route routes[] = {
     {"read", handle_command},
     {"write", handle_command},
     {"cas", handle_command},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_plain_program = {

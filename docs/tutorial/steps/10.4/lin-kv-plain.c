@@ -38,7 +38,7 @@ decode_command(json_t *body, struct command *c)
 {
 	const char *type;
 
-	*c = (struct command){0};
+	*c = (struct command){};
 	if (json_unpack(body, "{s:s, s:o}", "type", &type, "key", &c->key) != 0)
 		return false;
 	if (strcmp(type, "read") == 0) {
@@ -251,7 +251,7 @@ static const struct route routes[] = {
     {"write", handle_command},
     {"cas", handle_command},
     {"heartbeat", handle_heartbeat},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_plain_program = {

@@ -53,7 +53,7 @@ decode_command(json_t *body, struct command *c)
 {
 	const char *type;
 
-	*c = (struct command){0};
+	*c = (struct command){};
 	if (json_unpack(body, "{s:s, s:o}", "type", &type, "key", &c->key) != 0)
 		return false;
 	if (strcmp(type, "read") == 0) {
@@ -354,7 +354,7 @@ static const struct route routes[] = {
     {"request_vote", handle_request_vote},
     {"request_vote_result", handle_request_vote_result},
     {"heartbeat", handle_heartbeat},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_plain_program = {

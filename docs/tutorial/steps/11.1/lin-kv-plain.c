@@ -495,7 +495,7 @@ static const struct route routes[] = {
     {"request_vote", handle_request_vote},
     {"request_vote_result", handle_request_vote_result},
     {"append_entries", handle_append_entries},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_plain_program = {

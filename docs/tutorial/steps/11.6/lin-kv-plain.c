@@ -671,7 +671,7 @@ static const struct route routes[] = {
     {"request_vote_result", handle_request_vote_result},
     {"append_entries", handle_append_entries},
     {"append_entries_result", handle_append_entries_result},
-    {NULL, NULL},
+    {},
 };
 
 const struct program lin_kv_plain_program = {

@@ -28,7 +28,7 @@ describe(struct node *n)
 	return json_pack("{s:I}", "count", (json_int_t)u->count);
 }
 
-static const struct route routes[] = {{"generate", handle_generate}, {NULL, NULL}};
+static const struct route routes[] = {{"generate", handle_generate}, {}};
 
 const struct program unique_ids_program = {
     .name = "unique-ids",

@@ -59,7 +59,7 @@ static const struct route routes[] = {
     {"broadcast", handle_broadcast},
     {"read", handle_read},
     {"topology", handle_topology},
-    {NULL, NULL},
+    {},
 };
 
 const struct program broadcast_plain_program = {

@@ -119,7 +119,7 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"topology", handle_topology},
     {"gossip", handle_gossip},
-    {NULL, NULL},
+    {},
 };
 
 const struct program broadcast_plain_program = {

@@ -172,7 +172,7 @@ static const struct route routes[] = {
     {"poll", handle_poll},
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
-    {NULL, NULL},
+    {},
 };
 
 const struct program kafka_plain_program = {

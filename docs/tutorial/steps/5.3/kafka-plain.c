@@ -243,7 +243,7 @@ static const struct route routes[] = {
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
     {"replicate", handle_replicate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program kafka_plain_program = {

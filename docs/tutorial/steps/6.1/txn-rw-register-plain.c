@@ -95,7 +95,7 @@ describe(struct node *n)
 
 static const struct route routes[] = {
     {"txn", handle_txn},
-    {NULL, NULL},
+    {},
 };
 
 const struct program txn_rw_register_plain_program = {

@@ -155,7 +155,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"txn", handle_txn},
     {"replicate", handle_replicate},
-    {NULL, NULL},
+    {},
 };
 
 const struct program txn_rw_register_plain_program = {

@@ -88,7 +88,7 @@ describe(struct node *n)
 static const struct route routes[] = {
     {"add", handle_add},
     {"read", handle_read},
-    {NULL, NULL},
+    {},
 };
 
 const struct program g_counter_kv_program = {

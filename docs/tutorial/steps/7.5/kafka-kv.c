@@ -179,7 +179,7 @@ static const struct route routes[] = {
     {"poll", handle_poll},
     {"commit_offsets", handle_commit_offsets},
     {"list_committed_offsets", handle_list_committed_offsets},
-    {NULL, NULL},
+    {},
 };
 
 const struct program kafka_kv_program = {

@@ -159,7 +159,7 @@ handle_txn(struct node *n, const struct message *m)
 
 static const struct route routes[] = {
     {"txn", handle_txn},
-    {NULL, NULL},
+    {},
 };
 
 const struct program txn_list_append_plain_program = {

@@ -309,7 +309,7 @@ describe(struct node *n)
 
 static const struct route routes[] = {
     {"txn", handle_txn},
-    {NULL, NULL},
+    {},
 };
 
 const struct program txn_list_append_plain_program = {
