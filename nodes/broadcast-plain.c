@@ -42,9 +42,9 @@
 
 #include "node.h"
 
-#define HUB      0 /* its index */
-#define BATCH_MS 100
-#define WINDOW   4 /* batches that may wait for one neighbour's acknowledgement */
+constexpr int HUB = 0; /* its index */
+constexpr int BATCH_MS = 100;
+constexpr int WINDOW = 4; /* batches that may wait for one neighbour's acknowledgement */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 

@@ -49,8 +49,8 @@
 
 #include "broadcast_star.h"
 
-#define SPACING_MS 50   /* the least time between two messages with values from a spoke to the hub */
-#define ACK_MS     1600 /* an acknowledgement waits at least so long for values to travel with */
+constexpr int SPACING_MS = 50; /* the least time between two messages with values from a spoke to the hub */
+constexpr int ACK_MS = 1600;   /* an acknowledgement waits at least so long for values to travel with */
 
 /* ---- what a node passes on --------------------------------------------------------- */
 

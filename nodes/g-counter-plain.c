@@ -38,7 +38,7 @@
 
 #include "node.h"
 
-#define GOSSIP_MS 300
+constexpr int GOSSIP_MS = 300;
 
 struct g_counter {
 	json_int_t *counts; /* for each node, by its index: what was added there, as far as this node knows */

@@ -37,8 +37,8 @@
 #include "memory.h"
 #include "replication.h"
 
-#define ACK_MS   1000 /* an acknowledgement waits so long for counts to travel with */
-#define PROBE_MS 2000 /* how often a silent peer is tried */
+constexpr int ACK_MS = 1000;   /* an acknowledgement waits so long for counts to travel with */
+constexpr int PROBE_MS = 2000; /* how often a silent peer is tried */
 
 struct g_counter {
 	struct replication replication; /* first; its log has the newest count of every incarnation */
@@ -110,8 +110,8 @@ handle_read(struct node *n, const struct message *m)
 /* ---- counts in messages and records ------------------------------------------------ */
 
 /* A count has the form of pn-counter's entries: [node, incarnation, its top bit, its low bits, 0, 0]. */
-#define LOW_BITS 62
-#define LOW_MAX  (((json_int_t)1 << LOW_BITS) - 1)
+constexpr int LOW_BITS = 62;
+constexpr json_int_t LOW_MAX = ((json_int_t)1 << LOW_BITS) - 1;
 
 static json_t *
 count_pack(const struct count *count)

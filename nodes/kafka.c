@@ -60,10 +60,10 @@
 #include "rendezvous.h"
 #include "replication.h"
 
-#define ACK_MS      500
-#define PROBE_MS    500
-#define DEADLINE_MS 3000 /* clients give up after 5 s, and their requests may have been late */
-#define SENDS_MAX   4096 /* that wait for one owner */
+constexpr int ACK_MS = 500;
+constexpr int PROBE_MS = 500;
+constexpr int DEADLINE_MS = 3000; /* clients give up after 5 s, and their requests may have been late */
+constexpr int SENDS_MAX = 4096;   /* that wait for one owner */
 
 /* A client's send that is not answered yet. */
 struct send {

@@ -41,9 +41,9 @@
 #include "shapes.h"
 #include "txn.h"
 
-#define ACK_MS       300
-#define PROBE_MS     2000
-#define INCARNATIONS 1000000 /* an origin tells so many incarnations of a node apart */
+constexpr int ACK_MS = 300;
+constexpr int PROBE_MS = 2000;
+constexpr int INCARNATIONS = 1000000; /* an origin tells so many incarnations of a node apart */
 
 struct hat {
 	struct replication replication; /* first */

@@ -45,8 +45,8 @@
 
 #include "node.h"
 
-#define BATCH_MS 100
-#define TIME_MAX (INT64_MAX / 2) /* no clock gets there by counting */
+constexpr int BATCH_MS = 100;
+constexpr int64_t TIME_MAX = INT64_MAX / 2; /* no clock gets there by counting */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 

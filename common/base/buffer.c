@@ -8,7 +8,7 @@
 
 #include "memory.h"
 
-#define BUFFER_FIRST 256 /* bytes of the first allocation */
+constexpr int BUFFER_FIRST = 256; /* bytes of the first allocation */
 
 void
 buffer_grow(struct buffer *buffer, size_t more)

@@ -10,7 +10,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#define LARGE ((size_t)8 << 20) /* bytes */
+constexpr size_t LARGE = (size_t)8 << 20; /* bytes */
 
 _Noreturn void
 memory_exhausted(void)

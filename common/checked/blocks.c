@@ -9,14 +9,14 @@
 
 #include "checked_internal.h"
 
-#define FIRST_SLOTS       1024
-#define QUARANTINE_BLOCKS 16384
-#define QUARANTINE_BYTES  ((size_t)16 << 20)
-#define FIRST_SEARCH      16 /* blocks */
-#define SEARCHED_STACK    ((size_t)8 << 20)
+constexpr int FIRST_SLOTS = 1024;
+constexpr int QUARANTINE_BLOCKS = 16384;
+constexpr size_t QUARANTINE_BYTES = (size_t)16 << 20;
+constexpr int FIRST_SEARCH = 16; /* blocks */
+constexpr size_t SEARCHED_STACK = (size_t)8 << 20;
 
 /* The number of a tombstone is this one plus its place in the quarantine. */
-#define TOMBSTONE        7319428650174600000
+constexpr int64_t TOMBSTONE = 7319428650174600000;
 #define TOMBSTONE_PREFIX "73194286501746"
 
 static struct block *slots; /* open addressing; at most half are used */

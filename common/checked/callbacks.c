@@ -1,7 +1,7 @@
 /* Remembers which line has given a callback its argument, and gives each reply memory of its own. */
 #include "checked_internal.h"
 
-#define ARGUMENTS_KEPT 256
+constexpr int ARGUMENTS_KEPT = 256;
 
 static struct argument {
 	uintptr_t inverted; /* the address itself would keep leaks.c from seeing a leak */

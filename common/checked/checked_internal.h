@@ -13,7 +13,7 @@
 
 /* ---- the process (process.c) ------------------------------------------------ */
 
-#define STATE_GUARD ((size_t)64 << 20) /* so many bytes behind the node's state cannot be accessed */
+constexpr size_t STATE_GUARD = (size_t)64 << 20; /* so many bytes behind the node's state cannot be accessed */
 
 extern struct checked_process {
 	const char *files;                         /* see CHECKED_FILES */
@@ -64,7 +64,7 @@ const char *checked_site_of(void *const frames[], size_t count);
 /* Returns the site of the running wrapper, or else that of the user's innermost frame, or NULL. */
 const char *checked_site_here(void);
 /* Returns the return addresses of the calls that have allocated or freed a block. It needs the sanitizer. */
-#define HEAP_CALLERS 3
+constexpr int HEAP_CALLERS = 3;
 struct heap_callers {
 	void *frames[HEAP_CALLERS];
 };

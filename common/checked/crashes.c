@@ -5,10 +5,10 @@
 
 #include "checked_internal.h"
 
-#define NULL_BYTES         65536 /* an address below this is a member of NULL */
-#define SIGNAL_STACK_BYTES ((size_t)1 << 20)
-#define DEEP_FRAMES        256                 /* a fault below so many calls counts as the end of the stack ... */
-#define STACK_BYTES        ((size_t)256 << 20) /* ... and so does one this near to its beginning */
+constexpr int NULL_BYTES = 65536; /* an address below this is a member of NULL */
+constexpr size_t SIGNAL_STACK_BYTES = (size_t)1 << 20;
+constexpr int DEEP_FRAMES = 256;                  /* a fault below so many calls counts as the end of the stack ... */
+constexpr size_t STACK_BYTES = (size_t)256 << 20; /* ... and so does one this near to its beginning */
 
 /* ---- memory ------------------------------------------------------------------- */
 
@@ -68,7 +68,7 @@ tell_heap_caller(void *block, bool of_free)
 }
 
 /* The sanitizer prefers a live block to a freed one. A block that begins further behind an address may be unrelated. */
-#define NEAR_BYTES 8
+constexpr int NEAR_BYTES = 8;
 
 void
 checked_on_bad_access(const char *kind, void *address)

@@ -6,7 +6,7 @@
 #include "checked_internal.h"
 
 #define SEPARATORS " \t\n,:"
-#define LEVELS_MAX 64 /* of brackets; deeper ones end the check */
+constexpr int LEVELS_MAX = 64; /* of brackets; deeper ones end the check */
 
 #define WRONG_FORMAT    "a format is wrong"
 #define WRONG_ARGUMENTS "the arguments do not fit their format"

@@ -7,9 +7,9 @@
 
 #include "checked_internal.h"
 
-#define CALLERS     5 /* checked_frames(), the guard, two inline functions of jansson.h, and the program */
-#define FREES       16384
-#define NESTING_MAX 64 /* deeper values are not read */
+constexpr int CALLERS = 5; /* checked_frames(), the guard, two inline functions of jansson.h, and the program */
+constexpr int FREES = 16384;
+constexpr int NESTING_MAX = 64; /* deeper values are not read */
 
 /* The program's call of a function that may free. */
 static _Thread_local struct call {

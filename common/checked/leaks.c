@@ -9,8 +9,8 @@
 #ifdef __linux__
 #include <link.h>
 
-#define LEAKS_MIN 5 /* blocks from one line, before a warning */
-#define LINES_MAX 64
+constexpr int LEAKS_MIN = 5; /* blocks from one line, before a warning */
+constexpr int LINES_MAX = 64;
 
 struct search {
 	struct block *blocks; /* copies of those that are not freed, by their addresses */

@@ -4,8 +4,8 @@
 
 #include "checked_internal.h"
 
-#define SHOWN_MAX 60 /* bytes of what was printed */
-#define FRAMES    24
+constexpr int SHOWN_MAX = 60; /* bytes of what was printed */
+constexpr int FRAMES = 24;
 
 static FILE *real, *own;
 static struct buffer printed; /* in this turn */

@@ -5,8 +5,8 @@
 
 #include "checked_internal.h"
 
-#define FRAMES_MAX       64
-#define QUOTED_LINES_MAX 4
+constexpr int FRAMES_MAX = 64;
+constexpr int QUOTED_LINES_MAX = 4;
 
 /* Returns the colon before the line of a site. The path may have colons, too. */
 static const char *

@@ -10,12 +10,13 @@
 #include "common/toolkit/xoshiro.h"
 
 /* A run in real time has no last turn. So a node looks for warnings after so many messages, and ever more rarely. */
-#define FIRST_REVIEW  16
-#define REVIEW_FACTOR 4
-#define DESCRIPTIONS  20 /* describe() is tried after each of the first messages, even if nobody asks for states */
+constexpr int FIRST_REVIEW = 16;
+constexpr int REVIEW_FACTOR = 4;
+/* describe() is tried after each of the first messages, even if nobody asks for states. */
+constexpr int DESCRIPTIONS = 20;
 
 /* The frame of main() may begin this far above that of checked_begin(). The arguments lie still further up. */
-#define CALLERS_BYTES 256
+constexpr int CALLERS_BYTES = 256;
 
 struct checked_process checked_process;
 

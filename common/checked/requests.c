@@ -5,10 +5,10 @@
 #include "checked.h"
 #include "checked_internal.h"
 
-#define TYPES_MAX    64 /* further types of request are not watched */
-#define IGNORED_MIN  5  /* requests of one type, before a warning */
-#define COPIES_MIN   5  /* of one request; the network alone makes fewer */
-#define ANSWERS_KEPT 256
+constexpr int TYPES_MAX = 64;  /* further types of request are not watched */
+constexpr int IGNORED_MIN = 5; /* requests of one type, before a warning */
+constexpr int COPIES_MIN = 5;  /* of one request; the network alone makes fewer */
+constexpr int ANSWERS_KEPT = 256;
 
 static struct request_type {
 	char *name;

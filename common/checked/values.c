@@ -6,9 +6,9 @@
 
 #include "checked_internal.h"
 
-#define EVENTS_MAX  6
-#define FREE_FRAMES 10
-#define NESTING_MAX 4096 /* twice as deep as jansson parses */
+constexpr int EVENTS_MAX = 6;
+constexpr int FREE_FRAMES = 10;
+constexpr int NESTING_MAX = 4096; /* twice as deep as jansson parses */
 
 struct event {
 	const void *where;

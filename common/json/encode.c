@@ -11,12 +11,12 @@
 #include "real.h"
 
 /* A value that is nested deeper must contain itself: jansson's parser stops at 2048. */
-#define DEPTH_MAX 10000
+constexpr int DEPTH_MAX = 10000;
 
-#define INTEGER_MAX 20 /* bytes of -9223372036854775808 */
+constexpr int INTEGER_MAX = 20; /* bytes of -9223372036854775808 */
 
 /* The items of an array that has grown over time lie all over the heap. They are fetched so many places ahead. */
-#define AHEAD 24
+constexpr int AHEAD = 24;
 
 /* ---- strings ------------------------------------------------------------- */
 

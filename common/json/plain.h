@@ -11,7 +11,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#define PLAIN_DIGITS_MAX 19 /* an integer with so many always fits into a uint64_t */
+constexpr int PLAIN_DIGITS_MAX = 19; /* an integer with so many always fits into a uint64_t */
 #define PLAIN_EACH(byte) (~(uint64_t)0 / 0xff * (byte))
 
 /* Returns the first quote, backslash, control character or byte beyond ASCII from `at` on, or `end`. */

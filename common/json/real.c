@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DIGITS_MAX 17 /* tell any two doubles apart */
+constexpr int DIGITS_MAX = 17; /* tell any two doubles apart */
 
 /* The number d.ddd * 10^exponent. */
 struct digits {

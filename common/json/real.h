@@ -7,7 +7,7 @@
 
 #include <stddef.h>
 
-#define REAL_TEXT_MAX 32 /* bytes with the NUL */
+constexpr int REAL_TEXT_MAX = 32; /* bytes with the NUL */
 
 /* Writes a finite number so that it is read as the same real, and returns the length. */
 typedef size_t real_text_fn(char text[REAL_TEXT_MAX], double);

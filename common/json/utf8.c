@@ -1,7 +1,7 @@
 /* A malformed portion is as long as Java's decoder sun.nio.cs.UTF_8 makes it, and becomes one U+FFFD. */
 #include "utf8.h"
 
-#define MALFORMED (-1)
+constexpr int MALFORMED = -1;
 
 static bool
 continues(const unsigned char *b, size_t left, size_t i)

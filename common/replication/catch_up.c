@@ -8,7 +8,7 @@
  */
 #include "replication_internal.h"
 
-#define SAMPLE_BYTES ((size_t)32 << 10)
+constexpr size_t SAMPLE_BYTES = (size_t)32 << 10;
 
 static bool
 is_between_spokes(struct node *n, int peer)

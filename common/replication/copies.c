@@ -9,8 +9,8 @@
 #include "replication_internal.h"
 
 /* The incarnation of a program that does not fence, or whose records name none. Drawn ones are greater, and short. */
-#define CONSTANT_INCARNATION 1
-#define DRAWN_INCARNATIONS   ((uint64_t)1 << 32)
+constexpr int CONSTANT_INCARNATION = 1;
+constexpr uint64_t DRAWN_INCARNATIONS = (uint64_t)1 << 32;
 
 static int64_t *
 incarnation_of(struct node *n, int index)

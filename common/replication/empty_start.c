@@ -18,8 +18,8 @@
 #include "memory.h"
 #include "replication_internal.h"
 
-#define QUESTIONS   5
-#define QUESTION_MS (REPLICATION_INQUIRY_MS / QUESTIONS)
+constexpr int QUESTIONS = 5;
+constexpr int QUESTION_MS = REPLICATION_INQUIRY_MS / QUESTIONS;
 
 /* A client's request that waits for the peers' answers. */
 struct held_request {

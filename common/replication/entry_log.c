@@ -8,7 +8,7 @@
 #include "encode.h"
 #include "memory.h"
 
-#define SPARE_MAX 1024 /* a log that has shrunk keeps room for so many more entries */
+constexpr int SPARE_MAX = 1024; /* a log that has shrunk keeps room for so many more entries */
 
 struct entry_log *
 entry_log_new(size_t key, size_t replaced_min)

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ENTRY_LOG_REPLACED_MIN 64 /* fewer gaps are not worth moving the entries */
+constexpr int ENTRY_LOG_REPLACED_MIN = 64; /* fewer gaps are not worth moving the entries */
 
 /* All entries of some node's log before a place. */
 struct prefix {

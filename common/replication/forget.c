@@ -18,10 +18,11 @@
 
 #include "replication_internal.h"
 
-#define RECENT_MAX     4096 /* entries that wait for their acknowledgement as they are */
-#define URGENT_PLACES  1024 /* so many are acknowledged at once, so that their writer can drop them */
-#define OLDER_REVIEWS  3    /* per new entry */
-#define TEXT_BYTES_MAX 400  /* a larger entry stays a JSON value, which shares its members with the program's state */
+constexpr int RECENT_MAX = 4096;    /* entries that wait for their acknowledgement as they are */
+constexpr int URGENT_PLACES = 1024; /* so many are acknowledged at once, so that their writer can drop them */
+constexpr int OLDER_REVIEWS = 3;    /* per new entry */
+/* A larger entry stays a JSON value, which shares its members with the program's state. */
+constexpr int TEXT_BYTES_MAX = 400;
 
 static const struct replication_forgetting *
 forgetting_of(struct node *n)

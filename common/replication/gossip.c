@@ -5,8 +5,8 @@
 
 #include "memory.h"
 
-#define NEVER     INT64_MAX
-#define OFFER_MAX ((uint64_t)1 << 60)
+constexpr int64_t NEVER = INT64_MAX;
+constexpr uint64_t OFFER_MAX = (uint64_t)1 << 60;
 
 struct gossip_peer {
 	int64_t incarnation; /* of the peer, when it was last heard; 0: never */

@@ -11,8 +11,8 @@
 #include "memory.h"
 #include "wire_direct.h"
 
-#define AGAIN_MIN_MS NODE_HOLD_MS /* a silent peer is told again, each time after twice as long */
-#define AGAIN_MAX_MS 8000
+constexpr int AGAIN_MIN_MS = NODE_HOLD_MS; /* a silent peer is told again, each time after twice as long */
+constexpr int AGAIN_MAX_MS = 8000;
 
 void
 incarnations_init(

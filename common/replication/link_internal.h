@@ -9,7 +9,7 @@
 #include "node.h"
 #include "reorder.h"
 
-#define NEVER INT64_MAX
+constexpr int64_t NEVER = INT64_MAX;
 
 enum link_state {
 	LINK_NEW,       /* the peer's incarnation is unknown or unconfirmed; only few news are told */

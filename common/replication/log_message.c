@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-#define NUMBERS 7
+constexpr int NUMBERS = 7;
 
 json_t *
 log_message_body(void)

@@ -3,8 +3,8 @@
 
 #include "replication_internal.h"
 
-#define ENTRY_OVERHEAD  32  /* bytes that travel beside an entry, at most about */
-#define FEW_ENTRIES_MAX 256 /* a question looks no farther into the log, so that its cost is constant */
+constexpr int ENTRY_OVERHEAD = 32;   /* bytes that travel beside an entry, at most about */
+constexpr int FEW_ENTRIES_MAX = 256; /* a question looks no farther into the log, so that its cost is constant */
 
 /* ---- sending ------------------------------------------------------------------------ */
 

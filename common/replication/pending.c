@@ -8,7 +8,7 @@
 #include "encode.h"
 #include "signed.h"
 
-#define RELAY_MS 200 /* well within a client's time-out, however long the nodes wait for a leader */
+constexpr int RELAY_MS = 200; /* well within a client's time-out, however long the nodes wait for a leader */
 
 void
 pending_free(struct pending *p)

@@ -5,9 +5,9 @@
 
 #include "replication_internal.h"
 
-#define ROUND_MS          3200 /* a node that suspects a peer asks all others within this time, ... */
-#define ASK_MIN_MS        100  /* ... unless it would have to ask more often than this */
-#define HEARTBEAT_LATE_MS 800  /* how much longer one heartbeat may be under way than the message before it */
+constexpr int ROUND_MS = 3200;         /* a node that suspects a peer asks all others within this time, ... */
+constexpr int ASK_MIN_MS = 100;        /* ... unless it would have to ask more often than this */
+constexpr int HEARTBEAT_LATE_MS = 800; /* how much longer one heartbeat may be under way than the message before it */
 
 /* ---- when ----------------------------------------------------------------------------- */
 

@@ -19,11 +19,12 @@
 
 #include "core.h"
 
-#define BURST_MS 20 /* lines that have waited together come within this time. A shorter silence counts as none */
+/* Lines that have waited together come within this time. A shorter silence counts as none. */
+constexpr int BURST_MS = 20;
 
 /* How long a request has waited at most after a silence: most likely, and in any network that a node can work in. */
-#define LIKELY_MS   1000
-#define POSSIBLE_MS 3000
+constexpr int LIKELY_MS = 1000;
+constexpr int POSSIBLE_MS = 3000;
 
 _Static_assert(POSSIBLE_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
 

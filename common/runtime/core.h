@@ -65,7 +65,7 @@ void alarms_cancel_all(struct node *);
 
 /* ---- handles (handle.c): numbers that stay safe to use after their alarm has ended ---- */
 
-#define HANDLE_SLOT_BITS 24 /* enough for all timers and RPCs; the other 40 bits count the uses of a slot */
+constexpr int HANDLE_SLOT_BITS = 24; /* enough for all timers and RPCs; the other 40 bits count the uses of a slot */
 
 struct handle_slot {
 	uint64_t generation; /* how many times the slot was used */

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#define RETURN 1 /* byte: the '\r' that may stand before '\n' */
+constexpr int RETURN = 1; /* byte: the '\r' that may stand before '\n' */
 
 char *
 framing_room(struct framing *framing, size_t length)

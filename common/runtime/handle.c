@@ -7,7 +7,7 @@
 #include "array.h"
 #include "core.h"
 
-#define SLOTS_MAX ((size_t)1 << HANDLE_SLOT_BITS)
+constexpr size_t SLOTS_MAX = (size_t)1 << HANDLE_SLOT_BITS;
 
 static size_t
 slot_of(uint64_t handle)

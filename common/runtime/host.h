@@ -101,7 +101,7 @@ void node_stood_still(struct node *, int64_t from_ms, int64_t to_ms);
 void node_withdraw_replies(struct node *, int64_t now_ms, size_t from);
 
 /* Whoever must notice a stall by the clock looks at it at least this often. */
-#define NODE_TICK_MS (NODE_STALL_MS / 2)
+constexpr int NODE_TICK_MS = NODE_STALL_MS / 2;
 
 /* Returns the lines to send, each with its newline. Remove with buffer_consume() what you have sent. */
 struct buffer *node_output(struct node *);
@@ -121,8 +121,8 @@ int64_t node_describe_timer(struct node *);
  * A state that grows, described after every turn, would make the cost of a run quadratic. So a node may describe so
  * many bytes at first, and so many more for each turn. Beyond that, it skips turns.
  */
-#define NODE_DESCRIBED_AT_FIRST ((int64_t)4 << 20)
-#define NODE_DESCRIBED_PER_TURN 512
+constexpr int64_t NODE_DESCRIBED_AT_FIRST = (int64_t)4 << 20;
+constexpr int NODE_DESCRIBED_PER_TURN = 512;
 /*
  * Returns the further bytes that a description counts for, because of the items that its members "NAME_omitted"
  * (shapes.h) leave out. The node may have looked at each of them, to choose those that it shows.

@@ -4,7 +4,7 @@
 
 #include "core.h"
 
-#define LOG_TEXT_MAX 2000 /* bytes of text; the rest is cut off */
+constexpr int LOG_TEXT_MAX = 2000; /* bytes of text; the rest is cut off */
 
 static const char *const names[] = {"ERROR", "WARN", "INFO", "DEBUG", "TRACE"};
 

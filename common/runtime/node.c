@@ -6,7 +6,7 @@
 
 #include "core.h"
 
-#define OMITTED_ITEM_BYTES 4 /* to look at an item takes about as long as to report so many bytes */
+constexpr int OMITTED_ITEM_BYTES = 4; /* to look at an item takes about as long as to report so many bytes */
 
 /* ---- making a node --------------------------------------------------------- */
 

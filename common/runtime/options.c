@@ -7,13 +7,13 @@
 #include "core.h"
 #include "fnv.h"
 
-#define HELP_COLUMN 26 /* where the explanations begin */
+constexpr int HELP_COLUMN = 26; /* where the explanations begin */
 
 /* What getopt_long(3) returns for the runtime's options. The program's own follow from FIRST_OPTION on. */
 enum { OWN_HELP = 256, OWN_LOG_LEVEL, OWN_DATA_DIR, OWN_ADOPT_DATA, OWN_STATE_BYTES, OWN_SMALL_LIMITS, FIRST_OPTION };
 
 static const char *const levels[] = {"error", "warn", "info", "debug", "trace"};
-#define LEVELS (sizeof(levels) / sizeof(levels[0]))
+constexpr size_t LEVELS = sizeof(levels) / sizeof(levels[0]);
 
 static size_t
 option_count(const struct program *program)

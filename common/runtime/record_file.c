@@ -26,9 +26,9 @@
 #include "record_file.h"
 #include "record_line.h"
 
-#define READ_BYTES  ((size_t)64 << 10)
-#define LEAST_BYTES 12 /* a shorter file cannot show that its first line was whole */
-#define OPENS_MAX   16 /* attempts to open the file while another process keeps replacing it */
+constexpr size_t READ_BYTES = (size_t)64 << 10;
+constexpr int LEAST_BYTES = 12; /* a shorter file cannot show that its first line was whole */
+constexpr int OPENS_MAX = 16;   /* attempts to open the file while another process keeps replacing it */
 
 #define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 

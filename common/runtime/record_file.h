@@ -7,7 +7,7 @@
 
 #include "host.h"
 
-#define RECORD_FILE_ID_MAX 200 /* characters of a node's id, which becomes part of the file's name */
+constexpr int RECORD_FILE_ID_MAX = 200; /* characters of a node's id, which becomes part of the file's name */
 
 struct record_file;
 

@@ -16,14 +16,15 @@
 #include "encode.h"
 #include "storing.h"
 
-#define HEAD_BYTES        9 /* the checksum and a space */
-#define SECTOR_BYTES      512
-#define FIRST_WRITE_BYTES 256 /* in formats 1 and 2 it was appended: a record or two, such as the incarnation */
+constexpr int HEAD_BYTES = 9; /* the checksum and a space */
+constexpr int SECTOR_BYTES = 512;
+/* In formats 1 and 2 it was appended: a record or two, such as the incarnation. */
+constexpr int FIRST_WRITE_BYTES = 256;
 
 /* How the first line begins. */
 #define SYNCED_BEFORE "{\"synced\":\""
-#define SYNCED_DIGITS 16
-#define SYNCED_AFTER  "\",\"" STORING_IDENTITY_KEY "\":"
+constexpr int SYNCED_DIGITS = 16;
+#define SYNCED_AFTER "\",\"" STORING_IDENTITY_KEY "\":"
 
 _Static_assert(HEAD_BYTES + RECORD_REPLACED_LAST + sizeof(SYNCED_BEFORE) + SYNCED_DIGITS <= RECORD_SYNCED_BYTES,
     "only a part of the number would be overwritten");

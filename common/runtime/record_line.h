@@ -17,7 +17,7 @@
 
 #include "buffer.h"
 
-#define RECORD_SYNCED_BYTES 64 /* the checksum and the number lie within so many bytes of the first line */
+constexpr int RECORD_SYNCED_BYTES = 64; /* the checksum and the number lie within so many bytes of the first line */
 
 /* How a line was written. The value is its indentation. */
 enum record_kind {

@@ -11,7 +11,7 @@
  * keep numbers as doubles, which are exact up to 2^53: this leaves enough room to
  * count on.
  */
-#define FIRST_MSG_ID ((uint64_t)1 << 48)
+constexpr uint64_t FIRST_MSG_ID = (uint64_t)1 << 48;
 
 struct rpc {
 	struct alarm alarm;

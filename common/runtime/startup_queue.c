@@ -11,7 +11,7 @@
 
 #include "core.h"
 
-#define SERVICES_MAX 16 /* services remembered by name; messages to further ones wait until startup is over */
+constexpr int SERVICES_MAX = 16; /* services remembered by name; messages to further ones wait until startup is over */
 
 void
 startup_queue_begin(struct node *node)

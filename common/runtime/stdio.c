@@ -25,23 +25,24 @@
 #include "record_file.h"
 #include "turns.h"
 
-#define READ_BYTES ((size_t)64 << 10) /* for one read(2): as much as a pipe holds */
+constexpr size_t READ_BYTES = (size_t)64 << 10; /* for one read(2): as much as a pipe holds */
 
 /*
  * If more output than this waits to be written, the node handles neither input
  * nor timers until its reader has caught up. So a slow reader costs time, not
  * memory.
  */
-#define OUTPUT_MAX ((size_t)16 << 20)
+constexpr size_t OUTPUT_MAX = (size_t)16 << 20;
 
 /* A turn ends after this long, even if there is more input, so that its answers are written. */
-#define TURN_MS    50
-#define TURN_LINES 16 /* the clock is checked after so many lines */
+constexpr int TURN_MS = 50;
+constexpr int TURN_LINES = 16; /* the clock is checked after so many lines */
 
 /* After a stall, all input counts as old until there is none left, but for at most this long. */
-#define CATCH_UP_MS 1000
+constexpr int CATCH_UP_MS = 1000;
 
-#define FLUSH_MS 5000 /* after the end of the input, the node exits if its reader takes nothing for this long */
+/* After the end of the input, the node exits if its reader takes nothing for this long. */
+constexpr int FLUSH_MS = 5000;
 
 struct process {
 	struct node *node;

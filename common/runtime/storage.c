@@ -13,7 +13,7 @@
 #include "record_line.h"
 #include "wire_direct.h"
 
-#define KEPT_BYTES ((size_t)1 << 20) /* a larger buffer is freed after its turn */
+constexpr size_t KEPT_BYTES = (size_t)1 << 20; /* a larger buffer is freed after its turn */
 
 /* The kind of line number i among `count` that replace the file. */
 static enum record_kind

@@ -17,11 +17,11 @@
 #include "core.h"
 #include "memory.h"
 
-#define STACKS_KEPT 16 /* free stacks that a node keeps for its next tasks */
+constexpr int STACKS_KEPT = 16; /* free stacks that a node keeps for its next tasks */
 
 /* A request is taken to arrive after half a round trip and some jitter. A longer way was a pause. */
-#define JITTER_MS  20
-#define WAY_MS_MAX 600
+constexpr int JITTER_MS = 20;
+constexpr int WAY_MS_MAX = 600;
 
 struct task_stack {
 	struct task_stack *next;

@@ -5,7 +5,7 @@
 
 #include "task.h"
 
-#define TIMESTAMP_MAX (INT64_MAX / 2) /* lin-tso counts from 0, and callers may add to what it says */
+constexpr int64_t TIMESTAMP_MAX = INT64_MAX / 2; /* lin-tso counts from 0, and callers may add to what it says */
 
 /* Checks a reply, and finds *value in it (borrowed), unless `member` is NULL. A wrong reply is an indefinite error. */
 static int

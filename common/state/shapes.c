@@ -9,8 +9,8 @@
 #include "txn.h"
 #include "utf8.h"
 
-#define TEXT_BYTES 40 /* of a text, before its "…" */
-#define LIST_ITEMS 3  /* of a list that is shown as a text */
+constexpr int TEXT_BYTES = 40; /* of a text, before its "…" */
+constexpr int LIST_ITEMS = 3;  /* of a list that is shown as a text */
 
 /* ---- nodes ----------------------------------------------------------------- */
 

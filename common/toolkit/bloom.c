@@ -6,7 +6,7 @@
 
 #include "fnv.h"
 
-#define HASHES 4 /* one for each bit of a hexadecimal digit */
+constexpr int HASHES = 4; /* one for each bit of a hexadecimal digit */
 
 static const char digits[] = "0123456789abcdef";
 

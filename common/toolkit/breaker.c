@@ -3,7 +3,7 @@
 
 #include "clocks.h"
 
-#define TOKENS_PER_SECOND 1000 /* so a token is a millisecond */
+constexpr int TOKENS_PER_SECOND = 1000; /* so a token is a millisecond */
 
 /* Returns what a probe costs: the tokens of a whole pause, however fast this node's clock runs. */
 static int64_t

@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-#define MILLI 1000 /* the level counts thousandths of tokens, so it rises by `rate` each millisecond */
+constexpr int MILLI = 1000; /* the level counts thousandths of tokens, so it rises by `rate` each millisecond */
 
 /* Brings the level up to date. A time before level_ms adds nothing. */
 static void

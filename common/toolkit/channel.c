@@ -16,11 +16,13 @@
 
 #include "memory.h"
 
-#define TICK_MS     100 /* an acknowledgement waits so long for a message to go with */
-#define EAGER_MAX   4   /* behind more unacknowledged messages, a new one waits for an acknowledgement or a resend */
-#define RESENDS_MAX 12  /* after so many resends in vain, the window has its least size until the peer answers */
-#define WINDOW_MIN  8
-#define COUNT_MAX   ((json_int_t)1 << 62) /* no channel gets there by counting */
+constexpr int TICK_MS = 100; /* an acknowledgement waits so long for a message to go with */
+/* Behind more unacknowledged messages, a new one waits for an acknowledgement or a resend. */
+constexpr int EAGER_MAX = 4;
+/* After so many resends in vain, the window has its least size until the peer answers. */
+constexpr int RESENDS_MAX = 12;
+constexpr int WINDOW_MIN = 8;
+constexpr json_int_t COUNT_MAX = (json_int_t)1 << 62; /* no channel gets there by counting */
 
 /* Both directions between this node and one peer. */
 struct channel {

@@ -18,7 +18,7 @@ struct entry {
 };
 
 /* An entry counts the same on every machine, so that a simulation evicts the same keys everywhere. */
-#define ENTRY_BYTES 64
+constexpr int ENTRY_BYTES = 64;
 _Static_assert(sizeof(struct entry) <= ENTRY_BYTES, "an entry takes no more than it counts for");
 
 RB_HEAD(entry_tree, entry);

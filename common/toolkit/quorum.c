@@ -7,7 +7,7 @@
 #include "memory.h"
 #include "task.h"
 
-#define TICK_MS 500
+constexpr int TICK_MS = 500;
 
 static const struct retry retry = {.initial_ms = 500, .cap_ms = 1000};
 

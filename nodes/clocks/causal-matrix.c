@@ -56,10 +56,10 @@
 #include "memory.h"
 #include "shapes.h"
 
-#define GOSSIP_MS    200
-#define RECORD_BYTES 64          /* what a record needs in a message beside its post */
-#define MATRIX_ROWS  6           /* a page draws no more */
-#define DISCARDED    "discarded" /* the claim that some node has discarded a record */
+constexpr int GOSSIP_MS = 200;
+constexpr int RECORD_BYTES = 64; /* what a record needs in a message beside its post */
+constexpr int MATRIX_ROWS = 6;   /* a page draws no more */
+#define DISCARDED "discarded"    /* the claim that some node has discarded a record */
 
 /* The paper's event record. */
 struct record {

@@ -41,8 +41,8 @@
 #include "replication.h"
 #include "shapes.h"
 
-#define ACK_MS  300  /* an acknowledgement waits so long for news to travel with */
-#define WAIT_MS 3000 /* for a post to be shown, before it is acknowledged all the same */
+constexpr int ACK_MS = 300;   /* an acknowledgement waits so long for news to travel with */
+constexpr int WAIT_MS = 3000; /* for a post to be shown, before it is acknowledged all the same */
 
 /* A post that this node has received, and does not show yet. */
 struct queued {

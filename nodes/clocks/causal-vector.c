@@ -35,7 +35,7 @@
 #include "replication.h"
 #include "shapes.h"
 
-#define ACK_MS 300 /* an acknowledgement waits so long for posts to travel with */
+constexpr int ACK_MS = 300; /* an acknowledgement waits so long for posts to travel with */
 
 /* A post that this node has received, and does not show yet. */
 struct delayed {

@@ -46,10 +46,10 @@
 #include "memory.h"
 #include "node.h"
 
-#define POLL_MS     1000
-#define TIMEOUT_MS  4000
-#define TIME_MS_MAX (INT64_C(1) << 52) /* a greater time is malformed */
-#define MILLION     1000000
+constexpr int POLL_MS = 1000;
+constexpr int TIMEOUT_MS = 4000;
+constexpr int64_t TIME_MS_MAX = INT64_C(1) << 52; /* a greater time is malformed */
+constexpr int MILLION = 1000000;
 
 struct interval {
 	int64_t earliest, latest;

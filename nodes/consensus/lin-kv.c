@@ -29,8 +29,8 @@
 #include "raft.h"
 #include "wire_direct.h"
 
-#define PATIENCE_MS        900 /* clients wait for a second or longer */
-#define RECONFIGURE_MAX_MS 3600000
+constexpr int PATIENCE_MS = 900; /* clients wait for a second or longer */
+constexpr int RECONFIGURE_MAX_MS = 3600000;
 
 struct store {
 	bool lease; /* option */

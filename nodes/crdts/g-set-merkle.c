@@ -56,17 +56,17 @@
 #include "json_set.h"
 #include "shapes.h"
 
-#define EXCHANGE_MS 200
-#define TIMEOUT_MS  3000
-#define FEW         16 /* so many elements cost about as much as the hashes of the next level */
-#define HASH_MASK   ((UINT64_C(1) << 48) - 1)
+constexpr int EXCHANGE_MS = 200;
+constexpr int TIMEOUT_MS = 3000;
+constexpr int FEW = 16; /* so many elements cost about as much as the hashes of the next level */
+constexpr uint64_t HASH_MASK = (UINT64_C(1) << 48) - 1;
 
 /* Vertices are numbered level by level, as in a heap. */
-#define FANOUT     16
-#define ROOT       0
-#define FIRST_LEAF (1 + FANOUT + FANOUT * FANOUT)
-#define LEAVES     (FANOUT * FANOUT * FANOUT)
-#define VERTICES   (FIRST_LEAF + LEAVES)
+constexpr int FANOUT = 16;
+constexpr int ROOT = 0;
+constexpr int FIRST_LEAF = 1 + FANOUT + FANOUT * FANOUT;
+constexpr int LEAVES = FANOUT * FANOUT * FANOUT;
+constexpr int VERTICES = FIRST_LEAF + LEAVES;
 
 struct vertex {
 	uint64_t hash;    /* 0 if there is no element below it */

@@ -31,7 +31,7 @@
 
 #include "node.h"
 
-#define GOSSIP_MS 300
+constexpr int GOSSIP_MS = 300;
 
 struct g_set {
 	json_t *elements; /* a hash table from the JSON text of each element to the element */

@@ -33,7 +33,7 @@
 #include "replication.h"
 #include "shapes.h"
 
-#define ACK_MS 1000
+constexpr int ACK_MS = 1000;
 
 struct g_set {
 	struct replication replication; /* first */

@@ -42,9 +42,9 @@
 #include "replication.h"
 #include "shapes.h"
 
-#define ACK_MS     1000
-#define PART_TAGS  16
-#define NUMBER_MAX ((json_int_t)1 << 62) /* no node gets there by counting */
+constexpr int ACK_MS = 1000;
+constexpr int PART_TAGS = 16;
+constexpr json_int_t NUMBER_MAX = (json_int_t)1 << 62; /* no node gets there by counting */
 
 /* The paper's state for one name. In JSON, as an entry of the replicated log: [name, highest, tags]. */
 struct part {

@@ -24,9 +24,9 @@
 #include "replication.h"
 #include "wire.h"
 
-#define ACK_MS     1000
-#define NAME_BYTES 255
-#define TEXT_BYTES 16384 /* of one insert */
+constexpr int ACK_MS = 1000;
+constexpr int NAME_BYTES = 255;
+constexpr int TEXT_BYTES = 16384; /* of one insert */
 
 struct editor {
 	struct replication replication; /* first */

@@ -33,11 +33,11 @@
 #include "node.h"
 #include "shapes.h"
 
-#define BEAT_MS   200  /* between two messages of a leader */
-#define WAIT_MS   3000 /* how long a node waits for them */
-#define ANSWER_MS 1000 /* how long it waits for stronger nodes */
-#define NOBODY    (-1)
-#define TERM_MAX  ((json_int_t)1 << 53) /* no cluster gets there by counting */
+constexpr int BEAT_MS = 200;    /* between two messages of a leader */
+constexpr int WAIT_MS = 3000;   /* how long a node waits for them */
+constexpr int ANSWER_MS = 1000; /* how long it waits for stronger nodes */
+constexpr int NOBODY = -1;
+constexpr json_int_t TERM_MAX = (json_int_t)1 << 53; /* no cluster gets there by counting */
 
 struct election {
 	json_int_t term;   /* the latest that this node has heard of, which tells who leads; 0: none */

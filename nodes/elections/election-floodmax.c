@@ -55,7 +55,7 @@
 #include "channel.h"
 #include "shapes.h"
 
-#define TERM 1 /* of the only election */
+constexpr int TERM = 1; /* of the only election */
 
 /* What one neighbour has sent. */
 struct inbox {

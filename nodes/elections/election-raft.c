@@ -30,12 +30,12 @@
 #include "node.h"
 #include "shapes.h"
 
-#define BEAT_MS   200  /* between two messages of a leader */
-#define WAIT_MS   3000 /* the least time that a node waits for them; one late message holds up those behind it */
-#define VOTES_MS  500  /* the least time that a node waits for votes */
-#define SPREAD_MS 2000 /* it waits for up to this much longer, by chance */
-#define NOBODY    (-1)
-#define TERM_MAX  ((json_int_t)1 << 53) /* no cluster gets there by counting */
+constexpr int BEAT_MS = 200;  /* between two messages of a leader */
+constexpr int WAIT_MS = 3000; /* the least time that a node waits for them; one late message holds up those behind it */
+constexpr int VOTES_MS = 500; /* the least time that a node waits for votes */
+constexpr int SPREAD_MS = 2000; /* it waits for up to this much longer, by chance */
+constexpr int NOBODY = -1;
+constexpr json_int_t TERM_MAX = (json_int_t)1 << 53; /* no cluster gets there by counting */
 
 struct election {
 	/* Stored, so that no node votes twice in a term (Figure 2, persistent state): */

@@ -37,12 +37,12 @@
 #include "rtt.h"
 #include "shapes.h"
 
-#define BEAT_MS   500  /* between two messages of a leader */
-#define WAIT_MS   3000 /* how long a node waits for them, and for its own name, beside their time under way */
-#define SILENT_MS 200  /* the same for an acknowledgement */
-#define LATE_MS   4000 /* a later one is not even measured */
-#define NOBODY    (-1)
-#define LAST_MAX  ((json_int_t)1 << 40) /* elections; no cluster gets there by counting */
+constexpr int BEAT_MS = 500;   /* between two messages of a leader */
+constexpr int WAIT_MS = 3000;  /* how long a node waits for them, and for its own name, beside their time under way */
+constexpr int SILENT_MS = 200; /* the same for an acknowledgement */
+constexpr int LATE_MS = 4000;  /* a later one is not even measured */
+constexpr int NOBODY = -1;
+constexpr json_int_t LAST_MAX = (json_int_t)1 << 40; /* elections; no cluster gets there by counting */
 
 /* The message "elect". */
 struct candidacy {

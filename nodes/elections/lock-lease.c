@@ -38,8 +38,8 @@
 #include "raft.h"
 #include "shapes.h"
 
-#define LOOK_MS     50   /* how often a node looks whether the lock is free */
-#define PROPOSED_MS 1000 /* how long the next proposal waits for the effect of the last one, at least */
+constexpr int LOOK_MS = 50;       /* how often a node looks whether the lock is free */
+constexpr int PROPOSED_MS = 1000; /* how long the next proposal waits for the effect of the last one, at least */
 
 /* The state machine: it is the same on all nodes. */
 struct replicated {

@@ -66,13 +66,13 @@
 #include "shapes.h"
 #include "task.h"
 
-#define ATTEMPTS   3                   /* for one acquire */
-#define RETRY_MS   200                 /* the longest delay between them */
-#define TIMEOUT_MS 120                 /* for the answer of an instance */
-#define WRITE_MS   160                 /* keys outlast the validity by this much, so that a last write can finish */
-#define STORAGE_MS 2000                /* the time-out for the storage */
-#define TICK_MS    2                   /* after this long, a clock that counts milliseconds has certainly moved */
-#define VALUES     ((uint64_t)1 << 53) /* random values are below this, so any JSON parser keeps them exact */
+constexpr int ATTEMPTS = 3;      /* for one acquire */
+constexpr int RETRY_MS = 200;    /* the longest delay between them */
+constexpr int TIMEOUT_MS = 120;  /* for the answer of an instance */
+constexpr int WRITE_MS = 160;    /* keys outlast the validity by this much, so that a last write can finish */
+constexpr int STORAGE_MS = 2000; /* the time-out for the storage */
+constexpr int TICK_MS = 2;       /* after this long, a clock that counts milliseconds has certainly moved */
+constexpr uint64_t VALUES = (uint64_t)1 << 53; /* random values are below this, so any JSON parser keeps them exact */
 
 /* The one key of an instance. */
 struct key {

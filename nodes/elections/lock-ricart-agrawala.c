@@ -29,8 +29,8 @@
 #include "lock_queue.h"
 #include "memory.h"
 
-#define LOOK_MS  50  /* how often a node looks whether a claim is over */
-#define AGAIN_MS 500 /* when it asks those again who have not agreed */
+constexpr int LOOK_MS = 50;   /* how often a node looks whether a claim is over */
+constexpr int AGAIN_MS = 500; /* when it asks those again who have not agreed */
 
 enum phase {
 	RELEASED, /* this node agrees to every request */

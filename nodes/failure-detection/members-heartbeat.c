@@ -26,8 +26,8 @@
  */
 #include "detector.h"
 
-#define BEAT_MS 200  /* between two questions to the living */
-#define DEAD_MS 6000 /* how long nothing is heard of a node before it is taken for dead */
+constexpr int BEAT_MS = 200;  /* between two questions to the living */
+constexpr int DEAD_MS = 6000; /* how long nothing is heard of a node before it is taken for dead */
 
 struct members {
 	struct detector detector;

@@ -30,12 +30,12 @@
 #include "detector.h"
 #include "memory.h"
 
-#define BEAT_MS 1000 /* between two questions to the same peer */
-#define PHI_MAX 8    /* from this phi on a peer is taken for dead */
+constexpr int BEAT_MS = 1000; /* between two questions to the same peer */
+constexpr int PHI_MAX = 8;    /* from this phi on a peer is taken for dead */
 
-#define SILENCE_MAX_MS   2500       /* longer silences count as one of this length */
-#define DEVIATION_MIN_MS 250        /* a smaller standard deviation counts as this one */
-#define WEIGHT           (1 / 20.0) /* of the last silence in the mean and the variance */
+constexpr int SILENCE_MAX_MS = 2500;  /* longer silences count as one of this length */
+constexpr int DEVIATION_MIN_MS = 250; /* a smaller standard deviation counts as this one */
+constexpr double WEIGHT = 1 / 20.0;   /* of the last silence in the mean and the variance */
 
 /* The distribution of a peer's silences, in ms. */
 struct peer {

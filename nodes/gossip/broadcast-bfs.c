@@ -60,8 +60,8 @@
 #include "shapes.h"
 #include "tree_broadcast.h"
 
-#define ROOT 0
-#define NIL  (-1)
+constexpr int ROOT = 0;
+constexpr int NIL = -1;
 
 enum edge_state {
 	EDGE_ABSENT, /* that node is no neighbour */

@@ -33,7 +33,7 @@
 #include "replication.h"
 #include "shapes.h"
 
-#define ACK_MS 300
+constexpr int ACK_MS = 300;
 
 struct flood {
 	struct replication replication; /* first */

@@ -73,10 +73,10 @@
 #include "shapes.h"
 #include "tree_broadcast.h"
 
-#define NIL             (-1)
-#define INFINITE        INT64_MAX
-#define LEVEL_MAX       30
-#define QUEUED_PER_EDGE 4 /* a connect, a test and a report that wait, and the message that has just come */
+constexpr int NIL = -1;
+constexpr int64_t INFINITE = INT64_MAX;
+constexpr int LEVEL_MAX = 30;
+constexpr int QUEUED_PER_EDGE = 4; /* a connect, a test and a report that wait, and the message that has just come */
 
 enum edge_state {
 	EDGE_ABSENT,   /* that node is no neighbour */

@@ -55,11 +55,11 @@
 #include "shapes.h"
 #include "wire.h"
 
-#define RESEND_MS    1000
-#define INSTANCE_MAX 999999 /* the highest number of an instance */
+constexpr int RESEND_MS = 1000;
+constexpr int INSTANCE_MAX = 999999; /* the highest number of an instance */
 
-#define NONE   (-1)
-#define UNSURE 2 /* the proposal "?" */
+constexpr int NONE = -1;
+constexpr int UNSURE = 2; /* the proposal "?" */
 
 static const char *const value_names[] = {"0", "1", "?", NULL};
 

@@ -45,9 +45,9 @@
 #include "shapes.h"
 #include "wire.h"
 
-#define INSTANCE_MAX 999999 /* the highest number of an instance */
+constexpr int INSTANCE_MAX = 999999; /* the highest number of an instance */
 
-#define DEFAULT_VALUE 0 /* the book's v0. It is valid, because it is only needed if W has both values */
+constexpr int DEFAULT_VALUE = 0; /* the book's v0. It is valid, because it is only needed if W has both values */
 
 /* The sets of values. A union is a bitwise or. */
 enum { EMPTY, ONLY_0, ONLY_1, BOTH };

@@ -74,10 +74,10 @@
 #include "tables.h"
 #include "wire.h"
 
-#define RETRY_MS     1000   /* a proposer tries a new ballot after one to two times as long */
-#define INSTANCE_MAX 999999 /* the highest number of an instance */
+constexpr int RETRY_MS = 1000;       /* a proposer tries a new ballot after one to two times as long */
+constexpr int INSTANCE_MAX = 999999; /* the highest number of an instance */
 
-#define NONE (-1)
+constexpr int NONE = -1;
 
 struct proposal {
 	int64_t ballot; /* 0: there is none */

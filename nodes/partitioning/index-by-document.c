@@ -48,7 +48,7 @@
 #include "node.h"
 #include "shapes.h"
 
-#define TIMEOUT_MS 3000 /* clients give up after 5 s */
+constexpr int TIMEOUT_MS = 3000; /* clients give up after 5 s */
 
 struct partition {
 	json_t *records; /* from each key that this node owns to its attribute */

@@ -48,9 +48,9 @@
 #include "node.h"
 #include "shapes.h"
 
-#define OUTBOX_MS  500
-#define BATCH_MAX  4096 /* updates in one message */
-#define TIMEOUT_MS 3000 /* clients give up after 5 s */
+constexpr int OUTBOX_MS = 500;
+constexpr int BATCH_MAX = 4096;  /* updates in one message */
+constexpr int TIMEOUT_MS = 3000; /* clients give up after 5 s */
 
 static const struct retry until_acknowledged = {.initial_ms = 2000, .cap_ms = 2000};
 

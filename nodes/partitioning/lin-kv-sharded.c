@@ -30,12 +30,12 @@
 #include "ring.h"
 #include "task.h"
 
-#define SHARDS           8
-#define GROUPS           3                  /* that serve shards */
-#define GROUP_SHARDS_MAX 4                  /* 1.5 times the mean */
-#define SHARD_BYTES      ((size_t)16 << 20) /* a move takes them through two logs */
-#define RETRY_MS         25                 /* before a refused request is tried again */
-#define PATIENCE_MS      900                /* clients wait for a second or longer */
+constexpr int SHARDS = 8;
+constexpr int GROUPS = 3;                        /* that serve shards */
+constexpr int GROUP_SHARDS_MAX = 4;              /* 1.5 times the mean */
+constexpr size_t SHARD_BYTES = (size_t)16 << 20; /* a move takes them through two logs */
+constexpr int RETRY_MS = 25;                     /* before a refused request is tried again */
+constexpr int PATIENCE_MS = 900;                 /* clients wait for a second or longer */
 
 static const char *const shard_names[SHARDS] = {"0", "1", "2", "3", "4", "5", "6", "7"};
 static const char *const group_names[GROUPS] = {"g0", "g1", "g2"};

@@ -56,13 +56,13 @@
 #include "task.h"
 #include "wire.h"
 
-#define CONTROLLER 0 /* its index among the nodes */
-#define KEY_MAX    999999
-#define TIMEOUT_MS (NODE_STARTUP_MS + 500) /* a disk that is silent for so long has failed */
-#define RETRY_MS   500
-#define LOCKS      64   /* stripes that are so far apart share a lock */
-#define POLL_MS    10   /* an operation tries its lock so often ... */
-#define WAIT_MS    3000 /* ... and for so long */
+constexpr int CONTROLLER = 0; /* its index among the nodes */
+constexpr int KEY_MAX = 999999;
+constexpr int TIMEOUT_MS = NODE_STARTUP_MS + 500; /* a disk that is silent for so long has failed */
+constexpr int RETRY_MS = 500;
+constexpr int LOCKS = 64;     /* stripes that are so far apart share a lock */
+constexpr int POLL_MS = 10;   /* an operation tries its lock so often ... */
+constexpr int WAIT_MS = 3000; /* ... and for so long */
 
 /*
  * A disk has the tables "blocks" {stripe: bits} and "disk" {serial}. The controller has "serials" {node: serial} and

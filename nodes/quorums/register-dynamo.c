@@ -46,11 +46,11 @@
 #include "siblings.h"
 #include "tables.h"
 
-#define HOMES          3 /* the paper's N; its R and W are a majority of them */
-#define HAND_OFF_MS    2000
-#define HAND_OFF_BYTES ((size_t)64 << 10) /* about so much in one message */
-#define CONTEXT_BYTES  ((size_t)1 << 20)  /* of all contexts, without their vectors: about 8,000 of them */
-#define TIME_MAX       ((int64_t)1 << 62) /* no clock gets there */
+constexpr int HOMES = 3; /* the paper's N; its R and W are a majority of them */
+constexpr int HAND_OFF_MS = 2000;
+constexpr size_t HAND_OFF_BYTES = (size_t)64 << 10; /* about so much in one message */
+constexpr size_t CONTEXT_BYTES = (size_t)1 << 20;   /* of all contexts, without their vectors: about 8,000 of them */
+constexpr int64_t TIME_MAX = (int64_t)1 << 62;      /* no clock gets there */
 
 /* What a client knows of a key. */
 struct context {
@@ -58,7 +58,7 @@ struct context {
 	json_t *writer; /* the client's own name in vectors; NULL until it writes */
 };
 
-#define CONTEXT_SIZE 16 /* also where pointers are smaller, so that every machine forgets the same contexts */
+constexpr int CONTEXT_SIZE = 16; /* also where pointers are smaller, so that every machine forgets the same contexts */
 _Static_assert(sizeof(struct context) <= CONTEXT_SIZE, "a context fits");
 
 /* Another node, as a home of keys. */

@@ -38,7 +38,7 @@
 #include "task.h"
 #include "work_queue.h"
 
-#define CHUNK 32 /* messages; of any size that is accepted, they fit into a line */
+constexpr int CHUNK = 32; /* messages; of any size that is accepted, they fit into a line */
 
 /* The end of a log. In JSON: [start, messages]. */
 struct root {

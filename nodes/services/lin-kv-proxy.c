@@ -11,7 +11,7 @@
 #include "kv.h"
 #include "node.h"
 
-#define TIMEOUT_MS 3000 /* beyond this no client waits */
+constexpr int TIMEOUT_MS = 3000; /* beyond this no client waits */
 
 struct proxy {
 	int waiting; /* requests that the service has not answered; only describe() reads it */

@@ -29,10 +29,10 @@
 #include "ring.h"
 #include "shapes.h"
 
-#define SERVICE_MS    1200 /* how long to wait for the service ... */
-#define OWNER_MS      3500 /* ... and for an owner */
-#define ADMIT_TRIES   4    /* to change the stored filter */
-#define FILTER_DIGITS 2048 /* enough for 800 keys a node; with more, it spares the service fewer reads */
+constexpr int SERVICE_MS = 1200;    /* how long to wait for the service ... */
+constexpr int OWNER_MS = 3500;      /* ... and for an owner */
+constexpr int ADMIT_TRIES = 4;      /* to change the stored filter */
+constexpr int FILTER_DIGITS = 2048; /* enough for 800 keys a node; with more, it spares the service fewer reads */
 
 /* A node's Bloom filter: it has every key of that node that may have a value. */
 struct filter {

@@ -67,11 +67,12 @@
 #include "kv_log.h"
 #include "node.h"
 
-#define PARTITIONS    4
-#define RECORD_MAX    256 /* bytes */
-#define POLL_MS       200
-#define HEARTBEAT_MS  500
-#define SESSION_BEATS 4 /* the session time-out. A member counts its own beats, so its own pause evicts nobody */
+constexpr int PARTITIONS = 4;
+constexpr int RECORD_MAX = 256; /* bytes */
+constexpr int POLL_MS = 200;
+constexpr int HEARTBEAT_MS = 500;
+/* The session time-out. A member counts its own beats, so its own pause evicts nobody. */
+constexpr int SESSION_BEATS = 4;
 
 enum semantics { AT_MOST_ONCE, AT_LEAST_ONCE, EXACTLY_ONCE, SEMANTICS };
 

@@ -64,11 +64,11 @@
 #include "node.h"
 #include "shapes.h"
 
-#define FALLBACK_MS 1000
-#define BACKLOG_MS  4000 /* a backend refuses what it cannot finish in this time, and a proxy waits no longer */
-#define WAITING_MAX 1024 /* requests in the queue of a pool; further ones get error 11 */
-#define SLOW_FACTOR 20   /* the backend of --slow needs so many times as long */
-#define NOBODY      (-1)
+constexpr int FALLBACK_MS = 1000;
+constexpr int BACKLOG_MS = 4000; /* a backend refuses what it cannot finish in this time, and a proxy waits no longer */
+constexpr int WAITING_MAX = 1024; /* requests in the queue of a pool; further ones get error 11 */
+constexpr int SLOW_FACTOR = 20;   /* the backend of --slow needs so many times as long */
+constexpr int NOBODY = -1;
 
 /* A request at its proxy. The slower copies outlive the answer, so it counts its references. */
 struct job {

@@ -50,9 +50,9 @@
 #include "node.h"
 #include "shapes.h"
 
-#define SERVER     0    /* the index of the node that has the counter */
-#define POLL_MS    1000 /* how often a caller fetches the counter */
-#define TIMEOUT_MS 2000 /* for a call that is not retransmitted */
+constexpr int SERVER = 0;        /* the index of the node that has the counter */
+constexpr int POLL_MS = 1000;    /* how often a caller fetches the counter */
+constexpr int TIMEOUT_MS = 2000; /* for a call that is not retransmitted */
 
 static const struct retry until_answered = {.initial_ms = 500, .cap_ms = 1000};
 

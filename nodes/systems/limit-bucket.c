@@ -28,17 +28,17 @@
 #include "ring.h"
 #include "shapes.h"
 
-#define SHARES         32                /* of a limit; buckets count in such parts of a token */
-#define BORROW_MS      300               /* how often a node borrows, if it had ... */
-#define HOT_TAKES      4                 /* ... so many takes since the last time */
-#define USE_MS         900               /* a borrower uses shares for so long after it asked ... */
-#define LOAN_MS        1000              /* ... and the home does without them for so long after it answered */
-#define ANSWER_MS      3000              /* how long a take waits for the home */
-#define TAKES_BYTES    ((size_t)1 << 20) /* for recognising takes that the network repeats: about 10,000 */
-#define NUMBER_MAX     1000000000        /* of tokens, a rate and a burst */
-#define RESERVE_MS     900               /* the home lends only while it has the whole rate's tokens for so long */
-#define WANTED_PERCENT 125               /* a node asks for so much of its recent demand */
-#define UNKNOWN        (-1) /* the borrower of a share that may have been lent before the home knew the limit */
+constexpr int SHARES = 32;                      /* of a limit; buckets count in such parts of a token */
+constexpr int BORROW_MS = 300;                  /* how often a node borrows, if it had ... */
+constexpr int HOT_TAKES = 4;                    /* ... so many takes since the last time */
+constexpr int USE_MS = 900;                     /* a borrower uses shares for so long after it asked ... */
+constexpr int LOAN_MS = 1000;                   /* ... and the home does without them for so long after it answered */
+constexpr int ANSWER_MS = 3000;                 /* how long a take waits for the home */
+constexpr size_t TAKES_BYTES = (size_t)1 << 20; /* for recognising takes that the network repeats: about 10,000 */
+constexpr int NUMBER_MAX = 1000000000;          /* of tokens, a rate and a burst */
+constexpr int RESERVE_MS = 900;     /* the home lends only while it has the whole rate's tokens for so long */
+constexpr int WANTED_PERCENT = 125; /* a node asks for so much of its recent demand */
+constexpr int UNKNOWN = -1;         /* the borrower of a share that may have been lent before the home knew the limit */
 
 /* What the home knows of each share. */
 struct lender {

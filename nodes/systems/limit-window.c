@@ -55,10 +55,10 @@
 #include "rendezvous.h"
 #include "shapes.h"
 
-#define NUMBER_MAX   1000000000  /* of tokens, rate and burst */
-#define GRANTS_MAX   2048        /* entries in a log; beyond that, the newest grants share one, and expire late */
-#define LIMITS_BYTES (256 << 10) /* without the logs; beyond that, the least recently used limit is forgotten */
-#define LIMIT_SIZE   48          /* what a limit counts for there, the same on every machine */
+constexpr int NUMBER_MAX = 1000000000; /* of tokens, rate and burst */
+constexpr int GRANTS_MAX = 2048;       /* entries in a log; beyond that, the newest grants share one, and expire late */
+constexpr int LIMITS_BYTES = 256 << 10; /* without the logs; beyond that, the least recently used limit is forgotten */
+constexpr int LIMIT_SIZE = 48;          /* what a limit counts for there, the same on every machine */
 
 struct take {
 	json_t *key;

@@ -64,14 +64,14 @@
 #include "shapes.h"
 #include "task.h"
 
-#define WORKERS          4 /* of a job, with its driver */
-#define PARTITIONS       2 /* after a shuffle */
-#define SALTS            2 /* at most 10, since a salt is one digit */
-#define JOB_IDS          ((uint64_t)1 << 48)
-#define SPLITS_MAX       256
-#define TEXT_BYTES_MAX   (1 << 20) /* of all splits together */
-#define FETCH_TIMEOUT_MS 500
-#define RUN_TIMEOUT_MS   1000 /* besides the time that a split takes */
+constexpr int WORKERS = 4;    /* of a job, with its driver */
+constexpr int PARTITIONS = 2; /* after a shuffle */
+constexpr int SALTS = 2;      /* at most 10, since a salt is one digit */
+constexpr uint64_t JOB_IDS = (uint64_t)1 << 48;
+constexpr int SPLITS_MAX = 256;
+constexpr int TEXT_BYTES_MAX = 1 << 20; /* of all splits together */
+constexpr int FETCH_TIMEOUT_MS = 500;
+constexpr int RUN_TIMEOUT_MS = 1000; /* besides the time that a split takes */
 
 struct spark {
 	bool random_salt;
@@ -131,7 +131,7 @@ static const struct rdd {
 
 /* ---- stages ------------------------------------------------------------------- */
 
-#define RDDS       (sizeof(lineage) / sizeof(lineage[0]))
+constexpr size_t RDDS = sizeof(lineage) / sizeof(lineage[0]);
 #define LAST_STAGE stage_of(RDDS - 1)
 
 /* Each shuffle begins a new stage. */

@@ -34,9 +34,9 @@
 #include "branch.h"
 #include "memory.h"
 
-#define VOTES_MS    3000 /* a coordinator waits so long */
-#define TICK_MS     250  /* how often a coordinator looks for votes that are overdue */
-#define BACKLOG_MAX 1000 /* messages that a participant has not acknowledged; beyond, clients get error 11 */
+constexpr int VOTES_MS = 3000;    /* a coordinator waits so long */
+constexpr int TICK_MS = 250;      /* how often a coordinator looks for votes that are overdue */
+constexpr int BACKLOG_MAX = 1000; /* messages that a participant has not acknowledged; beyond, clients get error 11 */
 
 /* Any vote but yes is the error that the client gets. */
 enum vote {

@@ -76,13 +76,13 @@
 #include "task.h"
 #include "wire.h"
 
-#define INITIATOR    0
-#define PAUSE_MS     100                /* between two rounds */
-#define TIMEOUT_MS   2500               /* a branch that is silent for so long counts as unwilling */
-#define HELD_MAX     1024               /* replies that wait for a checkpoint; further transfers get error 11 */
-#define BRANCHES_MAX BRANCH_ACCOUNTS    /* further nodes have no account, and only forward requests */
-#define NUMBER_MAX   (INT64_C(1) << 52) /* of totals and rounds, so that no sum overflows */
-#define TOP          NUMBER_MAX         /* the initiator's label, which is above all others */
+constexpr int INITIATOR = 0;
+constexpr int PAUSE_MS = 100;                 /* between two rounds */
+constexpr int TIMEOUT_MS = 2500;              /* a branch that is silent for so long counts as unwilling */
+constexpr int HELD_MAX = 1024;                /* replies that wait for a checkpoint; further transfers get error 11 */
+constexpr int BRANCHES_MAX = BRANCH_ACCOUNTS; /* further nodes have no account, and only forward requests */
+constexpr int64_t NUMBER_MAX = INT64_C(1) << 52; /* of totals and rounds, so that no sum overflows */
+constexpr int64_t TOP = NUMBER_MAX;              /* the initiator's label, which is above all others */
 
 /* The state of a branch, and so the content of a checkpoint. Running totals make a repeated credit harmless. */
 struct books {
@@ -94,7 +94,7 @@ struct books {
 	int64_t last_rmsg[BRANCHES_MAX];                 /* the highest one received from it */
 };
 
-#define BOOKS_NUMBERS (sizeof(struct books) / sizeof(int64_t))
+constexpr size_t BOOKS_NUMBERS = sizeof(struct books) / sizeof(int64_t);
 
 enum phase { RUNNING, TENTATIVE, READY_TO_ROLL };
 

@@ -62,9 +62,9 @@
 #include "shapes.h"
 #include "wire.h"
 
-#define QUEUE_MAX    256  /* requests that wait for their turn at one node; further ones get error 11 */
-#define STALE_MS     1000 /* a request whose turn comes later gets error 30, since it would hardly end in time */
-#define ALL_ACCOUNTS ((1 << BRANCH_ACCOUNTS) - 1)
+constexpr int QUEUE_MAX = 256; /* requests that wait for their turn at one node; further ones get error 11 */
+constexpr int STALE_MS = 1000; /* a request whose turn comes later gets error 30, since it would hardly end in time */
+constexpr int ALL_ACCOUNTS = (1 << BRANCH_ACCOUNTS) - 1;
 
 /* What a client has asked for. */
 struct operation {

@@ -31,7 +31,7 @@
 #include "quorum.h"
 #include "shapes.h"
 
-#define SAGAS_MAX 250 /* open sagas of this node with the same route; beyond, clients get error 11 */
+constexpr int SAGAS_MAX = 250; /* open sagas of this node with the same route; beyond, clients get error 11 */
 
 struct bank {
 	struct branch branch; /* first */

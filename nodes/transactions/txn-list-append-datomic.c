@@ -44,8 +44,8 @@
 #include "txn.h"
 #include "work_queue.h"
 
-#define BUCKETS      256
-#define SEGMENTS_MAX 512 /* if there are more in memory, all are forgotten before the next batch */
+constexpr int BUCKETS = 256;
+constexpr int SEGMENTS_MAX = 512; /* if there are more in memory, all are forgotten before the next batch */
 
 /* The current database. In JSON: [segment, recent]. The members are borrowed, and NULL in an empty database. */
 struct root {

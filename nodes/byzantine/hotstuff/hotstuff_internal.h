@@ -48,7 +48,7 @@
 #include "wire.h"
 
 /* So many empty blocks must follow a block directly before all nodes see that it is committed: b', b'' and b*. */
-#define HOTSTUFF_FLUSH 3
+constexpr int HOTSTUFF_FLUSH = 3;
 
 /* ---- messages ------------------------------------------------------------ */
 

@@ -17,10 +17,10 @@
 #include "hotstuff_internal.h"
 
 /* So many QCs count as progress while a request waits. An honest leader needs four: one was under way. */
-#define STEPS_MAX 6
+constexpr int STEPS_MAX = 6;
 
 /* The time-out for a suspect leader. Otherwise a dead or deaf node would cost a full one whenever its turn comes. */
-#define SUSPECT_MS (LEADER_TIMEOUT_MIN_MS / 2)
+constexpr int SUSPECT_MS = LEADER_TIMEOUT_MIN_MS / 2;
 
 /* ---- terms --------------------------------------------------------------- */
 

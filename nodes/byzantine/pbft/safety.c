@@ -8,8 +8,8 @@
 
 #include "pbft_internal.h"
 
-#define FACT  "batch committed in slot and view"
-#define VIEWS 4 /* how many earlier views are looked at */
+#define FACT "batch committed in slot and view"
+constexpr int VIEWS = 4; /* how many earlier views are looked at */
 
 /* Two batches for one slot come to light when they are executed: sessions_claim(). */
 void

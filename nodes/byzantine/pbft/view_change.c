@@ -10,7 +10,7 @@
 #include "memory.h"
 #include "pbft_internal.h"
 
-#define VIEW_MAX_MS ((int64_t)1 << 40) /* only so that the number does not overflow */
+constexpr int64_t VIEW_MAX_MS = (int64_t)1 << 40; /* only so that the number does not overflow */
 
 /* ---- checking proofs ----------------------------------------------------- */
 

@@ -7,10 +7,10 @@
 
 #include "tendermint_internal.h"
 
-#define PROPOSE_MS     300  /* timeoutPropose in round 0 */
-#define VOTE_MS        100  /* timeoutPrevote and timeoutPrecommit in round 0 */
-#define DELTA_MS       100  /* what each further round adds to them */
-#define TIMEOUT_MAX_MS 3000 /* no client waits for more */
+constexpr int PROPOSE_MS = 300;      /* timeoutPropose in round 0 */
+constexpr int VOTE_MS = 100;         /* timeoutPrevote and timeoutPrecommit in round 0 */
+constexpr int DELTA_MS = 100;        /* what each further round adds to them */
+constexpr int TIMEOUT_MAX_MS = 3000; /* no client waits for more */
 
 /* ---- rounds ---------------------------------------------------------------------- */
 

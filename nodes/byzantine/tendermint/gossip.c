@@ -7,9 +7,9 @@
 
 #include "tendermint_internal.h"
 
-#define STALL_MS      250  /* a request that waits longer makes the node ask */
-#define STATUS_MAX_MS 1000 /* between two questions, however long nothing moves */
-#define HELP_MS       50   /* between two answers to one peer, however often a liar asks */
+constexpr int STALL_MS = 250;       /* a request that waits longer makes the node ask */
+constexpr int STATUS_MAX_MS = 1000; /* between two questions, however long nothing moves */
+constexpr int HELP_MS = 50;         /* between two answers to one peer, however often a liar asks */
 
 /*
  * A growing height is no reason to keep quiet: a liar could hand a lagging node one old decision after another. The

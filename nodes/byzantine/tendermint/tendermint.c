@@ -5,7 +5,7 @@
 #include "shapes.h"
 #include "tendermint_internal.h"
 
-#define TICK_MS 50
+constexpr int TICK_MS = 50;
 
 void
 tendermint_submit(struct tendermint *t, struct request *client, json_t *command)

@@ -36,8 +36,8 @@
 #include "tendermint.h"
 #include "wire.h"
 
-#define TENDERMINT_NIL       0 /* in place of a block's id, which is its fingerprint */
-#define TENDERMINT_ROUND_MAX INT32_MAX
+constexpr int TENDERMINT_NIL = 0; /* in place of a block's id, which is its fingerprint */
+constexpr int32_t TENDERMINT_ROUND_MAX = INT32_MAX;
 
 /* ---- messages ------------------------------------------------------------ */
 

@@ -14,9 +14,9 @@
 
 #include "caspaxos_internal.h"
 
-#define INCARNATIONS_MAX ((int64_t)1 << 30)
-#define RESERVED_MIN_MS  3
-#define RESERVED_MAX_MS  1000
+constexpr int64_t INCARNATIONS_MAX = (int64_t)1 << 30;
+constexpr int RESERVED_MIN_MS = 3;
+constexpr int RESERVED_MAX_MS = 1000;
 
 static void save(struct reg *);
 

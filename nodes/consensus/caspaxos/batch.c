@@ -14,9 +14,9 @@
 #include "caspaxos_internal.h"
 #include "memory.h"
 
-#define PATIENCE_MS     900 /* an operation that nobody has performed is refused after this time, ... */
-#define PATIENCE_TRIPS  4   /* ... or so many round trips, if these take longer, ... */
-#define PATIENCE_MAX_MS 3500
+constexpr int PATIENCE_MS = 900;  /* an operation that nobody has performed is refused after this time, ... */
+constexpr int PATIENCE_TRIPS = 4; /* ... or so many round trips, if these take longer, ... */
+constexpr int PATIENCE_MAX_MS = 3500;
 
 #define FENCED "this node was started again without its memory"
 

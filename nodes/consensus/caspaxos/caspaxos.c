@@ -21,7 +21,7 @@
  * Rounds are numbered from a random number below this one. So a restarted node does not take the answer to an old
  * question for the answer to a new one.
  */
-#define FIRST_ROUND ((uint64_t)1 << 48)
+constexpr uint64_t FIRST_ROUND = (uint64_t)1 << 48;
 
 /* ---- registers ----------------------------------------------------------- */
 

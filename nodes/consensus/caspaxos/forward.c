@@ -12,10 +12,10 @@
 
 #include "caspaxos_internal.h"
 
-#define CONTENDED_MS 10000 /* how long operations are forwarded after a refusal */
-#define AVOIDED_MS   2000  /* how long nothing is forwarded to a node that has not performed an operation */
-#define ANSWER_MS    50    /* a node that is there is heard within this time ... */
-#define ANSWER_TRIPS 4     /* ... and so many round trips */
+constexpr int CONTENDED_MS = 10000; /* how long operations are forwarded after a refusal */
+constexpr int AVOIDED_MS = 2000;    /* how long nothing is forwarded to a node that has not performed an operation */
+constexpr int ANSWER_MS = 50;       /* a node that is there is heard within this time ... */
+constexpr int ANSWER_TRIPS = 4;     /* ... and so many round trips */
 
 void
 forward_contended(struct reg *reg)

@@ -20,11 +20,11 @@
 #include "canonical.h"
 #include "caspaxos_internal.h"
 
-#define READS_MAX       3 /* so often in a row reading may fail before a batch that only reads is prepared as well */
-#define BACKOFF_DOUBLES 4
-#define BACKOFF_MIN_MS  2
-#define BACKOFF_MAX_MS  400
-#define CLOCK_MAX       ((int64_t)1 << 44) /* wall clocks beyond that are wrong */
+constexpr int READS_MAX = 3; /* so often in a row reading may fail before a batch that only reads is prepared as well */
+constexpr int BACKOFF_DOUBLES = 4;
+constexpr int BACKOFF_MIN_MS = 2;
+constexpr int BACKOFF_MAX_MS = 400;
+constexpr int64_t CLOCK_MAX = (int64_t)1 << 44; /* wall clocks beyond that are wrong */
 
 /* ---- ballots ------------------------------------------------------------- */
 

@@ -11,10 +11,10 @@
 #include "caspaxos_internal.h"
 #include "memory.h"
 
-#define WAIT_UNKNOWN_MS 50 /* for an answer, before any round trip was measured */
-#define THRIFTY_MS      50 /* up to such a wait, only as many peers are asked as are needed */
-#define WAIT_MIN_MS     4
-#define WAIT_MAX_MS     1000
+constexpr int WAIT_UNKNOWN_MS = 50; /* for an answer, before any round trip was measured */
+constexpr int THRIFTY_MS = 50;      /* up to such a wait, only as many peers are asked as are needed */
+constexpr int WAIT_MIN_MS = 4;
+constexpr int WAIT_MAX_MS = 1000;
 
 /* ---- time ---------------------------------------------------------------- */
 

@@ -9,11 +9,11 @@
 #include "ordinal.h"
 #include "shapes.h"
 
-#define TICK_MS          20
-#define TIMEOUT_FIRST_MS 600 /* until a round trip has been measured */
-#define TIMEOUT_MIN_MS   50
-#define TIMEOUT_MAX_MS   2000
-#define DOUBLINGS_MAX    4
+constexpr int TICK_MS = 20;
+constexpr int TIMEOUT_FIRST_MS = 600; /* until a round trip has been measured */
+constexpr int TIMEOUT_MIN_MS = 50;
+constexpr int TIMEOUT_MAX_MS = 2000;
+constexpr int DOUBLINGS_MAX = 4;
 
 /* ---- quorums ------------------------------------------------------------- */
 

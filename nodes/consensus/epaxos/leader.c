@@ -8,8 +8,9 @@
 #include "epaxos_internal.h"
 #include "memory.h"
 
-#define REPEATS_STALE 3  /* a round that was repeated so often probably has no majority to reach */
-#define STALE_MAX     16 /* of such rounds only the first ones are repeated further; the others wait for their turn */
+constexpr int REPEATS_STALE = 3; /* a round that was repeated so often probably has no majority to reach */
+/* Of such rounds only the first ones are repeated further; the others wait for their turn. */
+constexpr int STALE_MAX = 16;
 
 /* ---- rounds -------------------------------------------------------------- */
 

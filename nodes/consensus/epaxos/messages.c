@@ -6,7 +6,7 @@
 
 #include "epaxos_internal.h"
 
-#define ROUND_TRIP_MAX_MS 2000 /* a longer one counts as this: its peer may just have stood still */
+constexpr int ROUND_TRIP_MAX_MS = 2000; /* a longer one counts as this: its peer may just have stood still */
 
 #define M struct epaxos_message
 

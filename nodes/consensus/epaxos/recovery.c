@@ -8,10 +8,10 @@
 #include "epaxos_internal.h"
 #include "ordinal.h"
 
-#define RECOVERIES_MAX  16 /* instances of one row that are recovered at a time */
-#define PATIENCE        3  /* time-outs without progress, after which the next replica takes over */
-#define DOUBLINGS_MAX   3
-#define PATIENCE_MAX_MS 8000
+constexpr int RECOVERIES_MAX = 16; /* instances of one row that are recovered at a time */
+constexpr int PATIENCE = 3;        /* time-outs without progress, after which the next replica takes over */
+constexpr int DOUBLINGS_MAX = 3;
+constexpr int PATIENCE_MAX_MS = 8000;
 
 /* ---- choosing the value -------------------------------------------------- */
 

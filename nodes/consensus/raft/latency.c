@@ -9,8 +9,8 @@
  */
 #include "raft_internal.h"
 
-#define HEARTBEATS      3                        /* in one election time-out */
-#define PATIENCE_MAX_MS (NODE_DEADLINE_MS - 200) /* so that the error is still a definite one */
+constexpr int HEARTBEATS = 3;                           /* in one election time-out */
+constexpr int PATIENCE_MAX_MS = NODE_DEADLINE_MS - 200; /* so that the error is still a definite one */
 
 void
 raft_round_trip(struct raft *r, int64_t sent_ms)

@@ -13,8 +13,8 @@
 #include "memory.h"
 #include "raft_internal.h"
 
-#define RING_FIRST  64 /* a power of two, as all capacities are */
-#define ENTRY_BYTES 64 /* what an entry takes besides its command */
+constexpr int RING_FIRST = 64;  /* a power of two, as all capacities are */
+constexpr int ENTRY_BYTES = 64; /* what an entry takes besides its command */
 
 /* The entry at `index` is new, gone or different. */
 static void

@@ -14,7 +14,7 @@
 
 #include "raft_internal.h"
 
-#define GONE_MS 10000 /* without an answer */
+constexpr int GONE_MS = 10000; /* without an answer */
 
 /* ---- the leader's own log ------------------------------------------------ */
 

@@ -17,7 +17,7 @@
 #include "memory.h"
 #include "raft_internal.h"
 
-#define TICK_MS 50 /* how often the age of requests is looked at */
+constexpr int TICK_MS = 50; /* how often the age of requests is looked at */
 
 #define FENCED "this node was started again without its memory"
 

@@ -29,9 +29,9 @@
 #include "raft_internal.h"
 #include "wire_direct.h"
 
-#define INCARNATIONS_MAX  ((int64_t)1 << 30)
-#define INCARNATION_SHIFT 32  /* one incarnation forwards fewer than 2^32 requests */
-#define PROMISE_MIN_MS    256 /* the shortest promise that is stored */
+constexpr int64_t INCARNATIONS_MAX = (int64_t)1 << 30;
+constexpr int INCARNATION_SHIFT = 32; /* one incarnation forwards fewer than 2^32 requests */
+constexpr int PROMISE_MIN_MS = 256;   /* the shortest promise that is stored */
 
 /* ---- records ------------------------------------------------------------- */
 

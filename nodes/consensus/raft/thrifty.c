@@ -19,7 +19,7 @@
  */
 #include "raft_internal.h"
 
-#define ANSWER_MIN_MS 10 /* every follower has at least so long to answer */
+constexpr int ANSWER_MIN_MS = 10; /* every follower has at least so long to answer */
 
 bool
 thrifty_is_pair(const struct raft *r)

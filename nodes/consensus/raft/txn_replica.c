@@ -6,7 +6,8 @@
 #include "raft.h"
 #include "shapes.h"
 
-#define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
+/* Shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error. */
+constexpr int PATIENCE_MS = 3500;
 
 /* ---- the state machine ---------------------------------------------------------- */
 

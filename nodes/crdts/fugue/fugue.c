@@ -22,7 +22,7 @@
 #include "utf8.h"
 #include "wire.h"
 
-#define CHARACTER_BYTES 4
+constexpr int CHARACTER_BYTES = 4;
 
 enum side { LEFT, RIGHT, SIDES };
 

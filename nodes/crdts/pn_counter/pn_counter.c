@@ -11,13 +11,13 @@
 #include "encode.h"
 #include "memory.h"
 
-#define ACK_MS   1000
-#define PROBE_MS 2000
+constexpr int ACK_MS = 1000;
+constexpr int PROBE_MS = 2000;
 
 /* A sum holds 2^31 times the largest add. That leaves room for 2^33 entries in the counter's value. */
-#define SUM_MAX   (((unsigned __int128)1 << 94) - 1)
-#define HALF_BITS 62
-#define HALF_MAX  (((json_int_t)1 << HALF_BITS) - 1)
+constexpr unsigned __int128 SUM_MAX = ((unsigned __int128)1 << 94) - 1;
+constexpr int HALF_BITS = 62;
+constexpr json_int_t HALF_MAX = ((json_int_t)1 << HALF_BITS) - 1;
 
 /* ---- entries ------------------------------------------------------------------------ */
 
@@ -28,7 +28,7 @@ struct entry {
 	struct pn_counter_sums sums;
 };
 
-#define ENTRY_KEY 2 /* an entry replaces older ones of the same node and incarnation */
+constexpr int ENTRY_KEY = 2; /* an entry replaces older ones of the same node and incarnation */
 
 /* A sum is too wide for one JSON integer. */
 struct halves {

@@ -4,13 +4,13 @@
 
 #include "swim.h"
 
-#define PERIOD_MS  100  /* from one probe to the next, the paper's T'; here probes overlap */
-#define DIRECT_MS  600  /* a probe waits this long before it asks others for help ... */
-#define PROBE_MS   1500 /* ... and this long in all */
-#define SUSPECT_MS 3000 /* a suspected node has this long to refute */
-#define HELPERS    3    /* nodes that are asked for help; the paper's k */
-#define NEWS_MAX   8    /* updates about other nodes in one ack */
-#define REPEATS    3    /* a node sends each update this many times log2(nodes); the paper's lambda */
+constexpr int PERIOD_MS = 100;   /* from one probe to the next, the paper's T'; here probes overlap */
+constexpr int DIRECT_MS = 600;   /* a probe waits this long before it asks others for help ... */
+constexpr int PROBE_MS = 1500;   /* ... and this long in all */
+constexpr int SUSPECT_MS = 3000; /* a suspected node has this long to refute */
+constexpr int HELPERS = 3;       /* nodes that are asked for help; the paper's k */
+constexpr int NEWS_MAX = 8;      /* updates about other nodes in one ack */
+constexpr int REPEATS = 3;       /* a node sends each update this many times log2(nodes); the paper's lambda */
 
 /* Within one incarnation, a later status overrides an earlier one (section 4.2). DEAD is the paper's Confirm. */
 enum status { ALIVE, SUSPECT, DEAD, STATUSES };

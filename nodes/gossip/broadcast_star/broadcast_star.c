@@ -7,10 +7,10 @@
 
 #include "shapes.h"
 
-#define SPACING_MS 50   /* least time between two messages with news to the hub */
-#define ACK_MS     1600 /* an acknowledgement waits at least so long for news to travel with */
-#define REPAIR_MS  1600 /* --batch-ms is at least this if values are pushed: the star only repairs then */
-#define PUSHED_MS  4000 /* a pushed value has so much time to arrive through the star, too */
+constexpr int SPACING_MS = 50;  /* least time between two messages with news to the hub */
+constexpr int ACK_MS = 1600;    /* an acknowledgement waits at least so long for news to travel with */
+constexpr int REPAIR_MS = 1600; /* --batch-ms is at least this if values are pushed: the star only repairs then */
+constexpr int PUSHED_MS = 4000; /* a pushed value has so much time to arrive through the star, too */
 
 /* ---- the star ----------------------------------------------------------------------- */
 

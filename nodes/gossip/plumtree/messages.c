@@ -1,8 +1,8 @@
 /* The messages as JSON, and their handlers. plumtree_internal.h says what they mean. */
 #include "plumtree_internal.h"
 
-#define M          struct plumtree_message
-#define NUMBER_MAX (((int64_t)1 << 52) - 1) /* no count and no round gets there */
+#define M struct plumtree_message
+constexpr int64_t NUMBER_MAX = ((int64_t)1 << 52) - 1; /* no count and no round gets there */
 
 static bool
 has_values(json_t *values)

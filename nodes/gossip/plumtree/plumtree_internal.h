@@ -17,18 +17,18 @@
 #include "rtt.h"
 #include "wire.h"
 
-#define DISPATCH_MS    500  /* announcements are collected for so long */
-#define IHAVE_MS       2000 /* an ihave waits so long for its answer */
-#define TIMEOUT_MIN_MS 250  /* the bounds of the wait for a value that was announced */
-#define TIMEOUT_MAX_MS 2000
-#define THRESHOLD      3 /* a node changes its parent to save so many hops */
+constexpr int DISPATCH_MS = 500;    /* announcements are collected for so long */
+constexpr int IHAVE_MS = 2000;      /* an ihave waits so long for its answer */
+constexpr int TIMEOUT_MIN_MS = 250; /* the bounds of the wait for a value that was announced */
+constexpr int TIMEOUT_MAX_MS = 2000;
+constexpr int THRESHOLD = 3; /* a node changes its parent to save so many hops */
 
-#define GOSSIP_BYTES ((size_t)1 << 20) /* about so much in the answer to a graft; the rest follows */
-#define EARLY_MAX    1024              /* values of a sender that wait for one before them; more must come again */
-#define IHAVE_MAX    1024              /* senders in one ihave; the others follow when the peer has caught up */
+constexpr size_t GOSSIP_BYTES = (size_t)1 << 20; /* about so much in the answer to a graft; the rest follows */
+constexpr int EARLY_MAX = 1024; /* values of a sender that wait for one before them; more must come again */
+constexpr int IHAVE_MAX = 1024; /* senders in one ihave; the others follow when the peer has caught up */
 
-#define NO_PARENT     (-1)
-#define ROUND_UNKNOWN (-1)
+constexpr int NO_PARENT = -1;
+constexpr int ROUND_UNKNOWN = -1;
 
 /* A peer, as far as one sender's values go. */
 struct branch {

@@ -8,7 +8,7 @@
 #include "fnv.h"
 #include "plumtree_internal.h"
 
-#define NUMBER_TEXT 24 /* bytes for any number */
+constexpr int NUMBER_TEXT = 24; /* bytes for any number */
 
 struct tree *
 plumtree_tree(struct plumtree *p, const char *sender)

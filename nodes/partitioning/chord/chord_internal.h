@@ -20,18 +20,18 @@
 #include "rtt.h"
 #include "wire.h"
 
-#define ID_BITS    52 /* the papers' m; every JSON library keeps such numbers exactly */
-#define ID_SPACE   ((uint64_t)1 << ID_BITS)
-#define SUCCESSORS 3 /* the papers' r. So many nodes also hold each key: its successor, and those after it */
+constexpr int ID_BITS = 52; /* the papers' m; every JSON library keeps such numbers exactly */
+constexpr uint64_t ID_SPACE = (uint64_t)1 << ID_BITS;
+constexpr int SUCCESSORS = 3; /* the papers' r. So many nodes also hold each key: its successor, and those after it */
 
-#define PERIOD_MS      1000 /* between two rounds of stabilize, fix_fingers and merge */
-#define TIMEOUT_MIN_MS 400  /* the bounds of chord_timeout_ms() */
-#define TIMEOUT_MAX_MS 1500
-#define DEAD_TIMEOUTS  3    /* a node that leaves a query unanswered for so many time-outs counts as dead */
-#define SILENT_MS      5000 /* lookups avoid a node for so long after it has missed a hop */
-#define HOP_TRIES      3    /* a node passes one lookup on at most so often */
-#define LOOKUPS_MAX    4096 /* lookups of one origin that are under way */
-#define FORWARDED_MAX  256  /* lookups that a node remembers having passed on */
+constexpr int PERIOD_MS = 1000;     /* between two rounds of stabilize, fix_fingers and merge */
+constexpr int TIMEOUT_MIN_MS = 400; /* the bounds of chord_timeout_ms() */
+constexpr int TIMEOUT_MAX_MS = 1500;
+constexpr int DEAD_TIMEOUTS = 3;   /* a node that leaves a query unanswered for so many time-outs counts as dead */
+constexpr int SILENT_MS = 5000;    /* lookups avoid a node for so long after it has missed a hop */
+constexpr int HOP_TRIES = 3;       /* a node passes one lookup on at most so often */
+constexpr int LOOKUPS_MAX = 4096;  /* lookups of one origin that are under way */
+constexpr int FORWARDED_MAX = 256; /* lookups that a node remembers having passed on */
 
 /* Successors clockwise, or predecessors anticlockwise; the nearest first. It never names this node. */
 struct node_list {

@@ -17,7 +17,7 @@
 #include "encode.h"
 #include "tables.h"
 
-#define TRANSFER_BYTES ((size_t)64 << 10) /* about so much in one message */
+constexpr size_t TRANSFER_BYTES = (size_t)64 << 10; /* about so much in one message */
 
 /* ---- versions --------------------------------------------------------------------------- */
 

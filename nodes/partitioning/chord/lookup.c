@@ -13,7 +13,7 @@
 #include "chord_internal.h"
 #include "memory.h"
 
-#define AGAIN_TIMEOUTS 3 /* the origin begins again after so many time-outs of a hop */
+constexpr int AGAIN_TIMEOUTS = 3; /* the origin begins again after so many time-outs of a hop */
 
 /* A lookup at its origin. It owns the key and the version. */
 struct pending {

@@ -62,8 +62,8 @@ are_versions(json_t *versions)
 
 /* ---- messages ------------------------------------------------------------------------------ */
 
-#define M          struct chord_message
-#define NUMBER_MAX ((int64_t)ID_SPACE - 1) /* identifiers, serials, attempts and epochs are all below 2^m */
+#define M struct chord_message
+constexpr int64_t NUMBER_MAX = (int64_t)ID_SPACE - 1; /* identifiers, serials, attempts and epochs are all below 2^m */
 
 static const struct wire_member lookup[] = {
     {WIRE_NODE(struct lookup, origin)},

@@ -8,10 +8,10 @@
 #include "kademlia_internal.h"
 #include "ring.h"
 
-#define FAILURES_STALE 2
-#define PING_MS        1500  /* between two pings of a contact that does not answer */
-#define DOUBT_MS       10000 /* a newcomer makes the node ping a contact that has been silent for so long */
-#define REFRESH_MS     15000 /* the paper's hour */
+constexpr int FAILURES_STALE = 2;
+constexpr int PING_MS = 1500;     /* between two pings of a contact that does not answer */
+constexpr int DOUBT_MS = 10000;   /* a newcomer makes the node ping a contact that has been silent for so long */
+constexpr int REFRESH_MS = 15000; /* the paper's hour */
 
 int64_t
 kademlia_id(const char *name)

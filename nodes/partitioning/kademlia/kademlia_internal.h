@@ -33,9 +33,9 @@
 #include "kademlia.h"
 #include "wire.h"
 
-#define KADEMLIA_BITS    52 /* of an identifier, so that every JSON library keeps it exactly */
-#define KADEMLIA_TICK_MS 500
-#define KADEMLIA_RPC_MS  800 /* for one round trip */
+constexpr int KADEMLIA_BITS = 52; /* of an identifier, so that every JSON library keeps it exactly */
+constexpr int KADEMLIA_TICK_MS = 500;
+constexpr int KADEMLIA_RPC_MS = 800; /* for one round trip */
 
 /* ---- messages ------------------------------------------------------------ */
 

@@ -13,7 +13,7 @@
 #include "memory.h"
 #include "tables.h"
 
-#define STORE_BYTES ((size_t)1 << 20) /* about so much goes to one node at a tick */
+constexpr size_t STORE_BYTES = (size_t)1 << 20; /* about so much goes to one node at a tick */
 
 /* ---- versions -------------------------------------------------------------------- */
 

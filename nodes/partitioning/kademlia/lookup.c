@@ -10,7 +10,7 @@
 #include "kademlia_internal.h"
 #include "tables.h"
 
-#define LOOKUP_MS (3 * KADEMLIA_RPC_MS) /* then it ends with the answers that it has */
+constexpr int LOOKUP_MS = 3 * KADEMLIA_RPC_MS; /* then it ends with the answers that it has */
 
 struct candidate {
 	int node;

@@ -17,7 +17,7 @@
 #include "ordinal.h"
 #include "task.h"
 
-#define ROUNDING_MS 2 /* clocks count whole milliseconds, at both ends of a lease */
+constexpr int ROUNDING_MS = 2; /* clocks count whole milliseconds, at both ends of a lease */
 
 /* ---- this node's place, and its lease ------------------------------------ */
 

@@ -15,9 +15,9 @@
 #include "ordinal.h"
 
 /* The records are rewritten when they have doubled, and grown by this much more. */
-#define GARBAGE_BYTES ((size_t)256 << 10)
+constexpr size_t GARBAGE_BYTES = (size_t)256 << 10;
 
-#define INCARNATIONS ((uint64_t)1 << 53) /* every JSON library keeps such numbers exactly */
+constexpr uint64_t INCARNATIONS = (uint64_t)1 << 53; /* every JSON library keeps such numbers exactly */
 
 /* ---- in memory ----------------------------------------------------------- */
 

@@ -7,12 +7,12 @@
 #include "shapes.h"
 
 /* In one replica_lag_ms. */
-#define TICKS   4
-#define RETRIES 2
+constexpr int TICKS = 4;
+constexpr int RETRIES = 2;
 
 /* A client's deadline does not grow with replica_lag_ms, so these periods must not either. */
-#define TICK_MS_MAX  250
-#define RETRY_MS_MAX 500
+constexpr int TICK_MS_MAX = 250;
+constexpr int RETRY_MS_MAX = 500;
 
 /* ---- replicas ------------------------------------------------------------ */
 

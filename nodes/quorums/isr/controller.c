@@ -16,8 +16,8 @@
 #include "task.h"
 
 /* In units of isr_lag_ms(). A leader removes a follower that is cut off before this one can depose it. */
-#define ELECTION_LAGS         2
-#define UNCLEAN_ELECTION_LAGS 4
+constexpr int ELECTION_LAGS = 2;
+constexpr int UNCLEAN_ELECTION_LAGS = 4;
 
 /* ---- the state as JSON --------------------------------------------------- */
 

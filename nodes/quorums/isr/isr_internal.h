@@ -17,8 +17,8 @@
 #include "rtt.h"
 #include "wire.h"
 
-#define ISR_NEVER      (INT64_MIN / 2)     /* a time before all others */
-#define ISR_RANDOM_MAX ((uint64_t)1 << 52) /* of incarnations and processes */
+constexpr int64_t ISR_NEVER = INT64_MIN / 2;           /* a time before all others */
+constexpr uint64_t ISR_RANDOM_MAX = (uint64_t)1 << 52; /* of incarnations and processes */
 
 /* ---- logs ---------------------------------------------------------------- */
 

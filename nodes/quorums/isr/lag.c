@@ -7,7 +7,7 @@
 
 #include "isr_internal.h"
 
-#define NETWORK_LAG_MS_MAX 8000
+constexpr int NETWORK_LAG_MS_MAX = 8000;
 
 int64_t
 isr_lag_ms(const struct isr_partition *p)

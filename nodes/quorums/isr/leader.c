@@ -7,7 +7,7 @@
 
 #include "isr_internal.h"
 
-#define FETCH_BYTES ((size_t)1 << 20) /* an answer to a fetch ends with the entry that reaches this size */
+constexpr size_t FETCH_BYTES = (size_t)1 << 20; /* an answer to a fetch ends with the entry that reaches this size */
 
 static int
 replica_count(const struct isr_partition *p)

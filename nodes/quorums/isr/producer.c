@@ -13,8 +13,8 @@
 #include "memory.h"
 #include "partition_log.h"
 
-#define DEADLINE_MS  3500 /* clients give up after 5 s, and their requests may have been late */
-#define REQUESTS_MAX 4096 /* that wait for an answer */
+constexpr int DEADLINE_MS = 3500;  /* clients give up after 5 s, and their requests may have been late */
+constexpr int REQUESTS_MAX = 4096; /* that wait for an answer */
 
 /* A type of request. */
 struct api {

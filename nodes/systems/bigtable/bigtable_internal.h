@@ -35,18 +35,18 @@
 #include "kv_cell.h"
 #include "task.h"
 
-#define LEASE_MS 2000 /* a lock lasts so long, unless it is renewed */
-#define ROUND_MS 400  /* between two renewals, and between two rounds of the master */
+constexpr int LEASE_MS = 2000; /* a lock lasts so long, unless it is renewed */
+constexpr int ROUND_MS = 400;  /* between two renewals, and between two rounds of the master */
 
-#define SSTABLES_MAX 3   /* of a tablet; its next compaction merges them */
-#define TABLETS_MAX  256 /* then no tablet splits any more */
-#define QUEUE_MAX    256 /* operations that wait for a tablet; further ones are refused */
+constexpr int SSTABLES_MAX = 3;  /* of a tablet; its next compaction merges them */
+constexpr int TABLETS_MAX = 256; /* then no tablet splits any more */
+constexpr int QUEUE_MAX = 256;   /* operations that wait for a tablet; further ones are refused */
 
 /* These two keep an SSTable within one message. Beyond them a client gets error 14. */
-#define REQUEST_BYTES_MAX 4096
-#define ROWS_MAX          4096 /* a tablet with so many rows in its SSTables takes no new key */
+constexpr int REQUEST_BYTES_MAX = 4096;
+constexpr int ROWS_MAX = 4096; /* a tablet with so many rows in its SSTables takes no new key */
 
-#define NO_SESSION 0
+constexpr int NO_SESSION = 0;
 
 /* A file in Chubby, as one node sees it. */
 struct lock {

@@ -5,8 +5,8 @@
  */
 #include "bigtable_internal.h"
 
-#define DRIFT_MS     (LEASE_MS / 4)     /* others wait so much longer, since their clocks may run faster */
-#define SESSIONS_MAX (INT64_C(1) << 52) /* a session is a random number up to this */
+constexpr int DRIFT_MS = LEASE_MS / 4;             /* others wait so much longer, since their clocks may run faster */
+constexpr int64_t SESSIONS_MAX = INT64_C(1) << 52; /* a session is a random number up to this */
 
 void
 bigtable_lock_init(struct lock *lock, struct node *n, const char *directory, const char *name)

@@ -6,9 +6,9 @@
 #include "capacity.h"
 #include "kv_register.h"
 
-#define TIMEOUT_MS   1000 /* for a server's reply */
-#define ATTEMPTS_MAX 5
-#define BACKOFF_MS   50 /* the first retry comes at once, and each further one waits so much longer */
+constexpr int TIMEOUT_MS = 1000; /* for a server's reply */
+constexpr int ATTEMPTS_MAX = 5;
+constexpr int BACKOFF_MS = 50; /* the first retry comes at once, and each further one waits so much longer */
 
 /* A client's request on its way. */
 struct call {

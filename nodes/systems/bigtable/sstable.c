@@ -7,7 +7,7 @@
 #include "bloom.h"
 #include "memory.h"
 
-#define FILTER_DIGITS 3 /* for each row: 12 bits */
+constexpr int FILTER_DIGITS = 3; /* for each row: 12 bits */
 
 /* ---- rows ------------------------------------------------------------------- */
 

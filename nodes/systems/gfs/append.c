@@ -7,7 +7,7 @@
 #include "gfs_internal.h"
 #include "memory.h"
 
-#define PUSHED_MAX 4096 /* records that wait for their append; the oldest makes room */
+constexpr int PUSHED_MAX = 4096; /* records that wait for their append; the oldest makes room */
 
 /* ---- pushed records -------------------------------------------------------------- */
 

@@ -8,8 +8,8 @@
 #include "gfs_internal.h"
 #include "memory.h"
 
-#define PAUSE_MS 100                 /* after the master has had no answer */
-#define ID_MAX   ((uint64_t)1 << 52) /* every JSON library keeps it exactly */
+constexpr int PAUSE_MS = 100;                  /* after the master has had no answer */
+constexpr uint64_t ID_MAX = (uint64_t)1 << 52; /* every JSON library keeps it exactly */
 
 struct operation {
 	struct gfs *gfs;

@@ -36,12 +36,12 @@
 #include "record_log.h"
 #include "wire.h"
 
-#define GFS_MASTER       0 /* its index */
-#define GFS_HEARTBEAT_MS 500
-#define GFS_DEAD_MS      2500 /* a chunkserver is dead after so long without a heartbeat */
-#define GFS_LEASE_MS     2000
-#define GFS_RPC_MS       600 /* for one round trip */
-#define GFS_PADDING      '.'
+constexpr int GFS_MASTER = 0; /* its index */
+constexpr int GFS_HEARTBEAT_MS = 500;
+constexpr int GFS_DEAD_MS = 2500; /* a chunkserver is dead after so long without a heartbeat */
+constexpr int GFS_LEASE_MS = 2000;
+constexpr int GFS_RPC_MS = 600; /* for one round trip */
+#define GFS_PADDING '.'
 
 /* ---- messages ------------------------------------------------------------ */
 
@@ -152,7 +152,7 @@ struct gfs_chunkserver {
 
 /* ---- a client ------------------------------------------------------------------ */
 
-#define GFS_CACHED 8 /* leases */
+constexpr int GFS_CACHED = 8; /* leases */
 
 struct gfs_lease {
 	char file[GFS_NAME_MAX + 1]; /* "": the entry is free */

@@ -7,7 +7,7 @@
 #include "clocks.h"
 #include "gfs_internal.h"
 
-#define CLONES_MAX 16 /* no chunk is re-replicated while so many leases are being made (4.3) */
+constexpr int CLONES_MAX = 16; /* no chunk is re-replicated while so many leases are being made (4.3) */
 
 /* ---- files ---------------------------------------------------------------------- */
 

@@ -6,14 +6,14 @@
 
 #include "mapreduce.h"
 
-#define TICK_MS    50   /* how often a coordinator with jobs looks at the clock */
-#define REPEAT_MS  300  /* it repeats its pings, and each order that is not done */
-#define FAILURE_MS 1000 /* a worker that does not answer for so long has failed */
-#define BACKUP_MS  100  /* a task gets a backup when it has run for twice its time, and this much more */
-#define KEEP_MS    5000 /* no job lasts so long, so any order makes a worker forget older tasks */
-#define WORK_MAX   4096 /* tasks that a worker keeps; it ignores further orders */
+constexpr int TICK_MS = 50;      /* how often a coordinator with jobs looks at the clock */
+constexpr int REPEAT_MS = 300;   /* it repeats its pings, and each order that is not done */
+constexpr int FAILURE_MS = 1000; /* a worker that does not answer for so long has failed */
+constexpr int BACKUP_MS = 100;   /* a task gets a backup when it has run for twice its time, and this much more */
+constexpr int KEEP_MS = 5000;    /* no job lasts so long, so any order makes a worker forget older tasks */
+constexpr int WORK_MAX = 4096;   /* tasks that a worker keeps; it ignores further orders */
 
-#define NOBODY (-1) /* in place of a node's index */
+constexpr int NOBODY = -1; /* in place of a node's index */
 
 enum task_kind { TASK_MAP, TASK_REDUCE, TASK_KINDS };
 
@@ -52,7 +52,7 @@ typedef void mapreduce_handler_fn(struct mapreduce *, const struct mapreduce_mes
 
 /* ---- the coordinator (3.2) ----------------------------------------------------- */
 
-#define ATTEMPTS 2 /* of a task at a time: one, and its backup */
+constexpr int ATTEMPTS = 2; /* of a task at a time: one, and its backup */
 
 struct attempt {
 	int worker; /* NOBODY: there is no such attempt */

@@ -9,7 +9,7 @@
 #include "mapreduce_internal.h"
 #include "memory.h"
 
-#define STRAGGLER_FACTOR 10
+constexpr int STRAGGLER_FACTOR = 10;
 
 struct mapreduce_output {
 	json_t *regions; /* an array with {key: [value, ...]} for each reduce task */

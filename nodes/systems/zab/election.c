@@ -7,7 +7,7 @@
  */
 #include "zab_internal.h"
 
-#define CANDIDATE_MS (3 * ZAB_TICK_MS) /* a node that has been silent for so long is not looking any more */
+constexpr int CANDIDATE_MS = 3 * ZAB_TICK_MS; /* a node that has been silent for so long is not looking any more */
 
 bool
 zab_is_quorum(const struct zab *z, int count)

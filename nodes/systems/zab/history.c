@@ -17,7 +17,7 @@
 #include "canonical.h"
 #include "zab_internal.h"
 
-#define KEPT 256 /* at least so many delivered transactions stay, and at most twice as many */
+constexpr int KEPT = 256; /* at least so many delivered transactions stay, and at most twice as many */
 
 /* ---- reading ---------------------------------------------------------------- */
 

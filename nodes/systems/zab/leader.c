@@ -7,7 +7,7 @@
 
 #include "zab_internal.h"
 
-#define ESTABLISH_MS (2 * ZAB_SILENCE_MS) /* for the first two phases */
+constexpr int ESTABLISH_MS = 2 * ZAB_SILENCE_MS; /* for the first two phases */
 
 /* Returns the sender of a message, or NULL unless the message belongs to the link with it. */
 static struct zab_follower *

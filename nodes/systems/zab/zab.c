@@ -5,7 +5,7 @@
 #include "shapes.h"
 #include "zab_internal.h"
 
-#define LINKS_PER_START 1000000000 /* the numbers of links must grow across restarts, too */
+constexpr int LINKS_PER_START = 1000000000; /* the numbers of links must grow across restarts, too */
 
 static void
 tick(struct node *, void *arg)

@@ -36,12 +36,12 @@
 #include "wire.h"
 #include "zab.h"
 
-#define ZAB_TICK_MS    250  /* between two pings, and between two repeats of a message of the first phases */
-#define ZAB_RESEND_MS  600  /* proposals and requests are sent again after so long without an acknowledgement */
-#define ZAB_SILENCE_MS 1500 /* a link ends after so long without a message */
-#define ZAB_EARLY_MAX  256  /* messages of a link that wait for an earlier one */
-#define ZAB_BATCH_MAX  64   /* transactions or requests in one message */
-#define ZAB_EPOCH_MAX  (ORDINAL_MAX / ZAB_EPOCH_SIZE - 2)
+constexpr int ZAB_TICK_MS = 250;   /* between two pings, and between two repeats of a message of the first phases */
+constexpr int ZAB_RESEND_MS = 600; /* proposals and requests are sent again after so long without an acknowledgement */
+constexpr int ZAB_SILENCE_MS = 1500; /* a link ends after so long without a message */
+constexpr int ZAB_EARLY_MAX = 256;   /* messages of a link that wait for an earlier one */
+constexpr int ZAB_BATCH_MAX = 64;    /* transactions or requests in one message */
+constexpr int64_t ZAB_EPOCH_MAX = ORDINAL_MAX / ZAB_EPOCH_SIZE - 2;
 
 /* ---- messages ------------------------------------------------------------ */
 

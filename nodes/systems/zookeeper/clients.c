@@ -3,10 +3,10 @@
 
 #include "zookeeper_internal.h"
 
-#define HOLD_MS    2500                /* a connect waits so long for the server to serve */
-#define TICKET_MAX ((uint64_t)1 << 52) /* every JSON library keeps it exactly */
+constexpr int HOLD_MS = 2500;                      /* a connect waits so long for the server to serve */
+constexpr uint64_t TICKET_MAX = (uint64_t)1 << 52; /* every JSON library keeps it exactly */
 /* A session that connects again keeps its old connection until the new one is established. */
-#define CONNECTIONS_MAX (2 * ZOOKEEPER_SESSIONS_MAX)
+constexpr int CONNECTIONS_MAX = 2 * ZOOKEEPER_SESSIONS_MAX;
 
 /* ---- reads ---------------------------------------------------------------------- */
 

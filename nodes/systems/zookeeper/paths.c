@@ -7,7 +7,7 @@
 #include "utf8.h"
 #include "zookeeper_internal.h"
 
-#define SEQUENCE_DIGITS 10
+constexpr int SEQUENCE_DIGITS = 10;
 
 /* The number of a sequential znode may come on top of the limit. */
 bool

@@ -9,7 +9,7 @@
 #include "clocks.h"
 #include "zookeeper_internal.h"
 
-#define SEQUENCE_END 10000000000 /* the first number with more than ten digits */
+constexpr int64_t SEQUENCE_END = 10000000000; /* the first number with more than ten digits */
 
 /* A request on its way to a transaction. */
 struct draft {

@@ -6,7 +6,7 @@
 #include "memory.h"
 #include "zookeeper_internal.h"
 
-#define ZNODE_OVERHEAD 192 /* bytes of a znode in a snapshot, besides its path and its data */
+constexpr int ZNODE_OVERHEAD = 192; /* bytes of a znode in a snapshot, besides its path and its data */
 
 static int
 by_path(const struct zk_znode *a, const struct zk_znode *b)

@@ -27,7 +27,7 @@
 #include "wire.h"
 #include "zookeeper.h"
 
-#define ZK_TICK_MS 250
+constexpr int ZK_TICK_MS = 250;
 
 /* ---- requests and transactions ---------------------------------------------- */
 

@@ -9,7 +9,8 @@
 #include "memory.h"
 #include "shapes.h"
 
-#define PATIENCE_MS 3500 /* shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error */
+/* Shorter than NODE_DEADLINE_MS, so that Raft can still answer with a definite error. */
+constexpr int PATIENCE_MS = 3500;
 
 /* ---- the state machine that Raft replicates ------------------------------ */
 

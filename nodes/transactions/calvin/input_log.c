@@ -17,7 +17,8 @@
 #include "ordinal.h"
 #include "txn.h"
 
-#define DATA_PER_ROUND 4 /* a round is at least 1/4 of the data, so checkpoints cost each transaction the same */
+/* A round is at least 1/4 of the data, so checkpoints cost each transaction the same. */
+constexpr int DATA_PER_ROUND = 4;
 
 /* ---- inputs -------------------------------------------------------------- */
 

@@ -14,7 +14,7 @@
 #include "encode.h"
 #include "memory.h"
 
-#define EAGER_TICKS 8 /* late reads are asked for at each of so many ticks, and then once in so many */
+constexpr int EAGER_TICKS = 8; /* late reads are asked for at each of so many ticks, and then once in so many */
 
 /* A position as the key of a JSON object. */
 struct name {

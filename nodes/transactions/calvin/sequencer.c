@@ -14,7 +14,7 @@
 #include "task.h"
 #include "txn.h"
 
-#define FIRST_ID_MAX ((uint64_t)1 << 52)
+constexpr uint64_t FIRST_ID_MAX = (uint64_t)1 << 52;
 
 /* ---- clients ------------------------------------------------------------- */
 

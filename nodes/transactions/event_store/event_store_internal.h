@@ -30,8 +30,8 @@
 
 #include "event_store.h"
 
-#define WINDOW_MAX  32                 /* commits that are read at once */
-#define VERSION_MAX ((int64_t)1 << 62) /* no log gets there by counting */
+constexpr int WINDOW_MAX = 32;                    /* commits that are read at once */
+constexpr int64_t VERSION_MAX = (int64_t)1 << 62; /* no log gets there by counting */
 
 /* Gets the answer to a call: what a read has found (borrowed), or NULL; whether a compare-and-set has succeeded. */
 typedef void found_fn(struct event_store *, int64_t version, json_t *value);

@@ -10,8 +10,8 @@
 #include "kv.h"
 #include "memory.h"
 
-#define RESEND_MS     2400 /* node_rpc_retry() waits at least half of it: a round trip at 500 ms of latency */
-#define ERROR_WAIT_MS 1000 /* after an answer that does not say what happened */
+constexpr int RESEND_MS = 2400;     /* node_rpc_retry() waits at least half of it: a round trip at 500 ms of latency */
+constexpr int ERROR_WAIT_MS = 1000; /* after an answer that does not say what happened */
 
 struct call {
 	struct event_store *store;

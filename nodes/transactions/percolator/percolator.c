@@ -13,18 +13,18 @@
 #include "task.h"
 #include "work_queue.h"
 
-#define VALUES_MAX 32   /* versions of a row that have their value */
-#define POLL_MS    5    /* a locked row is read again after this long, and later less and less often */
-#define LOOK_MS    200  /* if a lock is this old, the primary row tells what became of it ... */
-#define LOCK_MS    2000 /* ... and after this long its transaction is ended */
-#define PAUSE_MS   40   /* the longest pause before a transaction is tried again; twice as long each time */
-#define ANSWER_MS  20   /* a commit is reported so long before the deadline, even if some locks are left */
+constexpr int VALUES_MAX = 32; /* versions of a row that have their value */
+constexpr int POLL_MS = 5;     /* a locked row is read again after this long, and later less and less often */
+constexpr int LOOK_MS = 200;   /* if a lock is this old, the primary row tells what became of it ... */
+constexpr int LOCK_MS = 2000;  /* ... and after this long its transaction is ended */
+constexpr int PAUSE_MS = 40;   /* the longest pause before a transaction is tried again; twice as long each time */
+constexpr int ANSWER_MS = 20;  /* a commit is reported so long before the deadline, even if some locks are left */
 
 /*
  * A row holds its versions, the newest first: [commit, start, value]. A transaction is known by its start. A lock is a
  * version that is not committed yet: [LOCKED, start, value, primary key, wall time]. Old versions lose their value.
  */
-#define LOCKED ((json_int_t)INT64_MAX)
+constexpr json_int_t LOCKED = (json_int_t)INT64_MAX;
 
 struct version {
 	json_int_t commit, start; /* timestamps */

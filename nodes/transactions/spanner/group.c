@@ -13,7 +13,7 @@
 #include "encode.h"
 #include "spanner_internal.h"
 
-#define CLAIM_ABORTED UINT64_MAX
+constexpr uint64_t CLAIM_ABORTED = UINT64_MAX;
 
 void
 spanner_group_init(struct group *group, struct spanner *sp, int number)

@@ -11,7 +11,7 @@
 #include "ordinal.h"
 #include "spanner_internal.h"
 
-#define STALE_TIMEOUTS 4 /* of Raft's: a transaction that has been in a group for so long is resolved */
+constexpr int STALE_TIMEOUTS = 4; /* of Raft's: a transaction that has been in a group for so long is resolved */
 
 struct outcome {
 	struct spanner *spanner;

@@ -10,7 +10,7 @@
 #include "ordinal.h"
 #include "spanner_internal.h"
 
-#define ID_BOUND ((uint64_t)1 << 53) /* any reader of JSON keeps such numbers exact */
+constexpr uint64_t ID_BOUND = (uint64_t)1 << 53; /* any reader of JSON keeps such numbers exact */
 
 /* On the stack of the client's task. */
 struct attempt {

@@ -11,11 +11,11 @@
 #include "spanner_internal.h"
 #include "txn.h"
 
-#define GROUP_BYTES   CAPACITY_MESSAGE_BYTES /* a vote may carry all lists of a group */
-#define RECOVER_MS    200                    /* from one look for stale transactions to the next */
-#define PROPOSALS_MAX 4                      /* of a command that gets error 11 ... */
-#define BACKOFF_MS    20                     /* ... with pauses that double from this on */
-#define LEADER_MS     1000                   /* each of them waits so long for the group to have a leader */
+constexpr size_t GROUP_BYTES = CAPACITY_MESSAGE_BYTES; /* a vote may carry all lists of a group */
+constexpr int RECOVER_MS = 200;                        /* from one look for stale transactions to the next */
+constexpr int PROPOSALS_MAX = 4;                       /* of a command that gets error 11 ... */
+constexpr int BACKOFF_MS = 20;                         /* ... with pauses that double from this on */
+constexpr int LEADER_MS = 1000;                        /* each of them waits so long for the group to have a leader */
 
 /* ---- beginning and end ---------------------------------------------------- */
 

@@ -30,7 +30,7 @@
 #include "task.h"
 #include "wire.h"
 
-#define MS_US            1000 /* timestamps in a millisecond */
+constexpr int MS_US = 1000; /* timestamps in a millisecond */
 #define GROUP_BIT(group) (1u << (group))
 
 /* ---- truetime.c: clocks that know their error ------------------------------ */

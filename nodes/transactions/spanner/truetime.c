@@ -10,9 +10,9 @@
 
 #include "spanner_internal.h"
 
-#define POLL_MS  1000 /* the paper has 30 s, longer than many tests */
-#define RATE_MAX 1000
-#define SLACK_MS 100 /* for rounding, and for timestamps that a group has counted up by one */
+constexpr int POLL_MS = 1000; /* the paper has 30 s, longer than many tests */
+constexpr int RATE_MAX = 1000;
+constexpr int SLACK_MS = 100; /* for rounding, and for timestamps that a group has counted up by one */
 
 void
 truetime_init(struct truetime *tt, struct node *node, const struct spanner_options *options)

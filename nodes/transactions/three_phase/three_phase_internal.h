@@ -41,13 +41,13 @@
 #include "three_phase.h"
 #include "wire.h"
 
-#define HOME          0 /* the rank of the first coordinator */
-#define PROCESSES_MAX (1 + BRANCH_ACCOUNTS)
-#define NUMBER_MAX    ((int64_t)1 << 62) /* no home gets there by counting */
+constexpr int HOME = 0; /* the rank of the first coordinator */
+constexpr int PROCESSES_MAX = 1 + BRANCH_ACCOUNTS;
+constexpr int64_t NUMBER_MAX = (int64_t)1 << 62; /* no home gets there by counting */
 
 /* Time-outs, in multiples of delay_ms. */
-#define COORDINATOR_WAITS 2 /* for a message to go there, and its answer to come back */
-#define PARTICIPANT_WAITS 3 /* for the coordinator to wait as long, and its next message to come */
+constexpr int COORDINATOR_WAITS = 2; /* for a message to go there, and its answer to come back */
+constexpr int PARTICIPANT_WAITS = 3; /* for the coordinator to wait as long, and its next message to come */
 
 /* A process forgets a transaction when it aborts. So the state Aborted is that of any transaction it does not know. */
 enum state {

@@ -4,8 +4,8 @@
 
 #include "node.h"
 
-#define ANSWER_TIMEOUT_MS 900 /* a client gives up after a second */
-#define LEADER_ID         0
+constexpr int ANSWER_TIMEOUT_MS = 900; /* a client gives up after a second */
+constexpr int LEADER_ID = 0;
 
 enum operation { READ, WRITE, CAS };
 

@@ -6,11 +6,11 @@
 
 #include "node.h"
 
-#define HEARTBEAT_MS        200
-#define ELECTION_TIMEOUT_MS 1000
-#define ANSWER_TIMEOUT_MS   900 /* a client gives up after a second */
+constexpr int HEARTBEAT_MS = 200;
+constexpr int ELECTION_TIMEOUT_MS = 1000;
+constexpr int ANSWER_TIMEOUT_MS = 900; /* a client gives up after a second */
 
-#define NOBODY (-1) /* in place of a server's index */
+constexpr int NOBODY = -1; /* in place of a server's index */
 
 enum operation { READ, WRITE, CAS };
 

@@ -6,12 +6,12 @@
 
 #include "node.h"
 
-#define HEARTBEAT_MS        200
-#define ELECTION_TIMEOUT_MS 1000 /* each time-out is drawn from this to twice as much */
-#define ANSWER_TIMEOUT_MS   900  /* a client gives up after a second */
-#define ENTRIES_MAX         32   /* in one append_entries */
+constexpr int HEARTBEAT_MS = 200;
+constexpr int ELECTION_TIMEOUT_MS = 1000; /* each time-out is drawn from this to twice as much */
+constexpr int ANSWER_TIMEOUT_MS = 900;    /* a client gives up after a second */
+constexpr int ENTRIES_MAX = 32;           /* in one append_entries */
 
-#define NOBODY (-1) /* in place of a server's index */
+constexpr int NOBODY = -1; /* in place of a server's index */
 
 enum operation { READ, WRITE, CAS };
 

@@ -3,8 +3,8 @@
 
 #include "node.h"
 
-#define BATCH_MS 100
-#define WINDOW   4 /* batches that may wait for one neighbour's acknowledgement */
+constexpr int BATCH_MS = 100;
+constexpr int WINDOW = 4; /* batches that may wait for one neighbour's acknowledgement */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 

@@ -1,7 +1,7 @@
 /* A count for each node, which believes the message that came last. A late message makes the counter shrink. */
 #include "node.h"
 
-#define GOSSIP_MS 300
+constexpr int GOSSIP_MS = 300;
 
 struct g_counter {
 	json_int_t *counts; /* for each node, by its index: what was added there, as far as this node knows */

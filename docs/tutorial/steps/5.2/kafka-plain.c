@@ -1,7 +1,7 @@
 /* Logs with one owner each. A poll at any other node finds nothing. */
 #include "node.h"
 
-#define FORWARD_TIMEOUT_MS 3000 /* clients give up after 5 s */
+constexpr int FORWARD_TIMEOUT_MS = 3000; /* clients give up after 5 s */
 
 struct kafka {
 	json_t *logs;      /* from each key to the array of its messages */

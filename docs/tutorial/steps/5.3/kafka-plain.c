@@ -1,8 +1,8 @@
 /* Logs that their owners copy to all nodes. A committed offset never leaves its node. */
 #include "node.h"
 
-#define BATCH_MS           100
-#define FORWARD_TIMEOUT_MS 3000 /* clients give up after 5 s */
+constexpr int BATCH_MS = 100;
+constexpr int FORWARD_TIMEOUT_MS = 3000; /* clients give up after 5 s */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 

@@ -4,7 +4,7 @@
 
 #include "node.h"
 
-#define BATCH_MS 100
+constexpr int BATCH_MS = 100;
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 

@@ -3,9 +3,9 @@
 #include "node.h"
 #include "task.h"
 
-#define SERVICE    SEQ_KV
-#define SUM_KEY    "sum"
-#define TIMEOUT_MS 1000
+#define SERVICE SEQ_KV
+#define SUM_KEY "sum"
+constexpr int TIMEOUT_MS = 1000;
 
 /* Returns KV_OK or an error. Before the first add there is no key, and the sum is 0. */
 static int

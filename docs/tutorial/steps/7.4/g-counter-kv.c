@@ -3,10 +3,10 @@
 #include "node.h"
 #include "task.h"
 
-#define SERVICE    LIN_KV
-#define SUM_KEY    "sum"
-#define TIMEOUT_MS 1000
-#define TRIES_MAX  100
+#define SERVICE LIN_KV
+#define SUM_KEY "sum"
+constexpr int TIMEOUT_MS = 1000;
+constexpr int TRIES_MAX = 100;
 
 /* Returns KV_OK or an error. Before the first add there is no key, and the sum is 0. */
 static int

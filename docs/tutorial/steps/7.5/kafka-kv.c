@@ -3,8 +3,8 @@
 #include "node.h"
 #include "task.h"
 
-#define TIMEOUT_MS 1000
-#define TRIES_MAX  100
+constexpr int TIMEOUT_MS = 1000;
+constexpr int TRIES_MAX = 100;
 
 /* Returns what the service has under ["log", key] or ["committed", key], as a new reference; NULL after an error. */
 static json_t *

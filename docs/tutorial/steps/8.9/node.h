@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define LINE_LIMIT (16 << 20) /* bytes of a message */
+constexpr int LINE_LIMIT = 16 << 20; /* bytes of a message */
 
 /* ---- what a node defines ------------------------------------------------------ */
 

@@ -4,7 +4,7 @@
 
 #include "node.h"
 
-#define TIMEOUT_MS 1000
+constexpr int TIMEOUT_MS = 1000;
 
 struct transaction {
 	struct request *request;

@@ -7,8 +7,8 @@
 
 #define ROOT_SERVICE    "lin-kv"
 #define SEGMENT_SERVICE "seq-kv"
-#define BUCKETS         16
-#define TIMEOUT_MS      1000
+constexpr int BUCKETS = 16;
+constexpr int TIMEOUT_MS = 1000;
 
 struct store {
 	json_int_t named; /* the number of segments that this node has named */

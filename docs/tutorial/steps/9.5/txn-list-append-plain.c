@@ -7,9 +7,9 @@
 
 #define ROOT_SERVICE    "lin-kv"
 #define SEGMENT_SERVICE "seq-kv"
-#define BUCKETS         16
-#define TIMEOUT_MS      1000
-#define GIVE_UP_MS      2500 /* the last request times out before the client's deadline */
+constexpr int BUCKETS = 16;
+constexpr int TIMEOUT_MS = 1000;
+constexpr int GIVE_UP_MS = 2500; /* the last request times out before the client's deadline */
 
 struct store {
 	json_int_t named; /* the number of segments that this node has named */

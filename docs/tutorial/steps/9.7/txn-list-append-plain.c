@@ -8,10 +8,10 @@
 
 #define ROOT_SERVICE    "lin-kv"
 #define SEGMENT_SERVICE "seq-kv"
-#define BUCKETS         16
-#define TIMEOUT_MS      1000
-#define GIVE_UP_MS      2500 /* the last request times out before the client's deadline */
-#define CACHE_MAX       256  /* segments */
+constexpr int BUCKETS = 16;
+constexpr int TIMEOUT_MS = 1000;
+constexpr int GIVE_UP_MS = 2500; /* the last request times out before the client's deadline */
+constexpr int CACHE_MAX = 256;   /* segments */
 
 struct store {
 	uint64_t incarnation; /* random bits */
