@@ -5,7 +5,6 @@
 #include "encode.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "real.h"

@@ -6,7 +6,6 @@
 #ifndef PLAIN_H
 #define PLAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -19,7 +19,6 @@
 #define LOG_MESSAGE_INTERNAL_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct log_message {

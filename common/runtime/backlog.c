@@ -26,7 +26,7 @@ constexpr int BURST_MS = 20;
 constexpr int LIKELY_MS = 1000;
 constexpr int POSSIBLE_MS = 3000;
 
-_Static_assert(POSSIBLE_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
+static_assert(POSSIBLE_MS + BURST_MS < NODE_LATEST_MS, "a silence could leave a request no time at all");
 
 void
 backlog_begin(struct node *node)

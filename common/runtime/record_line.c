@@ -7,7 +7,6 @@
 
 #include <assert.h>
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <zlib.h>
@@ -26,7 +25,7 @@ constexpr int FIRST_WRITE_BYTES = 256;
 constexpr int SYNCED_DIGITS = 16;
 #define SYNCED_AFTER "\",\"" STORING_IDENTITY_KEY "\":"
 
-_Static_assert(HEAD_BYTES + RECORD_REPLACED_LAST + sizeof(SYNCED_BEFORE) + SYNCED_DIGITS <= RECORD_SYNCED_BYTES,
+static_assert(HEAD_BYTES + RECORD_REPLACED_LAST + sizeof(SYNCED_BEFORE) + SYNCED_DIGITS <= RECORD_SYNCED_BYTES,
     "only a part of the number would be overwritten");
 
 /* ---- writing ---------------------------------------------------------------- */

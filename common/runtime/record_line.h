@@ -13,7 +13,6 @@
 #define RECORD_LINE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "buffer.h"
 

@@ -19,8 +19,8 @@
  * A turn may come late for a deadline. If it is late by more than a stall, the request may be dropped. Otherwise the
  * error must still be sent.
  */
-_Static_assert(NODE_DEADLINE_MS + NODE_STALL_MS <= NODE_SILENCE_MS, "a late turn could not send the error any more");
-_Static_assert(NODE_LATEST_MS < NODE_SILENCE_MS, "the error for a request that has waited could not be sent any more");
+static_assert(NODE_DEADLINE_MS + NODE_STALL_MS <= NODE_SILENCE_MS, "a late turn could not send the error any more");
+static_assert(NODE_LATEST_MS < NODE_SILENCE_MS, "the error for a request that has waited could not be sent any more");
 
 struct request {
 	struct alarm alarm; /* its deadline, if it has one */

@@ -2,8 +2,6 @@
 #ifndef SHORT_NAME_H
 #define SHORT_NAME_H
 
-#include <stdbool.h>
-
 /* Returns a number with the sign of strcmp(a, b). */
 static inline int
 short_name_compare(const char *a, const char *b)

@@ -3,7 +3,6 @@
 #define STORING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "buffer.h"
 

@@ -1,8 +1,6 @@
 /* An array of siblings has the latest first, and none of them descends from another. */
 #include "siblings.h"
 
-#include <stdbool.h>
-
 #include "canonical.h"
 
 /* All of it is borrowed. */

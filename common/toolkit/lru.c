@@ -19,7 +19,7 @@ struct entry {
 
 /* An entry counts the same on every machine, so that a simulation evicts the same keys everywhere. */
 constexpr int ENTRY_BYTES = 64;
-_Static_assert(sizeof(struct entry) <= ENTRY_BYTES, "an entry takes no more than it counts for");
+static_assert(sizeof(struct entry) <= ENTRY_BYTES, "an entry takes no more than it counts for");
 
 RB_HEAD(entry_tree, entry);
 TAILQ_HEAD(entry_list, entry);

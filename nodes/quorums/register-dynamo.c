@@ -59,7 +59,7 @@ struct context {
 };
 
 constexpr int CONTEXT_SIZE = 16; /* also where pointers are smaller, so that every machine forgets the same contexts */
-_Static_assert(sizeof(struct context) <= CONTEXT_SIZE, "a context fits");
+static_assert(sizeof(struct context) <= CONTEXT_SIZE, "a context fits");
 
 /* Another node, as a home of keys. */
 struct home {

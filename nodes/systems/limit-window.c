@@ -79,7 +79,7 @@ struct limit {
 	int64_t last_ms; /* the time of the latest grant, even if that has expired */
 };
 
-_Static_assert(sizeof(struct limit) <= LIMIT_SIZE, "a limit fits into its place");
+static_assert(sizeof(struct limit) <= LIMIT_SIZE, "a limit fits into its place");
 
 /* All times but the first count from the node's start. */
 struct limiter {

@@ -5,7 +5,6 @@
 #include <err.h>
 #include <jansson.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
