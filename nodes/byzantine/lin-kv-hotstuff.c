@@ -22,7 +22,7 @@
  * 2019.
  */
 #include "hotstuff.h"
-#include "kv_shell.h"
+#include "kv_machine.h"
 
 struct store {
 	struct hotstuff *hotstuff;
@@ -30,18 +30,58 @@ struct store {
 	struct state_machine machine; /* over the map */
 };
 
-KV_SHELL_FOR_MACHINE(hotstuff);
+/* A read, write or cas becomes a command. The engine answers the client once it has ordered and applied it. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *command = kv_machine_command(n, m);
+
+	if (command != NULL)
+		hotstuff_submit(store->hotstuff, node_defer(n, m), command);
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	hotstuff_receive(store->hotstuff, m);
+}
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->machine = kv_shell_machine(n, &store->map);
+	store->map.values = node_keep(n, json_object());
+	store->machine = kv_machine_bounded(&store->map);
 	store->hotstuff = hotstuff_new(n, &store->machine);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, HOTSTUFF_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	hotstuff_free(store->hotstuff);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return hotstuff_describe(store->hotstuff);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    HOTSTUFF_ROUTES(handle_peer),
+    {},
+};
 
 const struct program lin_kv_hotstuff_program = {
     .name = "lin-kv-hotstuff",

@@ -11,7 +11,7 @@
  * Assumes: that no node has another's key, and with --data-dir that disks keep what they have synced. A node that is
  * started again without one counts as a liar.
  */
-#include "kv_shell.h"
+#include "kv_machine.h"
 #include "pbft.h"
 
 struct store {
@@ -20,18 +20,58 @@ struct store {
 	struct state_machine machine; /* over the map */
 };
 
-KV_SHELL_FOR_MACHINE(pbft);
+/* A read, write or cas becomes a command. The engine answers the client once it has ordered and applied it. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *command = kv_machine_command(n, m);
+
+	if (command != NULL)
+		pbft_submit(store->pbft, node_defer(n, m), command);
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	pbft_receive(store->pbft, m);
+}
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->machine = kv_shell_machine(n, &store->map);
+	store->map.values = node_keep(n, json_object());
+	store->machine = kv_machine_bounded(&store->map);
 	store->pbft = pbft_new(n, &store->machine);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, PBFT_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	pbft_free(store->pbft);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return pbft_describe(store->pbft);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    PBFT_ROUTES(handle_peer),
+    {},
+};
 
 const struct program lin_kv_pbft_program = {
     .name = "lin-kv-pbft",

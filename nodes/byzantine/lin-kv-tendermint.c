@@ -17,7 +17,7 @@
  *
  * Source: Buchman, Kwon and Milosevic, The latest gossip on BFT consensus (arXiv:1807.04938).
  */
-#include "kv_shell.h"
+#include "kv_machine.h"
 #include "tendermint.h"
 
 struct store {
@@ -27,18 +27,58 @@ struct store {
 	bool no_locks;                /* option */
 };
 
-KV_SHELL_FOR_MACHINE(tendermint);
+/* A read, write or cas becomes a command. The engine answers the client once it has ordered and applied it. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *command = kv_machine_command(n, m);
+
+	if (command != NULL)
+		tendermint_submit(store->tendermint, node_defer(n, m), command);
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	tendermint_receive(store->tendermint, m);
+}
 
 static void
 start(struct node *n)
 {
 	struct store *store = node_state(n);
 
-	store->machine = kv_shell_machine(n, &store->map);
+	store->map.values = node_keep(n, json_object());
+	store->machine = kv_machine_bounded(&store->map);
 	store->tendermint = tendermint_new(n, &store->machine, store->no_locks);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, TENDERMINT_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	tendermint_free(store->tendermint);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return tendermint_describe(store->tendermint);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    TENDERMINT_ROUTES(handle_peer),
+    {},
+};
 
 static const struct option_spec options[] = {
     {.name = "no-locks",

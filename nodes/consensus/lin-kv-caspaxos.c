@@ -17,13 +17,30 @@
  * 11 once a node that it had met before has told it so (caspaxos.h has the details).
  */
 #include "caspaxos.h"
-#include "kv_shell.h"
+#include "kv_register.h"
 
 struct store {
 	struct caspaxos *caspaxos;
 };
 
-KV_SHELL_FOR_REGISTERS(caspaxos);
+/* A read, write or cas becomes a command for the register of its key. The engine answers the client. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *key, *command = register_command(n, m, &key);
+
+	if (command != NULL)
+		caspaxos_submit(store->caspaxos, node_defer(n, m), key, command, register_reads(command));
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	caspaxos_receive(store->caspaxos, m);
+}
 
 static void
 start(struct node *n)
@@ -33,7 +50,29 @@ start(struct node *n)
 	store->caspaxos = caspaxos_new(n, register_apply);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, CASPAXOS_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	caspaxos_free(store->caspaxos);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return caspaxos_describe(store->caspaxos);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    CASPAXOS_ROUTES(handle_peer),
+    {},
+};
 
 const struct program lin_kv_caspaxos_program = {
     .name = "lin-kv-caspaxos",

@@ -28,14 +28,31 @@
  * Ryabinin, Gotsman and Sutra, Making Democracy Work: Fixing and Simplifying Egalitarian Paxos, OPODIS 2025.
  */
 #include "epaxos.h"
-#include "kv_shell.h"
+#include "kv_register.h"
 
 struct store {
 	struct epaxos *epaxos;
 	int64_t keep; /* option */
 };
 
-KV_SHELL_FOR_REGISTERS(epaxos);
+/* A read, write or cas becomes a command for the register of its key. The engine answers the client. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *key, *command = register_command(n, m, &key);
+
+	if (command != NULL)
+		epaxos_submit(store->epaxos, node_defer(n, m), key, command, register_reads(command));
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	epaxos_receive(store->epaxos, m);
+}
 
 static void
 start(struct node *n)
@@ -45,7 +62,29 @@ start(struct node *n)
 	store->epaxos = epaxos_new(n, register_apply, store->keep);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, EPAXOS_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	epaxos_free(store->epaxos);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return epaxos_describe(store->epaxos);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    EPAXOS_ROUTES(handle_peer),
+    {},
+};
 
 static const struct option_spec options[] = {
     {.name = "keep",

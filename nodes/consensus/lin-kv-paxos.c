@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "kv_shell.h"
+#include "kv_machine.h"
 #include "paxos.h"
 
 struct store {
@@ -28,7 +28,24 @@ struct store {
 	const char *quorums;          /* option; NULL: majorities */
 };
 
-KV_SHELL_FOR_MACHINE(paxos);
+/* A read, write or cas becomes a command. The engine answers the client once it has ordered and applied it. */
+static void
+handle_client(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+	json_t *command = kv_machine_command(n, m);
+
+	if (command != NULL)
+		paxos_submit(store->paxos, node_defer(n, m), command);
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	paxos_receive(store->paxos, m);
+}
 
 /* Returns the size of a quorum, from a number or "n" for all nodes. Returns 0 if the cluster has no such quorum. */
 static int
@@ -64,11 +81,34 @@ start(struct node *n)
 		    store->quorums, node_count(n));
 		return;
 	}
-	store->machine = kv_shell_machine(n, &store->map);
+	store->map.values = node_keep(n, json_object());
+	store->machine = kv_machine_bounded(&store->map);
 	store->paxos = paxos_new_flexible(n, &store->machine, store->keep, store->quorums != NULL ? &quorums : NULL);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, PAXOS_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	paxos_free(store->paxos);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return paxos_describe(store->paxos);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    PAXOS_ROUTES(handle_peer),
+    {},
+};
 
 static const struct option_spec options[] = {
     {.name = "keep",

@@ -15,7 +15,7 @@
  */
 #include "capacity.h"
 #include "chain.h"
-#include "kv_shell.h"
+#include "kv_register.h"
 
 struct store {
 	int64_t lease_ms; /* option */
@@ -23,19 +23,26 @@ struct store {
 	struct chain *chain;
 };
 
-KV_SHELL(chain);
-
 /* A new member gets all registers in one message, so their size has a limit. */
 static void
 handle_client(struct node *n, const struct message *m)
 {
+	const struct store *store = node_state(n);
 	json_t *key, *command = register_command(n, m, &key);
 
 	if (command == NULL)
 		return;
 	if (!register_reads(command))
 		capacity_bound(n, command, CAPACITY_MESSAGE_BYTES);
-	chain_submit(engine_of(n), node_defer(n, m), key, command, register_reads(command));
+	chain_submit(store->chain, node_defer(n, m), key, command, register_reads(command));
+}
+
+static void
+handle_peer(struct node *n, const struct message *m)
+{
+	const struct store *store = node_state(n);
+
+	chain_receive(store->chain, m);
 }
 
 static void
@@ -48,7 +55,29 @@ start(struct node *n)
 		chain_read_without_lease(store->chain);
 }
 
-static const struct route routes[] = {KV_SHELL_ROUTES, CHAIN_ROUTES(handle_peer), {}};
+static void
+stop(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	chain_free(store->chain);
+}
+
+static json_t *
+describe(struct node *n)
+{
+	const struct store *store = node_state(n);
+
+	return chain_describe(store->chain);
+}
+
+static const struct route routes[] = {
+    {"read", handle_client},
+    {"write", handle_client},
+    {"cas", handle_client},
+    CHAIN_ROUTES(handle_peer),
+    {},
+};
 
 static const struct option_spec options[] = {
     {.name = "lease-ms",
