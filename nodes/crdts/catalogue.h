@@ -84,7 +84,7 @@ static const struct node_about crdts_catalogue[] = {
 	.title = "PN-Counter",
 	.topic = "Replicated data types",
 	.order = 320,
-	.algorithm = "[two grow-only counters](pn_counter/README.md), one for increments and one for decrements",
+	.algorithm = "two grow-only counters, one for increments and one for decrements",
 	.source = "Shapiro et al. 2011",
 	.promise =
 	    "the sum is exact as soon as the last messages have arrived. An add is refused if its node sees that "
