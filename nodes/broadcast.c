@@ -15,11 +15,10 @@
  *	read		from a client: all values that this node has
  *	topology	from a client: acknowledged and ignored
  *	log		between nodes: new values, acknowledgements and heartbeats
- *	push		between nodes, with --direct: see broadcast-direct.c
  *
  * Read broadcast-plain.c first: it has the star and nothing else. Here replication.h
- * keeps the logs, and sends them at the times that this file sets. The state, the
- * options and the pushes are shared with broadcast-direct.c, in broadcast_star.h.
+ * keeps the logs, and this file decides what goes into them. The timing of the hub
+ * and the spokes is in broadcast_star.c, because broadcast-direct.c uses it, too.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
  * that any living node has reaches every node, within about four seconds once
@@ -45,14 +44,7 @@
  * Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance
  * (PODC 1987), for anti-entropy. Its sites ask a random peer, and not each in turn.
  */
-#include <sys/param.h>
-
 #include "broadcast_star.h"
-
-constexpr int SPACING_MS = 50; /* the least time between two messages with values from a spoke to the hub */
-constexpr int ACK_MS = 1600;   /* an acknowledgement waits at least so long for values to travel with */
-
-/* ---- what a node passes on --------------------------------------------------------- */
 
 /*
  * A value comes from a client, from a linked node or from the disk. A new one goes into this node's log, and from
@@ -70,79 +62,32 @@ learn(struct node *n, const struct replication_entry *entry)
 static void
 handle_broadcast(struct node *n, const struct message *m)
 {
-	const struct broadcast_star *b = node_state(n);
 	json_t *value;
 
-	if (b->direct)
-		broadcast_star_broadcast(n, m);
-	else if (node_unpack(n, m, "{s:o}", "message", &value) && replication_admit(n, m, json_pack("[O]", value)))
+	if (node_unpack(n, m, "{s:o}", "message", &value) && replication_admit(n, m, json_pack("[O]", value)))
 		node_reply_type(n, m, "broadcast_ok");
 }
 
-/* ---- to whom, and when ------------------------------------------------------------- */
-
-/* A spoke sends its clients' values to the hub, after --collect-ms. Values that come close together share a message. */
 static void
-be_spoke(struct broadcast_star *b)
-{
-	b->replication.wait_ms = b->collect_ms;
-	b->replication.pause_ms = SPACING_MS;
-}
-
-/*
- * The hub sends each spoke the values that it lacks, at most once in --batch-ms. All spokes get theirs at the same
- * beat, because a value is everywhere only when the last spoke has it.
- */
-static void
-be_hub(struct broadcast_star *b)
-{
-	b->replication.pause_ms = b->batch_ms;
-	b->replication.in_step = true;
-}
-
-/*
- * Links each spoke with the hub, and with no other node. Over each link:
- *
- * - An acknowledgement travels with the next values, or alone after ack_ms.
- * - A link that has been idle for REPLICATION_HEARTBEAT_MS gets a heartbeat.
- * - If an acknowledgement or a heartbeat is overdue, the node asks its peer, and repeats what is not acknowledged.
- *   While that peer is the hub, the spoke also asks the other spokes in turn, and the two exchange what they lack.
- */
-static void
-form_star(struct node *n)
-{
-	static const struct replication_program replicated = {.apply = learn};
-	struct broadcast_star *b = node_state(n);
-
-	json_set_init(&b->values);
-	b->replication.ack_ms = MAX(b->batch_ms, ACK_MS);
-	replication_start(n, &replicated);
-	b->hub = replication_star(n);
-	if (b->hub == node_index(n))
-		be_hub(b);
-	else
-		be_spoke(b);
-}
-
-/* ---- the program ------------------------------------------------------------------- */
-
-/* With --direct, this program is broadcast-direct. */
-static void
-start(struct node *n)
+handle_read(struct node *n, const struct message *m)
 {
 	const struct broadcast_star *b = node_state(n);
 
-	if (b->direct)
-		broadcast_star_start(n);
-	else
-		form_star(n);
+	node_reply(n, m, json_pack("{s:s, s:O}", "type", "read_ok", "messages", b->values.items));
+}
+
+static void
+start(struct node *n)
+{
+	static const struct replication_program replicated = {.apply = learn};
+
+	broadcast_star_form(n, &replicated);
 }
 
 static const struct route routes[] = {
     {"broadcast", handle_broadcast},
-    {"read", broadcast_star_read},
+    {"read", handle_read},
     {"topology", broadcast_star_topology},
-    {"push", broadcast_star_push},
     REPLICATION_ROUTE,
     {},
 };

@@ -45,6 +45,29 @@ count_gone(char *const *word, bool as_maelstrom)
 	return length == strlen("--strict") && strncmp(*word, "--strict", length) == 0;
 }
 
+/* `broadcast --direct` is now the node broadcast-direct, which is in the same folder. */
+static void
+upgrade_direct(struct arena *arena, char **words)
+{
+	char **program = NULL, **word = words;
+
+	for (; *word != NULL && strcmp(*word, "--") != 0; word++) {
+		const bool names_program =
+		    word > words && (strcmp(word[-1], "--node") == 0 || strcmp(word[-1], "--bin") == 0);
+
+		if ((names_program && (strcmp(*word, "broadcast") == 0 || fnmatch("*/bin/broadcast", *word, 0) == 0)) ||
+		    strcmp(*word, "--node=broadcast") == 0)
+			program = word;
+	}
+	while (*word != NULL && strcmp(*word, "--direct") != 0)
+		word++;
+	if (program == NULL || *word == NULL)
+		return;
+	*program = arena_printf(arena, "%s-direct", *program);
+	for (; *word != NULL; word++)
+		word[0] = word[1];
+}
+
 bool
 scenario_upgrade_words(struct arena *arena, char **words, int *count)
 {
@@ -52,6 +75,7 @@ scenario_upgrade_words(struct arena *arena, char **words, int *count)
 	bool names_disk = false, is_flag = true;
 	int kept = 0;
 
+	upgrade_direct(arena, words);
 	for (char **word = words; *word != NULL;) {
 		const int gone = (is_flag &= strcmp(*word, "--") != 0) ? count_gone(word, as_maelstrom) : 0;
 		const char *path = present_path(arena, *word);

@@ -12,8 +12,8 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/lib.sh
 seeds=${SEEDS:-5}
 
-flags="-w broadcast --node broadcast --node-count 25 --rate 100 --latency 100 --time-limit 20"
-settings='--direct
+flags="-w broadcast --node-count 25 --rate 100 --latency 100 --time-limit 20"
+settings='broadcast-direct
 --batch-ms 220
 --batch-ms 300
 
@@ -24,8 +24,11 @@ settings='--direct
 
 # figures SEED SETTING: messages, median, most.
 figures() {
+	local node="broadcast -- $2"
+
+	[ "$2" != broadcast-direct ] || node=$2
 	# shellcheck disable=SC2086 # words
-	"$build/bin/eddy" sim $flags --seed "$1" -- $2 | awk '
+	"$build/bin/eddy" sim $flags --seed "$1" --node $node | awk '
 		/between servers/ { messages = $NF }
 		/:stable-latencies/ { gsub(/[{},]/, " "); median = $5; most = $11 }
 		END { print messages, median, most }'
@@ -45,7 +48,7 @@ while IFS= read -r setting; do
 	echo "$middle $messages \"$(label "$setting")\"" >>"$scratch/ours"
 done <<<"$settings"
 echo
-echo "\`$build/bin/eddy sim $flags -- SETTING\`, medians of seeds 1 to $seeds."
+echo "\`$build/bin/eddy sim $flags --node broadcast -- SETTING\`, medians of seeds 1 to $seeds."
 
 [ $# -eq 0 ] && exit
 gnuplot >"$scratch/curve.svg" <<END || exit 1

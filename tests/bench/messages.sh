@@ -19,7 +19,7 @@ harness=${HARNESS:-test}
 tests='
 broadcast; broadcast; 1.3; --node-count 25 --rate 100 --latency 100 --time-limit 20
 broadcast; broadcast; 0.6; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --batch-ms 1100 --collect-ms 500
-broadcast; broadcast; 12.5; --node-count 25 --rate 100 --latency 100 --time-limit 20 -- --direct
+broadcast; broadcast-direct; 12.5; --node-count 25 --rate 100 --latency 100 --time-limit 20
 g-counter; g-counter; 0.2; --node-count 3 --rate 100 --time-limit 20 --nemesis partition
 kafka; kafka; 0.6; --node-count 2 --concurrency 2n --rate 1000 --time-limit 20
 txn-list-append; txn-list-append-datomic; 4; --node-count 2 --rate 100 --time-limit 10

@@ -243,12 +243,11 @@ struct set_node {
 
 static char *batch_args[] = {
     (char[]){"broadcast"}, (char[]){"--batch-ms"}, (char[]){"1100"}, (char[]){"--collect-ms"}, (char[]){"600"}, NULL};
-static char *direct_args[] = {(char[]){"broadcast"}, (char[]){"--direct"}, NULL};
 
 static const struct set_node set_nodes[] = {
     {"broadcast", "broadcast", "message", "messages", NULL},
     {"broadcast", "broadcast", "message", "messages", batch_args},
-    {"broadcast", "broadcast", "message", "messages", direct_args},
+    {"broadcast-direct", "broadcast", "message", "messages", NULL},
     {"broadcast-flood", "broadcast", "message", "messages", NULL},
     {"g-set", "add", "element", "value", NULL},
     {"or-set", "add", "element", "value", NULL},

@@ -1,126 +1,53 @@
-/*
- * Each value is an entry of the replicated log, and replication.h carries the logs to the
- * hub and back. This file keeps the set of values, says how long they wait for a batch, and
- * adds direct mail (Demers et al., PODC 1987).
- */
+/* replication.h carries the nodes' logs to the hub and back. This file says to whom they go, and when. */
 #include "broadcast_star.h"
+
+#include <sys/param.h>
 
 #include "shapes.h"
 
-constexpr int SPACING_MS = 50;  /* least time between two messages with news to the hub */
-constexpr int ACK_MS = 1600;    /* an acknowledgement waits at least so long for news to travel with */
-constexpr int REPAIR_MS = 1600; /* --batch-ms is at least this if values are pushed: the star only repairs then */
-constexpr int PUSHED_MS = 4000; /* a pushed value has so much time to arrive through the star, too */
+constexpr int SPACING_MS = 50; /* the least time between two messages with values from a spoke to the hub */
+constexpr int ACK_MS = 1600;   /* an acknowledgement waits at least this long for values to travel with */
 
-/* ---- the star ----------------------------------------------------------------------- */
-
-static bool
-is_hub(struct node *n)
-{
-	const struct broadcast_star *b = node_state(n);
-
-	return b->hub == node_index(n);
-}
-
-/* A value comes from a client, from a peer's log or from the disk. It goes into our log, unless it is there already. */
-static enum replication_outcome
-apply(struct node *n, const struct replication_entry *entry)
-{
-	struct broadcast_star *b = node_state(n);
-	bool is_new = json_set_add(&b->values, entry->json);
-
-	if (b->direct) /* a pushed value is in our set, but not in our log yet */
-		is_new = json_set_add(&b->logged, entry->json);
-	return is_new ? REPLICATION_NEW : REPLICATION_KNOWN;
-}
-
-/* ---- direct mail -------------------------------------------------------------------- */
-
-/*
- * Sends a value that is in our log to all other nodes now. Along the links of the star the log itself does that. The
- * remaining nodes get a push, which is neither repeated nor acknowledged.
- */
+/* A spoke sends its clients' values to the hub, after --collect-ms. Values that come close together share a message. */
 static void
-mail(struct node *n, json_t *value)
+be_spoke(struct broadcast_star *b)
 {
-	const struct broadcast_star *b = node_state(n);
-
-	replication_hurry(n);
-	if (is_hub(n))
-		return;
-	for (int i = 0; i < node_count(n); i++)
-		if (i != node_index(n) && i != b->hub)
-			node_send(n, node_peer(n, i), json_pack("{s:s, s:O}", "type", "push", "value", value));
+	b->replication.wait_ms = b->collect_ms;
+	b->replication.pause_ms = SPACING_MS;
 }
 
 /*
- * Puts a pushed value into our log. That changes nothing if it has come through the star by now. If it has not, the
- * node that pushed it may be gone, and so we pass it on ourselves.
+ * The hub sends each spoke the values that it lacks, at most once in --batch-ms. All spokes get theirs at the same
+ * beat, because a value is everywhere only when the last spoke has it.
  */
 static void
-adopt(struct node *n, void *value)
+be_hub(struct broadcast_star *b)
 {
-	replication_append(n, json_pack("[o]", value));
+	b->replication.pause_ms = b->batch_ms;
+	b->replication.in_step = true;
 }
 
-static void
-drop_value(void *value)
-{
-	json_decref(value);
-}
-
+/*
+ * Links each spoke with the hub, and with no other node. Over each link:
+ *
+ * - An acknowledgement travels with the next values, or alone after ack_ms.
+ * - A link that has been idle for REPLICATION_HEARTBEAT_MS gets a heartbeat.
+ * - If an acknowledgement or a heartbeat is overdue, the node asks its peer, and repeats what is not acknowledged.
+ *   While that peer is the hub, the spoke also asks the other spokes in turn, and the two exchange what they lack.
+ */
 void
-broadcast_star_push(struct node *n, const struct message *m)
-{
-	struct broadcast_star *b = node_state(n);
-	json_t *value;
-	bool is_new;
-
-	if (!node_unpack(n, m, "{s:o}", "value", &value))
-		return;
-	is_new = json_set_add(&b->values, value);
-	if (is_new)
-		node_after(n, PUSHED_MS, adopt, json_incref(value), drop_value);
-}
-
-/* ---- clients ------------------------------------------------------------------------ */
-
-void
-broadcast_star_broadcast(struct node *n, const struct message *m)
-{
-	struct broadcast_star *b = node_state(n);
-	json_t *value;
-	bool is_new;
-
-	if (!node_unpack(n, m, "{s:o}", "message", &value))
-		return;
-	is_new = !json_set_has(&b->values, value);
-	if (!replication_admit(n, m, json_pack("[O]", value)))
-		return;
-	if (b->direct && is_new)
-		mail(n, value);
-	node_reply_type(n, m, "broadcast_ok");
-}
-
-static void
-answer_read(struct node *n, void *request)
+broadcast_star_form(struct node *n, const struct replication_program *replicated)
 {
 	struct broadcast_star *b = node_state(n);
 
-	request_reply(request, json_pack("{s:s, s:O}", "type", "read_ok", "messages", b->values.items));
-}
-
-/* Pushes often arrive together with a read. A timer of 0 ms lets the node take them first. */
-void
-broadcast_star_read(struct node *n, const struct message *m)
-{
-	const struct broadcast_star *b = node_state(n);
-	struct request *request = node_defer(n, m);
-
-	if (b->direct)
-		node_after(n, 0, answer_read, request, NULL);
+	json_set_init(&b->values);
+	b->replication.ack_ms = MAX(b->batch_ms, ACK_MS);
+	replication_start(n, replicated);
+	b->hub = replication_star(n);
+	if (b->hub == node_index(n))
+		be_hub(b);
 	else
-		answer_read(n, request);
+		be_spoke(b);
 }
 
 /* The star takes the place of the topology that the client proposes. */
@@ -130,32 +57,6 @@ broadcast_star_topology(struct node *n, const struct message *m)
 	node_reply_type(n, m, "topology_ok");
 }
 
-/* ---- the program -------------------------------------------------------------------- */
-
-static const struct replication_program replicated = {.apply = apply};
-
-void
-broadcast_star_start(struct node *n)
-{
-	struct broadcast_star *b = node_state(n);
-	struct replication *r = &b->replication;
-
-	if (b->direct && b->batch_ms < REPAIR_MS)
-		b->batch_ms = REPAIR_MS;
-	json_set_init(&b->values);
-	json_set_init(&b->logged);
-	r->ack_ms = b->batch_ms > ACK_MS ? b->batch_ms : ACK_MS;
-	replication_start(n, &replicated);
-	b->hub = replication_star(n);
-	if (is_hub(n)) {
-		r->pause_ms = b->batch_ms;
-		r->in_step = true; /* a value is everywhere only when the last spoke has it */
-	} else {
-		r->wait_ms = b->collect_ms;
-		r->pause_ms = SPACING_MS;
-	}
-}
-
 void
 broadcast_star_stop(struct node *n)
 {
@@ -163,7 +64,6 @@ broadcast_star_stop(struct node *n)
 
 	replication_stop(n);
 	json_set_free(&b->values);
-	json_set_free(&b->logged);
 }
 
 json_t *
@@ -173,15 +73,6 @@ broadcast_star_describe(struct node *n)
 
 	return replication_describe(n, shape_add_set(json_object(), "values", b->values.items));
 }
-
-const struct route broadcast_star_routes[] = {
-    {"broadcast", broadcast_star_broadcast},
-    {"read", broadcast_star_read},
-    {"topology", broadcast_star_topology},
-    {"push", broadcast_star_push},
-    REPLICATION_ROUTE,
-    {},
-};
 
 const struct option_spec broadcast_star_options[] = {
     {.name = "batch-ms",
@@ -198,10 +89,5 @@ const struct option_spec broadcast_star_options[] = {
 	.initial = 0,
 	.min = 0,
 	.max = 2000},
-    {.name = "direct",
-	.help =
-	    "tell every value at once to everybody, as broadcast-direct does: the shortest latency, for many messages",
-	.type = OPTION_FLAG,
-	.offset = offsetof(struct broadcast_star, direct)},
     {},
 };
