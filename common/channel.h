@@ -51,7 +51,6 @@ handler_fn channel_handle;
 	{                                 \
 		"channel", channel_handle \
 	}
-#define CHANNEL_ROUTE CHANNEL_ROUTES /* an older name of the same */
 
 /* Returns the state, borrowed, for you to change. */
 json_t *channel_state(struct node *);

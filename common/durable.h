@@ -50,11 +50,8 @@
 
 /* Part of a node's state. You may read the first two members. */
 struct durable {
-	union {
-		int64_t incarnation; /* above 0 */
-		int64_t life;        /* an older name of the same */
-	};
-	bool remembers; /* this incarnation was started before: records were found */
+	int64_t incarnation; /* above 0 */
+	bool remembers;      /* this incarnation was started before: records were found */
 	json_t *(*records)(struct node *);
 };
 
@@ -83,8 +80,5 @@ bool durable_has_peers(struct node *);
 
 /* Stores a change that the state has already. Steals the record. Does nothing without --data-dir. */
 void durable_append(struct durable *, struct node *, json_t *record);
-
-/* An older name of the same limit. */
-#define DURABLE_LIFE_MAX DURABLE_INCARNATION_MAX
 
 #endif

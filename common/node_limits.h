@@ -43,8 +43,4 @@ size_t node_limit(const struct node *, const char *name, size_t usual, size_t le
 #define NODE_STALL_MS    500  /* if turns are further apart than this, the process stood still */
 #define NODE_RESUME_MS   100  /* requests that come this soon after a stall may have waited since it began */
 
-/* Older names of the same limits. */
-#define NODE_HELD_MAX NODE_STARTUP_QUEUE_MAX
-#define NODE_HOLD_MS  NODE_STARTUP_MS
-
 #endif

@@ -24,10 +24,4 @@ json_t *tables_get(struct node *, const char *table, const char *key);
 /* Steals the value. NULL removes the key. */
 void tables_set(struct node *, const char *table, const char *key, json_t *value);
 
-/*
- * For a table whose keys are canonical text, in start(). Finds the keys that an older store spells otherwise
- * (canonical.h), calls adopt() with today's key and the value (both borrowed), and removes the old key.
- */
-void tables_respell(struct node *, const char *table, void (*adopt)(struct node *, const char *key, json_t *value));
-
 #endif

@@ -11,7 +11,7 @@
 #include "memory.h"
 #include "wire_direct.h"
 
-constexpr int AGAIN_MIN_MS = NODE_HOLD_MS; /* a silent peer is told again, each time after twice as long */
+constexpr int AGAIN_MIN_MS = NODE_STARTUP_MS; /* a silent peer is told again, each time after twice as long */
 constexpr int AGAIN_MAX_MS = 8000;
 
 void

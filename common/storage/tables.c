@@ -1,10 +1,6 @@
 /* A record is [table, key, value], or [table, key] for a key that was removed. */
 #include "tables.h"
 
-#include <stdlib.h>
-
-#include "canonical.h"
-
 static bool
 apply(struct node *n, json_t *record)
 {
@@ -69,22 +65,4 @@ tables_set(struct node *n, const char *table, const char *key, json_t *value)
 
 	if (!json_equal(value, tables_get(n, table, key)) && apply(n, record))
 		durable_append(&((struct tables *)node_state(n))->durable, n, json_incref(record));
-}
-
-void
-tables_respell(struct node *n, const char *table, void (*adopt)(struct node *, const char *, json_t *))
-{
-	json_t *values = json_object_get(((struct tables *)node_state(n))->all, table), *value;
-	const char *stored;
-	void *next;
-
-	json_object_foreach_safe (values, next, stored, value) {
-		char *key = canonical_respell(stored);
-
-		if (key == NULL)
-			continue;
-		adopt(n, key, value);
-		tables_set(n, table, stored, NULL);
-		free(key);
-	}
 }

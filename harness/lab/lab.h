@@ -4,7 +4,7 @@
  *
  *	week 3 Gossip
  *	flags -w broadcast --rate 20
- *	without algorithms gossip.h
+ *	without algorithms replication.h
  *	build 30 partitions
  *		run --nemesis partition servers.msgs-per-op<30
  *		seeds 3

@@ -138,7 +138,7 @@ hostile(const char *program, uint64_t seed, char *const args[], bool kills)
 	world_new(&w, registry_find(program), 2 + (int)(seed % 4), seed, args);
 	w.latency_max_ms = 200;
 	w.loss = w.duplication = 50;
-	world_run(&w, NODE_HOLD_MS + 1);
+	world_run(&w, NODE_STARTUP_MS + 1);
 	for (int i = 0; i < SENDS; i++) {
 		int node = (int)random_below(&w.random, (uint64_t)w.count);
 

@@ -163,17 +163,17 @@ an_incarnation_lasts_as_long_as_its_disk(void **state)
 
 	(void)state;
 	begin(&disk);
-	life = keeper_of(&disk)->durable.life;
-	assert_true(life > 0 && (uint64_t)life <= DURABLE_LIFE_MAX);
+	life = keeper_of(&disk)->durable.incarnation;
+	assert_true(life > 0 && (uint64_t)life <= DURABLE_INCARNATION_MAX);
 	assert_false(keeper_of(&disk)->durable.remembers);
 	for (int i = 0; i < 3; i++) {
 		again(&disk);
-		assert_int_equal(keeper_of(&disk)->durable.life, life);
+		assert_int_equal(keeper_of(&disk)->durable.incarnation, life);
 		assert_true(keeper_of(&disk)->durable.remembers);
 	}
 	disk.bytes.length = 0;
 	again(&disk);
-	assert_int_not_equal(keeper_of(&disk)->durable.life, life);
+	assert_int_not_equal(keeper_of(&disk)->durable.incarnation, life);
 	assert_false(keeper_of(&disk)->durable.remembers);
 	finish(&disk);
 }
@@ -187,9 +187,9 @@ each_start_without_a_disk_is_an_incarnation(void **state)
 	(void)state;
 	for (int i = 0; i < 3; i++) {
 		begin_as(&disk, false);
-		assert_int_not_equal(keeper_of(&disk)->durable.life, life);
+		assert_int_not_equal(keeper_of(&disk)->durable.incarnation, life);
 		assert_false(keeper_of(&disk)->durable.remembers);
-		life = keeper_of(&disk)->durable.life;
+		life = keeper_of(&disk)->durable.incarnation;
 		count_some(&disk, 10);
 		assert_int_equal(disk.bytes.length, 0);
 		fake_close(&disk.fake);
@@ -225,7 +225,7 @@ replaces_outdated_records(void **state)
 
 	(void)state;
 	begin(&disk);
-	life = keeper_of(&disk)->durable.life;
+	life = keeper_of(&disk)->durable.incarnation;
 	for (int i = 0; i < 100000; i++) {
 		size_t before = disk.bytes.length;
 
@@ -237,7 +237,7 @@ replaces_outdated_records(void **state)
 	assert_true(disk.rewrites > 2 && (size_t)disk.rewrites <= written / (4 * DURABLE_GARBAGE_FREE));
 	again(&disk);
 	assert_int_equal(keeper_of(&disk)->counts[3], 100000);
-	assert_int_equal(keeper_of(&disk)->durable.life, life);
+	assert_int_equal(keeper_of(&disk)->durable.incarnation, life);
 	finish(&disk);
 }
 

@@ -17,7 +17,7 @@ begin(struct world *w, int count, uint64_t seed, char *const args[])
 {
 	world_new(w, registry_find("kafka"), count, seed, args);
 	w->latency_min_ms = w->latency_max_ms = 1;
-	world_run(w, NODE_HOLD_MS + 10); /* by then the nodes have met */
+	world_run(w, NODE_STARTUP_MS + 10); /* by then the nodes have met */
 }
 
 /* Nodes send no more than a heartbeat over each link. */
@@ -378,7 +378,7 @@ test_relays_known_commits(void **state)
 	world_kill(&w, 1);
 	world_restart(&w, w.options.program, 2, with_disk);
 	world_tell(&w, "n3", 2, json_pack("{s:s, s:{s:i}}", "type", "log", "wanted", "n0", 0));
-	world_run(&w, NODE_HOLD_MS + 10);
+	world_run(&w, NODE_STARTUP_MS + 10);
 	expect(&w, ask(&w, 3, "{\"type\":\"list_committed_offsets\",\"keys\":[\"k\"]}"),
 	    "{\"type\":\"list_committed_offsets_ok\",\"offsets\":{\"k\":5}}");
 	world_free(&w);

@@ -18,7 +18,7 @@ begin(struct script *s)
 {
 	world_new(&s->w, registry_find("kafka-lin-kv"), 1, 1, NULL);
 	s->w.loss = 0;
-	world_run(&s->w, NODE_HOLD_MS + 1);
+	world_run(&s->w, NODE_STARTUP_MS + 1);
 	s->w.latency_min_ms = s->w.latency_max_ms = 1000000; /* nothing arrives by itself */
 }
 
@@ -291,7 +291,7 @@ test_chunks(void **state)
 
 	(void)state;
 	world_new(&w, registry_find("kafka-lin-kv"), 3, 1, NULL);
-	world_run(&w, NODE_HOLD_MS + 1);
+	world_run(&w, NODE_STARTUP_MS + 1);
 	for (int i = 0; i < 3 * CHUNK + 5; i++) {
 		int64_t id = send(&w, i % 2, "k", i);
 

@@ -283,7 +283,7 @@ waits_in_the_startup_queue(void **state)
 	fake_expect_nothing(&fake);
 	fake_until(&fake, 1100);
 	assert_outcome(a, 0, 1, 0); /* the time-out counts from the call */
-	fake_until(&fake, 1000 + NODE_HOLD_MS);
+	fake_until(&fake, 1000 + NODE_STARTUP_MS);
 	sent(&fake, "lin-kv");
 	fake_close(&fake);
 }

@@ -274,7 +274,7 @@ start_counting(struct node *n)
 static void
 channels_keep_order_through_losses_and_kills(void **state)
 {
-	static const struct route routes[] = {{"burst", handle_burst}, CHANNEL_ROUTE, {0}};
+	static const struct route routes[] = {{"burst", handle_burst}, CHANNEL_ROUTES, {0}};
 	static const struct program counting = {.name = "counting",
 	    .state_size = sizeof(struct channels),
 	    .start = start_counting,

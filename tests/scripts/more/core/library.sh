@@ -19,8 +19,8 @@ mkdir -p "$scratch/work/include" && cd "$scratch/work" || exit 1
 # ---- a user's project ---------------------------------------------------------
 
 cp "$tree/tests/programs/library/own-names.c" .
-echo 'enum { OWN_GOSSIP };' >include/gossip.h
-printf '#include "gossip.h"\nint gossip = OWN_GOSSIP;\n' >own-header.c
+echo 'enum { OWN_QUORUM };' >include/quorum.h
+printf '#include "quorum.h"\nint quorum = OWN_QUORUM;\n' >own-header.c
 cat >Makefile <<'END'
 made-by-$(CC): own-names.c own-header.c
 	$(CC) -std=c11 -Wall -Werror $(shell pkg-config --cflags eddy-node) -Iinclude -o $@ $^ \

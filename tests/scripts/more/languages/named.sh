@@ -41,9 +41,9 @@ check 'a pass says that the checks are off' says 0 'Unset EDDY_CHECKED' env EDDY
 
 # ---- folders and headers ----------------------------------------------------------
 
-mkdir src include && echo 'int mine(void);' >include/gossip.h && echo '#define MINE 0' >include/memory.h
+mkdir src include && echo 'int mine(void);' >include/quorum.h && echo '#define MINE 0' >include/memory.h
 printf '#include "memory.h"\nint mine(void) { return MINE; }\n' >src/a.c
-with_code '(void)\&mine; mine();' && echo '#include "gossip.h"' | cat - node.c >src/parrot.c
+with_code '(void)\&mine; mine();' && echo '#include "quorum.h"' | cat - node.c >src/parrot.c
 check 'a folder with headers that have the names of ours' says 0 'the run was checked' simulate ./src
 check 'gets all checks' lacks 'checked without'
 mv include other
