@@ -3,6 +3,7 @@
  * once, into jansson's value. It leaves reals to jansson, which reads them as the
  * same double in every locale.
  */
+#include <stdckdint.h>
 #include <string.h>
 
 #include "decode_internal.h"
@@ -84,9 +85,9 @@ static bool
 value_of_digits(const char *at, const char *end, bool negative, json_int_t *value)
 {
 	for (*value = 0; at < end; at++)
-		if (__builtin_mul_overflow(*value, 10, value) || __builtin_sub_overflow(*value, *at - '0', value))
+		if (ckd_mul(value, *value, 10) || ckd_sub(value, *value, *at - '0'))
 			return false;
-	return negative || !__builtin_sub_overflow(0, *value, value);
+	return negative || !ckd_sub(value, 0, *value);
 }
 
 static json_t *

@@ -1,5 +1,6 @@
 /* One queue for timers, time-outs and deadlines, so that all of them fire in one order. */
 #include <assert.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "array.h"
@@ -46,9 +47,11 @@ sink(struct alarms *alarms, size_t place, struct alarm *alarm)
 int64_t
 alarm_time(const struct node *node, int64_t delay_ms)
 {
+	int64_t due;
+
 	if (delay_ms < 0)
 		delay_ms = 0;
-	return delay_ms < INT64_MAX - node->now_ms ? node->now_ms + delay_ms : INT64_MAX;
+	return ckd_add(&due, node->now_ms, delay_ms) ? INT64_MAX : due;
 }
 
 void

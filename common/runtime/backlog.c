@@ -15,6 +15,7 @@
  */
 #include <sys/param.h>
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "core.h"
@@ -83,7 +84,8 @@ node_stood_still(struct node *node, int64_t from_ms, int64_t to_ms)
 {
 	if (from_ms > node->backlog.recovered_ms)
 		node->backlog.stalled_ms = from_ms;
-	node->backlog.recovered_ms = to_ms < INT64_MAX - NODE_RESUME_MS ? to_ms + NODE_RESUME_MS : INT64_MAX;
+	if (ckd_add(&node->backlog.recovered_ms, to_ms, NODE_RESUME_MS))
+		node->backlog.recovered_ms = INT64_MAX;
 }
 
 void

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include <assert.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -242,7 +243,8 @@ request_deadline(struct request *request, int64_t ms, enum error code)
 		return;
 	if (ms < 0)
 		ms = 0;
-	due = ms < INT64_MAX - request->read_ms ? request->read_ms + ms : INT64_MAX;
+	if (ckd_add(&due, request->read_ms, ms))
+		due = INT64_MAX;
 	request->code = code;
 	alarm_set(request->node, &request->alarm, due < request->latest_ms ? due : request->latest_ms);
 }

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,14 +44,9 @@ decimal_unsigned(const char *text, const char *end, uint64_t *number)
 
 	if (text == end)
 		return false;
-	for (; text < end; text++) {
-		if (!isdigit((unsigned char)*text) || sum > UINT64_MAX / 10)
+	for (; text < end; text++)
+		if (!isdigit((unsigned char)*text) || ckd_mul(&sum, sum, 10) || ckd_add(&sum, sum, *text - '0'))
 			return false;
-		sum = sum * 10;
-		if (sum > UINT64_MAX - (uint64_t)(*text - '0'))
-			return false;
-		sum += (uint64_t)(*text - '0');
-	}
 	*number = sum;
 	return true;
 }

@@ -25,6 +25,7 @@
  * Executes Multiprocess Programs (1979); Maelstrom, src/maelstrom/service.clj.
  */
 #include <assert.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "encode.h"
@@ -87,15 +88,15 @@ add_batch(json_int_t sum, struct batch *batch)
 {
 	for (size_t i = 0; i < batch->count; i++) {
 		struct work *add = batch->works[i];
-		json_int_t delta = json_integer_value(json_object_get(add->body, "delta"));
+		json_int_t delta = json_integer_value(json_object_get(add->body, "delta")), raised;
 
 		assert(delta >= 0);
 		json_decref(add->result); /* of an earlier attempt */
 		add->result = NULL;
-		if (sum > INT64_MAX - delta)
+		if (ckd_add(&raised, sum, delta))
 			add->result = overflow();
 		else
-			sum += delta;
+			sum = raised;
 	}
 	return sum;
 }

@@ -45,6 +45,7 @@
  *
  * Source: Birrell and Nelson, Implementing Remote Procedure Calls (ACM TOCS 2(1), 1984).
  */
+#include <stdckdint.h>
 #include <string.h>
 
 #include "node.h"
@@ -86,7 +87,8 @@ struct counter {
 static void
 increment(struct counter *counter, json_int_t delta)
 {
-	counter->value = delta > INT64_MAX - counter->value ? INT64_MAX : counter->value + delta;
+	if (ckd_add(&counter->value, counter->value, delta))
+		counter->value = INT64_MAX;
 }
 
 /* Executes a call unless it is filtered as a duplicate, and answers in either case. */

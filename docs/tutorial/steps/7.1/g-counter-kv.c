@@ -1,4 +1,6 @@
 /* A counter in seq-kv that reads the sum and then writes it. Of two adds at the same time, one is lost. */
+#include <stdckdint.h>
+
 #include "kv.h"
 #include "node.h"
 #include "task.h"
@@ -29,13 +31,13 @@ write_sum(struct node *n, json_int_t sum)
 static json_t *
 answer_add(struct node *n, json_t *arg)
 {
-	json_int_t delta = json_integer_value(arg), sum;
+	json_int_t delta = json_integer_value(arg), sum, new_sum;
 
 	if (read_sum(n, &sum) != KV_OK)
 		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the service did not answer");
-	if (delta > INT64_MAX - sum)
+	if (ckd_add(&new_sum, sum, delta))
 		return node_error_body(ERROR_PRECONDITION_FAILED, "the counter would overflow");
-	if (write_sum(n, sum + delta) != KV_OK)
+	if (write_sum(n, new_sum) != KV_OK)
 		return node_error_body(ERROR_TIMEOUT, "the add may or may not count");
 	return json_pack("{s:s}", "type", "add_ok");
 }

@@ -1,4 +1,6 @@
 /* A counter in lin-kv. It adds by compare-and-set, and its reads need no barrier. */
+#include <stdckdint.h>
+
 #include "kv.h"
 #include "node.h"
 #include "task.h"
@@ -31,16 +33,16 @@ replace_sum(struct node *n, json_int_t seen, json_int_t sum)
 static json_t *
 answer_add(struct node *n, json_t *arg)
 {
-	json_int_t delta = json_integer_value(arg), sum;
+	json_int_t delta = json_integer_value(arg), sum, new_sum;
 
 	for (int i = 0; i < TRIES_MAX; i++) {
 		int result;
 
 		if (read_sum(n, &sum) != KV_OK)
 			return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the service did not answer");
-		if (delta > INT64_MAX - sum)
+		if (ckd_add(&new_sum, sum, delta))
 			return node_error_body(ERROR_PRECONDITION_FAILED, "the counter would overflow");
-		result = replace_sum(n, sum, sum + delta);
+		result = replace_sum(n, sum, new_sum);
 		if (result == KV_OK)
 			return json_pack("{s:s}", "type", "add_ok");
 		if (result != ERROR_PRECONDITION_FAILED)
