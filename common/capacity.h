@@ -19,7 +19,7 @@
 /* Returns the body of the refusal (a new reference). */
 json_t *capacity_refusal(size_t limit);
 /* Returns whether the body of a request is within a limit. If not, it has been refused. */
-bool capacity_admits(struct node *, const struct message *, size_t limit);
+NODE_NODISCARD bool capacity_admits(struct node *, const struct message *, size_t limit);
 
 /* Gives a command, which is an object, the limit of this node. */
 void capacity_bound(struct node *, json_t *command, size_t usual);

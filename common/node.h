@@ -44,6 +44,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The result of such a function says whether you may go on, so the compiler warns if you ignore it. */
+#if defined(__STDC_VERSION__) && __STDC_VERSION__ > 201710L
+#define NODE_NODISCARD [[nodiscard]]
+#else
+#define NODE_NODISCARD __attribute__((warn_unused_result))
+#endif
+
 #include "node_about.h"      /* what a node promises */
 #include "node_claims.h"     /* invariants across nodes */
 #include "node_errors.h"     /* Maelstrom's error codes, such as ERROR_NOT_SUPPORTED */
@@ -174,7 +181,7 @@ json_t *node_error_body(enum error, const char *fmt, ...) __attribute__((format(
  * the body does not fit `fmt`; the sender has then been sent error 12, and the
  * handler just returns. Values read with "o" or "s" are borrowed.
  */
-bool node_unpack(struct node *, const struct message *, const char *fmt, ...);
+NODE_NODISCARD bool node_unpack(struct node *, const struct message *, const char *fmt, ...);
 
 /* ---- timers -------------------------------------------------------------------- */
 

@@ -69,7 +69,8 @@ int64_t partition_logs_append_lean(struct partition_log *, json_t *message);
  */
 
 /* Reads what to send. */
-bool partition_logs_unpack_send(struct node *, const struct message *, const char **key, json_t **message);
+NODE_NODISCARD bool partition_logs_unpack_send(
+    struct node *, const struct message *, const char **key, json_t **message);
 /* Returns the offsets of a "poll" or "commit_offsets": {key: offset, ...}. */
 json_t *partition_logs_unpack_offsets(struct node *, const struct message *);
 /* Returns the keys of a "list_committed_offsets": [key, ...]. */

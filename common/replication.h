@@ -214,7 +214,7 @@ void replication_append(struct node *, json_t *entries);
  * then it refuses the request and returns false. A node counts only what it has heard of. With `copies` each node has
  * an equal share for its own entries.
  */
-bool replication_admit(struct node *, const struct message *, json_t *entries);
+NODE_NODISCARD bool replication_admit(struct node *, const struct message *, json_t *entries);
 /* The same without a request. Returns NULL, or the body of that refusal. */
 json_t *replication_try(struct node *, json_t *entries);
 /* Stores a record that is no entry and concerns this node alone. Steals it. */

@@ -139,9 +139,9 @@ json_t *wire_add(const struct node *, json_t *object, const struct wire_member *
  * or does not fit; the struct is then filled in part. Members of the struct that the table does not name stay as they
  * are, and so does a WIRE_CUSTOM that is none.
  */
-bool wire_decode(const struct node *, const struct wire_member *, json_t *, void *to);
+NODE_NODISCARD bool wire_decode(const struct node *, const struct wire_member *, json_t *, void *to);
 /* The same for the body of a request. If it returns false, the sender has got error 12 with the member's name. */
-bool wire_unpack(struct node *, const struct message *, const struct wire_member *, void *to);
+NODE_NODISCARD bool wire_unpack(struct node *, const struct message *, const struct wire_member *, void *to);
 
 /* ---- tables of types ---------------------------------------------------------------- */
 

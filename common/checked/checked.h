@@ -132,7 +132,7 @@ CHECKED_VOID(node_rewrite, (struct node *n, json_t *records), (n, records), stor
 /* These wrappers need more than a row. `types` comes from CHECKED_TYPES(). */
 json_t *checked_json_pack(const char *site, const unsigned char *types, const char *format, ...);
 int checked_json_unpack(const char *site, const unsigned char *types, json_t *, const char *format, ...);
-bool checked_node_unpack(
+NODE_NODISCARD bool checked_node_unpack(
     const char *site, const unsigned char *types, struct node *, const struct message *, const char *format, ...);
 json_t *checked_json_sprintf(const char *site, const char *format, ...) __attribute__((format(printf, 2, 3)));
 char *checked_json_dumps(const char *site, const json_t *, size_t flags);
