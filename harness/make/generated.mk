@@ -37,21 +37,11 @@ $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorit
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(home_cflags) $(foreign_cflags)' \
 	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
 
-# ---- pages and scripts in eddy -------------------------------------------------
+# ---- the page of a cluster -----------------------------------------------------
 
-.SECONDARY: $(patsubst %,$(BUILD)/gen/page_%.c,css html js)
+# $(call embedding,NAME,FILE) prints a C file that defines the string NAME as the text of a generated file.
+embedding = printf 'const char %s[] = {\n\043embed "%s"\n, 0};\n' $(1) $(2)
 
-# Files that eddy has in it as C strings: page.css becomes page_css.
-embed = mkdir -p $(@D) && harness/make/embed.sh $(basename $(@F)) $(filter-out %/embed.sh,$^) >$@
-$(BUILD)/gen/page_html.c: harness/report/page/page.html harness/make/embed.sh
-	@$(embed)
-$(BUILD)/gen/page_css.c: $(patsubst %,harness/report/page/%.css,colours page shapes) harness/make/embed.sh
-	@$(embed)
-# The page's scripts become one, in which each uses only those before it.
-page_scripts := tools shapes data steps echoes states hearsay phases replacements folding chronicle overview layout \
-	diagram source inspector main
-$(BUILD)/gen/page_js.c: $(page_scripts:%=harness/report/page/%.js) harness/make/embed.sh
-	@$(embed)
 # The page of `eddy play` and of the playground. Each adds the scripts that connect it to its simulator.
 play_scripts := scenario film simulator search player elements graph places legend clients stage cards lists \
 	phrases request_form actions intro verdict session main
@@ -60,13 +50,5 @@ play_page := harness/make/play_page.sh $(addprefix harness/report/page/,colours.
 $(BUILD)/gen/play.html: $(play_page) harness/play/page/tab.js harness/play/page/server.js
 	$(mkdir)
 	@$^ >$@
-$(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html harness/make/embed.sh
-	@$(embed)
-$(BUILD)/gen/fork_server_py.c: harness/vtime/fork_server.py harness/make/embed.sh
-	@$(embed)
-$(patsubst %,$(BUILD)/gen/%_py.c,gdb_jansson python_loader python_probe python_state): $(BUILD)/gen/%_py.c: \
-	harness/source/languages/%.py harness/make/embed.sh
-	@$(embed)
-$(patsubst %,$(BUILD)/gen/javascript_%_js.c,lines probe): $(BUILD)/gen/%_js.c: harness/source/languages/%.js \
-		harness/make/embed.sh
-	@$(embed)
+$(BUILD)/gen/play_html.c: $(BUILD)/gen/play.html
+	@$(call embedding,play_html,$(<F)) >$@

@@ -54,8 +54,9 @@ need_nodes = missing=; for program in $(1); do [ -e $$program ] || missing="$$mi
 # An edited node leads back to its source. Only flags that may change its meaning go with it.
 origin_of = harness/make/origin.sh $(node_stem).c $(BUILD)/obj/$(node_stem).d '$(NODE_CC)' \
 	'$(filter -D% -U% -I% -f%,$(filter-out $(sanitizers),$(CPPFLAGS) $(CFLAGS)))' '$(filter -l% -L%,$(LDFLAGS))'
+origin_file = $(BUILD)/obj/$(node_stem).origin
 link_with_origin = $(if $(filter $(node_stem).c,$(edited)), \
-	$(origin_of) | harness/make/embed.sh eddy_origin | $(link) -x c -,$(link)) $(node_linker)
+	$(origin_of) >$(origin_file) && $(call embedding,eddy_origin,$(origin_file)) | $(link) $(STD) -x c -,$(link)) $(node_linker)
 $(call object,$(edited)): savings += $(if $(filter yes,$(SAVINGS)),-Og -fno-optimize-sibling-calls)
 # Its origin and its debug information have the path of the checkout, which may be moved.
 $(call object,$(edited)): $(BUILD)/gen/checkout

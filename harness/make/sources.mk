@@ -26,7 +26,5 @@ name_form_o := $(call object,$(name_form_c))
 
 harness_o := $(call object,$(filter-out $(other_side) $(symbols_c) $(playground_c) $(name_form_c), \
 		$(wildcard harness/*/*.c harness/*/*/*.c harness/*/*/*/*.c)) \
-		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(patsubst %,$(BUILD)/gen/page_%.o,css html js)
-harness_o += $(call object,$(labs:%=tests/programs/labs/%/node.c)) $(BUILD)/gen/fork_server_py.o
-harness_o += $(patsubst %,$(BUILD)/gen/%.o,gdb_jansson_py python_loader_py python_probe_py python_state_py \
-	javascript_lines_js javascript_probe_js play_html)
+		$(wildcard workloads/*/*.c)) $(BUILD)/gen/registry.o $(BUILD)/gen/play_html.o
+harness_o += $(call object,$(labs:%=tests/programs/labs/%/node.c))

@@ -36,8 +36,36 @@ static const char head[] = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta cha
 static const char *const files[] = {"history.edn", "results.edn", "results.json", "messages.jsonl", "messages.svg",
     "links.svg", "timeline.html", "node-logs/"};
 
-/* The files in page/, which harness/make/embed.sh turns into C. */
-extern const char page_css[], page_js[], page_html[];
+static const char page_html[] = {
+#embed "page/page.html" suffix(, )
+    '\0'};
+
+static const char page_css[] = {
+#embed "page/colours.css" suffix(, )
+#embed "page/page.css" suffix(, )
+#embed "page/shapes.css" suffix(, )
+    '\0'};
+
+/* The scripts become one, in which each uses only those before it. */
+static const char page_js[] = {
+#embed "page/tools.js" suffix(, )
+#embed "page/shapes.js" suffix(, )
+#embed "page/data.js" suffix(, )
+#embed "page/steps.js" suffix(, )
+#embed "page/echoes.js" suffix(, )
+#embed "page/states.js" suffix(, )
+#embed "page/hearsay.js" suffix(, )
+#embed "page/phases.js" suffix(, )
+#embed "page/replacements.js" suffix(, )
+#embed "page/folding.js" suffix(, )
+#embed "page/chronicle.js" suffix(, )
+#embed "page/overview.js" suffix(, )
+#embed "page/layout.js" suffix(, )
+#embed "page/diagram.js" suffix(, )
+#embed "page/source.js" suffix(, )
+#embed "page/inspector.js" suffix(, )
+#embed "page/main.js" suffix(, )
+    '\0'};
 
 /* Writes lines between two tags, unless they are NULL. */
 static void

@@ -29,7 +29,9 @@
 #define LOOK_MS   100 /* between checks that the debugger is still there */
 #define HELPER_FD 3
 
-extern const char gdb_jansson_py[];
+static const char gdb_jansson_py[] = {
+#embed "languages/gdb_jansson.py" suffix(, )
+    '\0'};
 
 /* The script says what follows "-R 127.0.0.1:", and then waits: Delve fails if it ends too early. */
 static const char helper_script[] = "#!/bin/sh\n"

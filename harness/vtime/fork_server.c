@@ -13,7 +13,9 @@
 #include "harness/os/trouble.h"
 #include "memory.h"
 
-extern const char fork_server_py[];
+static const char fork_server_py[] = {
+#embed "fork_server.py" suffix(, )
+    '\0'};
 
 struct connection {
 	struct spawned process;

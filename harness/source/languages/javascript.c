@@ -4,7 +4,13 @@
 
 #define PROBE "probe.cjs"
 
-extern const char javascript_lines_js[], javascript_probe_js[];
+static const char javascript_lines_js[] = {
+#embed "javascript_lines.js" suffix(, )
+    '\0'};
+
+static const char javascript_probe_js[] = {
+#embed "javascript_probe.js" suffix(, )
+    '\0'};
 
 static const char *
 load_probe(struct arena *arena, const char *folder, const char *old)

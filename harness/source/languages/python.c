@@ -2,7 +2,17 @@
 #include "harness/explain/words.h"
 #include "harness/source/source_language.h"
 
-extern const char python_loader_py[], python_probe_py[], python_state_py[];
+static const char python_loader_py[] = {
+#embed "python_loader.py" suffix(, )
+    '\0'};
+
+static const char python_probe_py[] = {
+#embed "python_probe.py" suffix(, )
+    '\0'};
+
+static const char python_state_py[] = {
+#embed "python_state.py" suffix(, )
+    '\0'};
 
 static const char *
 load_probe(struct arena *arena, const char *folder, const char *old)
