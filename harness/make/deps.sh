@@ -14,10 +14,25 @@ need() {
 	missing="$missing${missing:+, }$1" apt="$apt $2" dnf="$dnf $3" brew="$brew $4"
 }
 
+# Prints the newest Clang that apt has, or else the oldest that is good enough. Debian 12 and Ubuntu 24.04 have that one.
+newest_clang() {
+	version=19
+	for known in $(apt-cache pkgnames clang- 2>/dev/null); do
+		case $known in
+		clang-[1-9][0-9]) [ "${known#clang-}" -lt $version ] || version=${known#clang-} ;;
+		esac
+	done
+	echo "$version"
+}
+
+need_c23() {
+	version=$(newest_clang)
+	need 'GCC 16 or a Clang for C23' "gcc libc6-dev clang-$version libclang-rt-$version-dev" 'gcc clang compiler-rt' llvm
+}
+
 need_compiler() {
 	case $1 in
 	cc | gcc) need "$1" 'gcc libc6-dev' gcc gcc ;;
-	clang-22) need 'GCC 16 or a Clang for C23' 'gcc libc6-dev clang-22 libclang-rt-22-dev' gcc llvm ;;
 	clang*) need "$1" "$1 libc6-dev" "$1" llvm ;;
 	*) fail "the compiler of CC is not there: $1" ;;
 	esac
@@ -27,7 +42,9 @@ has_library() { pkg-config --exists "$1" 2>/dev/null; }
 
 look_nodes() {
 	compiler=${CC:-$(harness/make/compiler.sh)}
-	if ! have "${compiler%% *}"; then
+	if [ -z "${CC:-}" ] && ! harness/make/compiler.sh "$compiler"; then
+		need_c23
+	elif ! have "${compiler%% *}"; then
 		need_compiler "${compiler%% *}"
 	elif ! echo '#include <stdlib.h>' | $compiler -E - >/dev/null 2>&1; then
 		need "the C library's headers" libc6-dev glibc-devel ''
@@ -305,8 +322,9 @@ can_install() {
 deps() {
 	look "$1" && return
 	can_install || say_how
-	say "installing$apt (some minutes, where much is missing)"
 	as_root apt-get update -qq >&2
+	look "$1" && return # apt may know a newer compiler now
+	say "installing$apt (some minutes, where much is missing)"
 	# shellcheck disable=SC2086 # a list of packages
 	as_root env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends \
 		-o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 $apt </dev/null >/dev/null || say_how

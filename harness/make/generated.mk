@@ -29,7 +29,7 @@ home_cflags    = $(patsubst %,-I"$$home"/%,common $(algorithms) $(if $(portable)
 	$(if $(linux),-isystem "$$home"/common/glibc)
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
-toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_object c_program) obj/harness/lab/student/start.o
+toolchain_users := $(patsubst %,obj/harness/cluster/compile/%.o,c_compiler c_object c_program) obj/harness/lab/student/start.o
 $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/gen/toolchain.h
 # It has the folder of each algorithm, so the header of a new one outdates it.
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)

@@ -52,7 +52,7 @@ need_nodes = missing=; for program in $(1); do [ -e $$program ] || missing="$$mi
 # ---- nodes that you have edited ------------------------------------------------
 
 # An edited node leads back to its source. Only flags that may change its meaning go with it.
-origin_of = harness/make/origin.sh $(node_stem).c $(BUILD)/obj/$(node_stem).d '$(NODE_CC)' \
+origin_of = harness/make/origin.sh $(node_stem).c $(BUILD)/obj/$(node_stem).d \
 	'$(filter -D% -U% -I% -f%,$(filter-out $(sanitizers),$(CPPFLAGS) $(CFLAGS)))' '$(filter -l% -L%,$(LDFLAGS))'
 origin_file = $(BUILD)/obj/$(node_stem).origin
 link_with_origin = $(if $(filter $(node_stem).c,$(edited)), \

@@ -2,6 +2,8 @@
 
 ifeq ($(origin CC),default)
 CC	:= $(shell harness/make/compiler.sh)
+# The rule for config.mk may install a compiler, after which make starts again.
+installed_cc = $$(harness/make/compiler.sh)
 endif
 # Debian's emscripten, libFuzzer and linters know only a draft of C23, as do its cross compilers (cross.sh). So the
 # sources use no more of C23 than these flags give them.
@@ -9,7 +11,7 @@ draft_std = -std=c2x -include stdbool.h
 
 OBJCOPY	?= objcopy
 STRIP	?= strip
-# They differ in a cross build: the compiler that `eddy build` will call, and an eddy that runs on this machine.
+# They differ in a cross build: the compiler that `eddy build` tries first, and an eddy that runs on this machine.
 NODE_CC	?= $(CC)
 HOST_EDDY ?= $(BUILD)/bin/eddy
 
@@ -37,4 +39,4 @@ $(BUILD)/config.mk: $(building_makefiles) harness/make/deps.sh harness/make/conf
 	@find $(@D) -type f \( -name '*.d' -o -name config.mk \) -delete
 	@[ $(SYSTEM) != "$$(uname -s)" ] || ./run.sh --deps nodes >&2
 	@[ -n '$(portable)$(PKG_CONFIG_SYSROOT_DIR)' ] || ./run.sh --deps symbols >&2 || :
-	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(CC) $(CFLAGS) $(LDFLAGS)
+	@harness/make/config.sh $@ '$(STATIC)' '$(libraries)' $(or $(installed_cc),$(CC)) $(CFLAGS) $(LDFLAGS)

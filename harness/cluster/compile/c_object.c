@@ -189,6 +189,24 @@ c_object_compiler(const struct c_program *p)
 	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOL_CC_JANSSON_HEADERS " " TOOLCHAIN_CFLAGS " -fno-lto";
 }
 
+/* Our own nodes use constexpr, and people copy them. An older compiler's errors do not name the cause. */
+static void
+explain_constexpr(const struct c_object *o, const char *source)
+{
+	const struct c_program *p = o->program;
+	const char *command = c_program_command(p,
+	    "grep -q '^constexpr ' %s && echo 'int one;' | $CC -fsyntax-only -x c - && "
+	    "! echo 'constexpr int one = 1;' | $CC -std=gnu2x -fsyntax-only -x c -",
+	    quoted(o, source));
+
+	if (!p->is_cxx && !o->tool.quiet &&
+	    tool_run(&(struct tool){.source = p->name, .quiet = true}, command, NULL) == 0)
+		tool_fail(0,
+		    "%s uses C23's constexpr, and your compiler is too old for that. Install GCC 13, Clang 19 or a "
+		    "later version, and unset CC",
+		    source);
+}
+
 static int
 compile_sources(struct c_object *o, const char *flags, const char *macro)
 {
@@ -206,6 +224,8 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 		    flags, macro, quoted(o, rules), part, c_program_input(p, source));
 
 		status = tool_run(&o->tool, command, "does not compile");
+		if (status != 0)
+			explain_constexpr(o, source);
 		c_program_add_headers(p, rules);
 		parts = arena_printf(p->arena, "%s %s", parts, part);
 	}

@@ -10,6 +10,7 @@
 #include <toolchain.h> /* generated: the flags that eddy's libraries were built for */
 #include <unistd.h>
 
+#include "c_compiler.h"
 #include "c_origin.h"
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
@@ -199,7 +200,7 @@ c_program_command(const struct c_program *p, const char *format, ...)
 	rest = arena_vprintf(p->arena, format, arguments);
 	va_end(arguments);
 	return arena_printf(p->arena, "cd %s || exit; CC=%s CFLAGS=%s home=%s; %s", quote_word(p->arena, r->directory),
-	    quote_word(p->arena, *r->cc != '\0' ? r->cc : TOOLCHAIN_CC), quote_word(p->arena, r->cflags),
+	    quote_word(p->arena, *r->cc != '\0' ? r->cc : c_compiler_default()), quote_word(p->arena, r->cflags),
 	    quote_word(p->arena, home_path(HOME_HEADERS)), rest);
 }
 

@@ -93,14 +93,17 @@ bare() { PATH=$scratch/bin CC="${1:-}" ./run.sh --deps build; }
 fake apt-get "echo \"apt-get \$*\" >>'$scratch/apt.log'"
 fake id 'echo 1000'
 fake sudo 'exit 1'
-packages='gcc libc6-dev clang-22 libclang-rt-22-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev'
+packages='gcc libc6-dev clang-19 libclang-rt-19-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev'
 check 'says what to install' is 1 "  sudo apt-get install -y --no-install-recommends $packages\$" bare
 check 'the nodes need no utf8proc' is 1 ' zlib1g-dev$' env PATH="$scratch/bin" CC='' ./run.sh --deps nodes
-check 'for dnf' is 1 '  sudo dnf install -y gcc make pkgconf-pkg-config jansson-devel libbsd-devel zlib-devel utf8proc-devel$' bare
+check 'for dnf' is 1 '  sudo dnf install -y gcc clang compiler-rt make pkgconf-pkg-config jansson-devel libbsd-devel zlib-devel utf8proc-devel$' bare
 check 'for brew' is 1 '  brew install llvm make pkg-config jansson libbsd zlib utf8proc$' bare
 fake uname 'echo Darwin'
 check 'no libbsd on a Mac' is 1 '  brew install llvm make pkg-config jansson zlib utf8proc$' bare
 rm "$scratch/bin/uname"
+fake apt-cache 'printf "%s\n" clang-20 clang-tidy-23 clang-21 clang-14'
+check "apt's newest Clang" is 1 'recommends gcc libc6-dev clang-21 libclang-rt-21-dev make' bare
+rm "$scratch/bin/apt-cache"
 check 'another compiler' is 1 'install -y --no-install-recommends clang-14 libc6-dev make' bare clang-14
 check 'a compiler nobody knows' is 1 'the compiler of CC is not there: bogus' bare bogus
 fake alpine-cc 'echo x86_64-alpine-linux-musl'
@@ -108,6 +111,21 @@ check 'musl is refused' is 1 'the runtime needs glibc' bare alpine-cc
 # shellcheck disable=SC2016 # the dollar is for another program
 fake old-cc '[ "$1" != -std=c23 ]'
 check 'so is a compiler without C23' is 1 'old-cc is too old: the build needs GCC 16' bare old-cc
+
+finds() { [ "$(PATH=$scratch/bin harness/make/compiler.sh ${2:+--for-nodes "$2"})" = "$1" ]; }
+
+fake gcc-12 'exit 1'
+fake clang-tidy-23 ''
+check "a user's node gets an old compiler if there is no other" finds gcc-12 clang-22
+for name in clang-21 clang19 gcc-17 gcc-mp-16; do
+	fake $name ''
+	check "the build finds $name" finds $name
+	check "and so does eddy, if its own compiler is gone" finds $name clang-22
+	rm "$scratch/bin/$name"
+done
+mkdir -p "$scratch/keg/bin" && fake ../keg/bin/clang '' && fake brew "echo '$scratch/keg'"
+check "the build finds Homebrew's Clang, which is not on the PATH" finds "$scratch/keg/bin/clang"
+rm "$scratch/bin/brew"
 check 'asks apt for nothing then' expect 1 test -e "$scratch/apt.log"
 
 fake id 'echo 0'

@@ -1,0 +1,11 @@
+/* Finds the compiler for a user's program in C, on the machine where eddy runs. */
+#ifndef C_COMPILER_H
+#define C_COMPILER_H
+
+/*
+ * Returns the command for a user who has not set CC. That is the first compiler that knows C23's constexpr, or else the
+ * first that exists, or else "cc". The search begins with the compiler that built eddy. The result is never freed.
+ */
+const char *c_compiler_default(void);
+
+#endif
