@@ -86,14 +86,18 @@ look_test() {
 	have ps || need ps procps procps-ng ''
 }
 
-# libFuzzer is a part of clang's runtime, which is only recommended by Debian's package of clang.
-look_fuzz() {
-	if ! have clang || [ ! -e "$(clang -print-file-name="libclang_rt.fuzzer-$(uname -m).a")" ]; then
-		need 'clang with libFuzzer' 'clang libclang-rt-dev' 'clang compiler-rt' llvm
+# need_llvm TOOL APT DNF
+need_llvm() { have "$(harness/make/llvm.sh "$1")" || need "$1 22" "$2" "$3" llvm; }
+
+# libFuzzer and the sanitizers' headers are in Clang's runtime, which Debian's package of Clang only recommends.
+look_clang() {
+	clang=$(harness/make/llvm.sh clang)
+	if ! have "$clang" || [ ! -e "$($clang -print-resource-dir)/include/fuzzer/FuzzedDataProvider.h" ]; then
+		need 'Clang 22 with its runtime' 'clang-22 libclang-rt-22-dev' 'clang compiler-rt' llvm
 	fi
 }
 
-look_clang() { have clang-22 || need 'Clang 22' 'clang-22 libclang-rt-22-dev' clang llvm; }
+look_fuzz() { look_clang; }
 
 # Tests link faster with it, if it is there before the build begins (config.sh).
 look_linker() { have ld.lld || need 'lld, which is optional' lld lld lld; }
@@ -118,17 +122,30 @@ look_pages() {
 
 look_firefox() { have firefox-esr || have firefox || need Firefox firefox-esr firefox firefox; }
 
-# The playground takes three libraries from Debian's source packages, and needs at least the emscripten of Debian 12.
-suits_playground() {
+# Debian 13 is the first release whose emscripten knows C23.
+apt_has_emscripten() {
 	release=$(cat /etc/os-release 2>/dev/null)
-	echo "$release" | grep -q -x ID=debian && ! echo "$release" | grep -q -x -E 'VERSION_ID="(.|10|11)"'
+	echo "$release" | grep -q -x ID=debian && ! echo "$release" | grep -q -x -E 'VERSION_ID="(.|10|11|12)"'
+}
+
+has_emscripten() { harness/make/emscripten.sh >/dev/null; }
+can_get_emscripten() { has_emscripten || apt_has_emscripten || have micromamba; }
+
+need_emscripten() {
+	if apt_has_emscripten; then
+		need emscripten emscripten '' emscripten
+	elif have micromamba; then
+		say 'installing emscripten from conda-forge'
+		harness/make/emscripten.sh --install >/dev/null || fail 'micromamba could not install emscripten'
+	else
+		fail 'the playground needs an emscripten that knows C23, such as 3.1.69 or later. Put its emcc on the PATH' \
+			'(see emscripten.org), or install micromamba, with which make gets one. Debian 13 has one, too'
+	fi
 }
 
 look_playground() {
-	have emcc || suits_playground ||
-		fail 'the playground needs Debian 12 or later, so emscripten is not installed. A container of debian:13 will do'
+	has_emscripten || need_emscripten
 	look_build
-	have emcc || need emscripten emscripten '' emscripten
 	have bzip2 || need bzip2 bzip2 bzip2 bzip2 # for the sources of zlib
 	have xz || need xz xz-utils xz xz # for those of QuickJS
 	[ -d /usr/share/javascript/codemirror ] || need CodeMirror libjs-codemirror '' ''
@@ -202,7 +219,7 @@ look_manual() {
 
 look_c_tools() {
 	have cmake || need CMake cmake cmake cmake
-	have clangd || need clangd clangd clang-tools-extra llvm
+	need_llvm clangd clangd-22 clang-tools-extra
 }
 
 look_archive() { have libdeflate-gzip || need 'libdeflate, which is optional' libdeflate-tools libdeflate-utils libdeflate; }
@@ -220,8 +237,10 @@ look_image() {
 	have buildah || need buildah buildah buildah ''
 }
 
-# need_cross PROCESSOR ARCHITECTURE PACKAGE: a compiler for Linux on that processor, with its C library.
+# need_cross PROCESSOR ARCHITECTURE PACKAGE: Clang compiles for Linux on that processor. It takes the linker and the
+# C library from Debian's gcc for it, which is itself too old.
 need_cross() {
+	look_clang
 	echo '#include <stdlib.h>' | "$1-linux-gnu-gcc" -E - >/dev/null 2>&1 ||
 		need "gcc for $2" "$3 libc6-dev-$2-cross" '' ''
 }
@@ -244,7 +263,8 @@ look_arm_system() {
 look_more() {
 	look_test
 	! have dpkg || look_debuggers
-	look_fuzz
+	look_clang
+	have clang || need Clang 'clang libclang-rt-dev' 'clang compiler-rt' llvm # an older one, as users have it
 	[ "$(uname)" != Linux ] || have bwrap || need bubblewrap bubblewrap bubblewrap ''
 	have curl || need curl curl curl curl
 	have git || need git git git git
@@ -265,7 +285,8 @@ look_tidy() {
 	look_test
 	look_symbols
 	have clang-format || need clang-format clang-format clang-tools-extra clang-format
-	have clang-tidy || need clang-tidy clang-tidy clang-tools-extra llvm
+	need_llvm clang-tidy clang-tidy-22 clang-tools-extra
+	look_clang
 	have cppcheck || need cppcheck cppcheck cppcheck cppcheck
 	have shellcheck || need shellcheck shellcheck ShellCheck shellcheck
 	need_uthash
@@ -277,8 +298,7 @@ look_ci() {
 	look_languages
 	look_pages
 	look_firefox
-	look_clang
-	! suits_playground || look_playground
+	! can_get_emscripten || look_playground
 }
 
 look_valgrind() {

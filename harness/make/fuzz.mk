@@ -14,7 +14,7 @@ $(BUILD)/replay/%: $(BUILD)/obj/tests/tools/fuzz/%.o $(BUILD)/obj/tests/tools/fu
 # libFuzzer comes with clang: all sources once more with its instrumentation, for every target. To optimise all of them
 # takes three times as long, which only pays for hours of fuzzing: FUZZ_CFLAGS='-O1 -g1'.
 FUZZ_CFLAGS ?= $(if $(filter common/base/% common/json/% common/runtime/% harness/value/%,$<),-O1,-O0) -g1
-fuzz_cc = clang $(draft_std) $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
+fuzz_cc = $$(harness/make/llvm.sh clang) $(STD) $(CPPFLAGS) $(pkg_cflags) $(FUZZ_CFLAGS) -fno-sanitize-recover=undefined
 fuzz_o := $(patsubst $(BUILD)/%,$(BUILD)/fuzz/%,$(common_o) $(harness_o) $(nodes_o))
 $(BUILD)/fuzz/obj/%.o: %.c $(BUILD)/config.mk
 	$(mkdir)

@@ -16,7 +16,7 @@ installing = VERSION='$(version)' NODES='$(nodes)' SEPARATE='$(separate)' ALGORI
 	SYSTEM_HEADERS='$(if $(linux),common/glibc/features.h) $(if $(portable),common/portable/sys)' \
 	NODE_CFLAGS='$(foreign_cflags)' NODE_LIBS='$(call on_target,$(pkg_libs))' \
 	EXPORTING='-rdynamic $(if $(linux),$(with_hash))' CHECKED_LDFLAGS='$(if $(linux),-no-pie -uchecked_kind)' \
-	COMPILE='$(CC) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(portable),,$(OBJCOPY))' \
+	COMPILE='$(CC) $(STD) $(CPPFLAGS) $(pkg_cflags)' AR='$(AR)' OBJCOPY='$(if $(portable),,$(OBJCOPY))' \
 	SANITIZERS='$(sanitizers)' STRIP='$(STRIP)' HOST_EDDY='$(HOST_EDDY)'
 
 ## installs under PREFIX (/usr/local), with DESTDIR before it

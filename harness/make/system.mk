@@ -5,9 +5,6 @@ CC	:= $(shell harness/make/compiler.sh)
 # The rule for config.mk may install a compiler, after which make starts again.
 installed_cc = $$(harness/make/compiler.sh)
 endif
-# Debian's emscripten, libFuzzer and linters know only a draft of C23, as do its cross compilers (cross.sh). So the
-# sources use no more of C23 than these flags give them.
-draft_std = -std=c2x -include stdbool.h
 
 OBJCOPY	?= objcopy
 STRIP	?= strip

@@ -1,8 +1,8 @@
 #!/bin/sh
 #
-# cross.sh BUILD arm64|amd64 [ARGUMENT...] runs make for Linux on that processor, with Debian's cross compiler, in
-# BUILD/cross/arm64 or amd64. Debian's libraries for it are unpacked beside that folder: the machine's packages stay as
-# they are. The exit status is 69 if the compiler or the libraries cannot be had.
+# cross.sh BUILD arm64|amd64 [ARGUMENT...] runs make for Linux on that processor, in BUILD/cross/arm64 or amd64. It
+# uses Clang with Debian's cross tools. Debian's libraries are unpacked beside that folder: the machine's packages stay
+# as they are. The exit status is 69 if the compiler or the libraries cannot be had.
 # It optimises as a plain `make` does, unless CROSS_CFLAGS has flags for every file.
 
 set -eu
@@ -35,12 +35,12 @@ fetch_libraries() (
 	rm -rf "$root" && mv root "$root"
 )
 
-./run.sh --deps "cross_$architecture" >&2 || lacks "no $triple-gcc"
+./run.sh --deps "cross_$architecture" >&2 || lacks "no Clang 22, or no $triple-gcc"
 [ -e "$root/usr/include/utf8proc.h" ] || said=$(fetch_libraries 2>&1) ||
 	lacks "apt did not get Debian's libraries: $said"
 
 if [ -n "${CROSS_CFLAGS:-}" ]; then savings=no; else savings=yes; fi
 export PKG_CONFIG_PATH='' PKG_CONFIG_LIBDIR="$root/usr/lib/$triple/pkgconfig" PKG_CONFIG_SYSROOT_DIR="$root"
 exec ${MAKE:-make} --no-print-directory BUILD="$build/cross/$architecture" HOST_EDDY="$build/bin/eddy" \
-	CC="$triple-gcc" AR="$triple-ar" OBJCOPY="$triple-objcopy" STRIP="$triple-strip" NODE_CC=cc CFLAGS="${CROSS_CFLAGS:--O2}" \
-	STD=-std=c2x CPPFLAGS='-include stdbool.h' SAVINGS=$savings DEBUG_INFO= PORTABLE=no STATIC=yes "$@"
+	CC="$(harness/make/llvm.sh clang) --target=$triple" AR="$triple-ar" OBJCOPY="$triple-objcopy" STRIP="$triple-strip" \
+	NODE_CC=cc CFLAGS="${CROSS_CFLAGS:--O2}" SAVINGS=$savings DEBUG_INFO= PORTABLE=no STATIC=yes "$@"

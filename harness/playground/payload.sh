@@ -18,9 +18,10 @@ notice() {
 	echo '</pre>'
 }
 
-# Debian's package has it only as two paragraphs of its own notes: that on all files, and the text of the licence.
+# Debian's package lacks the file. Two paragraphs of its own notes say the same: that on all files, and the licence.
 emscripten_licence() {
-	sed -n '/./{H;$!d;}; x; s/^\nFiles:\n \*\n//p; /^\nLicense: Expat\n/p' $debian_notes | sed 's/^ \.$//'
+	cat "$(em-config EMSCRIPTEN_ROOT)/LICENSE" 2>/dev/null ||
+		sed -n '/./{H;$!d;}; x; s/^\nFiles:\n \*\n//p; /^\nLicense: Expat\n/p' $debian_notes | sed 's/^ \.$//'
 }
 
 codemirror_licence() {

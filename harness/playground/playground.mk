@@ -2,6 +2,8 @@
 
 wasm := $(BUILD)/wasm
 include $(wasm)/config.mk
+# Before a command that calls emscripten's tools.
+with_emscripten = PATH='$(emscripten)':"$$PATH"
 
 $(wasm)/config.mk: harness/playground/config.sh $(BUILD)/config.mk
 	$(mkdir)
@@ -31,7 +33,7 @@ wasm_harness_o	:= $(call for_wasm,$(filter-out $(wasm_absent),$(harness_o)) $(BU
 	$(call object,$(wildcard harness/os/portable/*.c)))
 wasm_harness_o	:= $(sort $(filter-out $(wasm_nodes_o) %/version_unknown.o,$(wasm_harness_o))) $(wasm_libraries:.c=.o)
 
-wasm_flags = $(draft_std) $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. -Icommon $(algorithms:%=-I%) -I$(BUILD)/gen -Icommon/portable \
+wasm_flags = $(STD) $(warnings) -D_GNU_SOURCE -DOS_PORTABLE -I. -Icommon $(algorithms:%=-I%) -I$(BUILD)/gen -Icommon/portable \
 	$(patsubst %,-isystem $(wasm)/%,include libraries/jansson libraries/zlib) \
 	-include harness/playground/libc.h -include compat.h -ffp-contract=off
 wasm_compile = $(wasm_cc) $(wasm_flags) $(if $(filter $(hot),$*),-O2,-Os) -MMD -MP -c -o $@ $<
@@ -72,16 +74,16 @@ never_waiting_o := $(call for_wasm,$(filter-out %/task.o,$(core_o)))
 $(wasm)/libnodes.a: $(filter-out $(never_waiting_o),$(wasm_nodes_o))
 $(wasm)/libharness.a: $(wasm_harness_o) $(never_waiting_o)
 $(wasm)/libnodes.a $(wasm)/libharness.a: harness/playground/playground.mk
-	$(call say,AR,$@)rm -f $@ && emar qcs $@ $(filter %.o,$^)
+	$(call say,AR,$@)rm -f $@ && $(with_emscripten) emar qcs $@ $(filter %.o,$^)
 
 # ---- the page ------------------------------------------------------------------
 
 $(wasm)/eddy.wasm: harness/playground/link.sh $(wasm_own_o) $(wasm)/libharness.a $(wasm)/libnodes.a
-	$(call say,LD,$@)$< $(wasm) $(wasm_own_o) $(editor_link)
+	$(call say,LD,$@)$(with_emscripten) $< $(wasm) $(wasm_own_o) $(editor_link)
 $(wasm)/worker.js: harness/playground/worker.js $(wasm)/eddy.wasm
 	@cat $(wasm)/linked.js $(editor_worker) $< >$@
 $(wasm)/payload.html: harness/playground/payload.sh $(wasm)/eddy.wasm $(wasm)/worker.js LICENSE
-	@$< $(wasm) >$@
+	@$(with_emscripten) $< $(wasm) >$@
 # Chapter 8 needs processes, so the page leaves it out.
 $(wasm)/texts.html: harness/playground/texts.sh $(BUILD)/gen/nodes.json $(page_runs) $(shown_c) \
 	$(wildcard docs/tutorial/[1-79]*.md docs/tutorial/pictures/[1-79]*.svg docs/tutorial/steps/*/*.c)

@@ -17,6 +17,6 @@ found=$("$nodejs" -p "$to_job" <"$folder/tasks.scenario" | timeout $hang_s "$nod
 
 if [ "${found:-none}" != "$native" ]; then
 	echo "$node has the hash ${found:-none} in WebAssembly, but $native natively (see $folder/tasks.answer)." \
-		"The playground would show wrong runs. The emscripten of Debian 12 and that of Debian 13 are known to work." >&2
+		"The playground would show wrong runs. Emscripten 4.0.9 is known to work." >&2
 	exit 1
 fi

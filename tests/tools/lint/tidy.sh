@@ -31,10 +31,11 @@ formatted() { clang-format --dry-run -Werror $sources docs/tutorial/steps/*/*.[c
 linted() {
 	# The analyzer allocates much, and page faults are slow in a virtual machine.
 	export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216
-	tidy_flags="-x c -std=c2x -include stdbool.h $flags -Itests/tools/lint/include $(pkg-config --cflags cmocka)"
+	clang_tidy=$(harness/make/llvm.sh clang-tidy)
+	tidy_flags="-x c -std=c23 $flags -Itests/tools/lint/include $(pkg-config --cflags cmocka)"
 	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000}"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
-		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c 'clang-tidy --quiet "$1" -- $FLAGS 2>/dev/null' - |
+		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c '"$0" --quiet "$1" -- $FLAGS 2>/dev/null' "$clang_tidy" |
 		grep -E ':[0-9]+: (error|warning): ' | sort -u >"$scratch/clang-tidy"
 	sed "s|^$(pwd)/||" "$scratch/clang-tidy"
 	[ ! -s "$scratch/clang-tidy" ]

@@ -97,9 +97,10 @@ check 'all built-in nodes link' links_all_nodes
 
 # ---- clangd -------------------------------------------------------------------
 
-understands() { clangd --check-lines=1 --check="$1" ${2:+"--compile-commands-dir=$2"}; }
+clangd=$("$tree/harness/make/llvm.sh" clangd)
+understands() { "$clangd" --check-lines=1 --check="$1" ${2:+"--compile-commands-dir=$2"}; }
 
-if has clangd; then
+if has "$clangd"; then
 	check 'clangd in the checkout' understands "$tree/nodes/consensus/lin-kv.c" "$built"
 	check 'a lab starts' "$eddy" lab start echo --lang c --out lab
 	check 'clangd in its folder' understands lab/node.c

@@ -13,7 +13,8 @@ built=${BUILT:-$build}
 
 compare() { tests/scripts/more/pages/wasm.py "$built" "$scratch" "$1"; }
 
-# on_system RELEASE: asks for the playground's packages where there are none, and os-release(5) has these lines.
+# on_system RELEASE [TOOL]: asks for the playground's packages where there are none, and os-release(5) has these lines.
+# The system may have a further tool, which fails.
 on_system() {
 	mocks=$(mktemp -d "$scratch/bin.XXXXXX")
 	for tool in dirname env grep readlink uname; do ln -s "$(command -v $tool)" "$mocks"; done
@@ -21,10 +22,11 @@ on_system() {
 	printf '#!/bin/sh\necho 0\n' >"$mocks/id"
 	printf '#!/bin/sh\necho "mock: $*" >&2\n' >"$mocks/apt-get"
 	chmod +x "$mocks/cat" "$mocks/id" "$mocks/apt-get"
-	PATH=$mocks /bin/sh run.sh --deps playground
+	[ -z "${2:-}" ] || { printf '#!/bin/sh\necho "%s: $*" >&2; exit 1\n' "$2" >"$mocks/$2" && chmod +x "$mocks/$2"; }
+	XDG_CACHE_HOME=$mocks PATH=$mocks /bin/sh run.sh --deps playground
 }
 
-installs_nothing() { says 1 'needs Debian 12 or later' on_system "$1" && lacks mock:; }
+installs_nothing() { says 1 'needs an emscripten that knows C23' on_system "$@" && lacks mock:; }
 
 # The native eddy of this check prints another hash.
 refuses_other_hash() {
@@ -35,9 +37,10 @@ refuses_other_hash() {
 
 check 'Ubuntu gets no emscripten' installs_nothing 'ID=ubuntu
 ID_LIKE=debian'
-check 'nor does Debian 11' installs_nothing 'ID=debian
-VERSION_ID="11"'
-check 'Debian 13 does' says 1 '^mock: install .* emscripten' on_system 'ID=debian
+check 'nor does Debian 12, whose own is too old' installs_nothing 'ID=debian
+VERSION_ID="12"' emcc
+check 'micromamba fetches one' says 1 '^micromamba: create .* emscripten=' on_system ID=ubuntu micromamba
+check 'Debian 13 gets its own' says 1 '^mock: install .* emscripten' on_system 'ID=debian
 VERSION_ID="13"'
 if [ -z "${BUILT:-}" ]; then
 	need_emscripten

@@ -1,6 +1,6 @@
 #!/bin/sh
 #
-# Tests `make release`, which builds all programs for Linux on arm64 with Debian's gcc, as `make` does there. The
+# Tests `make release`, which builds all programs for Linux on arm64 with Clang, as `make` does there. The
 # emulated eddy of that archive must repeat a run of this one. tests/scripts/more/release/release.sh tries the other
 # archive.
 
@@ -27,7 +27,7 @@ same_run() {
 
 # It must call the compiler of the machine that it runs on, and look for the libraries there.
 forgets_the_cross_build() {
-	expect 1 grep -l -e aarch64-linux-gnu-gcc -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*
+	expect 1 grep -l -e --target=aarch64 -e arm64-root "$home"/bin/eddy "$home"/lib/*.a "$home"/lib/pkgconfig/*
 }
 
 # The portable side has neither of these.
@@ -37,7 +37,7 @@ is_linux_side() {
 }
 
 [ "$(uname -m)" = x86_64 ] || skip 'it is a cross build from x86-64'
-{ command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || skip 'no aarch64-linux-gnu-gcc or qemu-aarch64'
+{ command -v dpkg && ./run.sh --deps arm64; } >/dev/null 2>&1 || skip 'no Clang 22, aarch64-linux-gnu-gcc or qemu-aarch64'
 MAKEFLAGS='' harness/package/cross.sh "$build" arm64 help >"$scratch/log" 2>&1 || skip "apt cannot fetch Debian's libraries"
 check 'all programs build, and make release packs both archives' releases
 check 'a seed gives the same run' same_run
