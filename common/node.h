@@ -25,7 +25,7 @@
  *			node_reply(n, m, json_pack("{s:s, s:O}", "type", "echo_ok", "echo", value));
  *	}
  *
- *	static const struct route routes[] = {{"echo", handle_echo}, {NULL, NULL}};
+ *	static const struct route routes[] = {{"echo", handle_echo}, {}};
  *
  *	const struct program echo_program = {.name = "echo", .summary = "sends back what it gets", .routes = routes};
  *
@@ -77,7 +77,7 @@ typedef void handler_fn(struct node *, const struct message *);
 
 /*
  * A table of routes says which handler gets which type of message; it ends
- * with {NULL, NULL}. Replies do not go through it: they go to the callback of
+ * with {}. Replies do not go through it: they go to the callback of
  * their RPC. The runtime answers a request of an unknown type with error 10.
  */
 struct route {

@@ -13,7 +13,7 @@
  *	    {WIRE_NUMBER(struct vote, term), .min = 1},
  *	    {WIRE_NODE(struct vote, candidate)},
  *	    {WIRE_FLAG(struct vote, granted)},
- *	    {0},
+ *	    {},
  *	};
  *
  * This stands for {"term": 3, "candidate": "n1", "granted": true}. Members are written in the order of the table, and
@@ -104,7 +104,7 @@ enum wire_kind {
 	WIRE_KIND_EXACTLY,
 };
 
-/* A row. A table ends with {0}. */
+/* A row. A table ends with {}. */
 struct wire_member {
 	/* The macros above set these. */
 	enum wire_kind kind;

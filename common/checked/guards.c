@@ -33,9 +33,8 @@ slot_for(const volatile void *start)
 }
 
 static void
-on_malloc(const volatile void *start, size_t size)
+on_malloc(const volatile void *, size_t)
 {
-	(void)start, (void)size;
 }
 
 /* A thread must not spin while the simulator has stopped another one. So it rather leaves a block unknown. */

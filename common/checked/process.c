@@ -74,7 +74,7 @@ copy_routes(void)
 
 	for (size_t i = 0; original->routes != NULL && (i == 0 || routes[i - 1].type != NULL); i++) {
 		if (checked_is_poisoned(&original->routes[i])) {
-			checked_error("the table of routes has no end", "Its last row must be {NULL, NULL}.");
+			checked_error("the table of routes has no end", "Its last row must be {}.");
 			checked_error_end();
 		}
 		ARRAY_GROW(routes, i, capacity);

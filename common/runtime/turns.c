@@ -38,19 +38,17 @@ turn_random(void *arg)
 }
 
 static void
-turn_log(void *arg, enum log_level level, const char *line)
+turn_log(void *, enum log_level, const char *line)
 {
-	(void)arg, (void)level;
 	fprintf(stderr, "%s\n", line);
 }
 
 static bool
-turn_load(void *arg, const char *dir, const char *id, struct buffer *bytes)
+turn_load(void *arg, const char *, const char *, struct buffer *bytes)
 {
 	json_t *records = ((struct turns *)arg)->stored, *record;
 	size_t i;
 
-	(void)dir, (void)id;
 	json_array_foreach (records, i, record)
 		record_line_write(bytes, RECORD_APPENDED, record);
 	return true;

@@ -147,11 +147,10 @@ call_next(struct node *n)
 
 /* Goes on after a result. Without retransmissions it also goes on after a time-out, and the delta may be lost. */
 static void
-call_ended(struct node *n, const struct message *result, void *unused)
+call_ended(struct node *n, const struct message *, void *)
 {
 	struct counter *counter = node_state(n);
 
-	(void)result, (void)unused;
 	counter->calling = 0;
 	call_next(n);
 }

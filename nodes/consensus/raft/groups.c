@@ -79,7 +79,8 @@ static struct raft *
 add(struct raft_groups *groups, const char *name, const struct raft_group_machine *machine, void *state,
     const struct raft_options *options)
 {
-	struct raft *r = raft_create(groups->node, options), *twin;
+	struct raft *r = raft_create(groups->node, options);
+	[[maybe_unused]] struct raft *twin;
 
 	r->groups = groups;
 	r->name = memory_copy(name, strlen(name));
@@ -88,7 +89,6 @@ add(struct raft_groups *groups, const char *name, const struct raft_group_machin
 	r->state = state;
 	twin = RB_INSERT(raft_tree, &groups->tree, r);
 	assert(twin == NULL && "there is a group of that name already");
-	(void)twin;
 	return r;
 }
 

@@ -137,7 +137,7 @@ static const struct type {
     [GFS_FIND_PRIMARY] = {{"find_primary", find_primary}, {"find_primary_ok", find_primary_ok}, gfs_on_find_primary,
 	true},
     [GFS_SET_VERSION] = {{"set_version", set_version}, {"set_version_ok", nothing}, gfs_on_set_version, false},
-    [GFS_PAD] = {{"pad", replica}, {NULL, NULL}, gfs_on_pad, false},
+    [GFS_PAD] = {{"pad", replica}, {}, gfs_on_pad, false},
     [GFS_CLONE] = {{"clone", replicas}, {"clone_ok", nothing}, gfs_on_clone, false},
     [GFS_APPEND] = {{"append", append}, {"append_ok", append_ok}, gfs_on_append, false},
     [GFS_READ] = {{"read", read_request}, {"read_ok", read_ok}, gfs_on_read, false},

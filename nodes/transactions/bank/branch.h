@@ -31,7 +31,7 @@
 #define BRANCH_BALANCE  10 /* of each at first */
 
 /*
- * Who gets which type of message from the channels. A table ends with {NULL, NULL}. take() runs within a step. It gets
+ * Who gets which type of message from the channels. A table ends with {}. take() runs within a step. It gets
  * the sender's index, and borrows the id and the message.
  */
 struct branch_route {

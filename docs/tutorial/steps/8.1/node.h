@@ -20,7 +20,7 @@ struct message {
 	json_t *body;
 };
 
-/* A table of routes names the handler for each type of message. It ends with {NULL, NULL}. */
+/* A table of routes names the handler for each type of message. It ends with {}. */
 struct route {
 	const char *type;
 	void (*handler)(struct node *, const struct message *);

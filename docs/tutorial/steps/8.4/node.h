@@ -23,7 +23,7 @@ struct message {
 	json_t *body;
 };
 
-/* A table of routes names the handler for each type of message. It ends with {NULL, NULL}. */
+/* A table of routes names the handler for each type of message. It ends with {}. */
 struct route {
 	const char *type;
 	void (*handler)(struct node *, const struct message *);
@@ -230,7 +230,7 @@ struct timer {
 	void *arg;
 };
 
-/* With -std=c11, Linux hides this clock. A feature macro here would be too late: nodes include headers first. */
+/* With -std=c23, Linux hides this clock. A feature macro here would be too late: nodes include headers first. */
 #if !defined(CLOCK_MONOTONIC) && defined(__linux__) && defined(__LP64__)
 #define CLOCK_MONOTONIC 1
 int clock_gettime(int, struct timespec *);

@@ -16,7 +16,7 @@ builds() {
 	source=$1 program=$2
 	shift 2
 	# shellcheck disable=SC2046 # a list of flags
-	"${CC:-cc}" -std=c11 -g -Wall -Wextra -Werror "$@" -I"$runtime" \
+	"${CC:-cc}" -std=c23 -g -Wall -Wextra -Werror "$@" -I"$runtime" \
 		-DPROGRAM="$(basename "$source" .c | tr - _)_program" "$source" -o "$program" $(pkg-config --cflags --libs jansson)
 }
 

@@ -79,7 +79,7 @@ check 'so it gets no warning' lacks warning
 copy kafka 's/node_rpc\(n, node_peer\(n, owner\)/if (node_random(n, 4) > 0) &/'
 check 'requests that a node gives up get a warning' says 0 '<<requests-given-up count=[0-9]+>>' short --time-limit 30
 
-copy kafka 's/(define BATCH_MS +)100/\140000/'
+copy kafka 's/(int BATCH_MS = )100/\140000/'
 check 'slow copies are late' says 0 '^warning: <<late-after-recovery>>' short --strict
 
 # ---- counters and sets ----------------------------------------------------------
@@ -95,7 +95,7 @@ check 'a swarm asks a copy of ours for it' finds nonmonotonic-read
 sed -i '/\.about = /d' "$node"
 check 'a copy without a record needs the flags' finds nonmonotonic-read -c monotonic-reads --nemesis partition,slow
 
-copy g-counter 's/(define GOSSIP_MS +)300/\125000/'
+copy g-counter 's/(int GOSSIP_MS = )300/\125000/'
 check 'a slow counter is late' says 1 '<<counter-late>>.* <<late-not-lost time=2[4-7]\..*>>' unwrapped short
 copy g-counter 's/"value", value\(n\)/& * (json_int_t)node_random(n, 2)/'
 check 'one that is right now and then is not' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short --concurrency \
@@ -106,7 +106,7 @@ copy g-counter 's/node_count\(n\) > 1/false/'
 check 'one without gossip is not late' says 1 '<<counter-wrong>>|<<counter-unexplained>>' short
 check 'a node without a client is asked, too' says 1 '<<counter-not-the-sum node=n1>>' short --strict --concurrency 1
 
-copy broadcast 's/(define BATCH_MS +)[0-9]+/\125000/'
+copy broadcast 's/(int BATCH_MS = )[0-9]+/\125000/'
 check 'a slow broadcast is late' says 1 '<<late-value node=n...>>.* <<late-not-lost time=2[4-7]\..*>>' unwrapped short
 
 # ---- transactions ---------------------------------------------------------------
@@ -120,7 +120,7 @@ check 'a clock for each key' finds G0 -c read-uncommitted
 copy txn-rw-register 's/return value != NULL/& \&\& s->clock % 2 == 0/'
 check 'reads that are right now and then' finds forgotten-write -c read-uncommitted --node-count 1 --max-txn-length 1
 
-copy txn-rw-register 's/(define BATCH_MS +)100/\130000/'
+copy txn-rw-register 's/(int BATCH_MS = )100/\130000/'
 check 'slow registers are late' passes -c read-atomic
 check 'and called so' has_line '<<late-after-recovery>>'
 
