@@ -13,11 +13,13 @@ FROM $NODE AS node
 FROM $BASE AS tools
 COPY --from=node /usr/local/bin/node /usr/local/bin/node
 # Debian 12 has Go 1.19, which cannot read the go.mod of later versions. Its backports have one that can, for as
-# long as the mirrors keep them.
+# long as the mirrors keep them. GCC's image has gccgo under the name go, where it would hide the real one.
+# Grading needs bubblewrap for its sandbox, and bsdtar for the submissions.
 RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 	apt-get update -qq; \
 	apt-get install -qq -y --no-install-recommends ca-certificates gdb git libatomic1 passwd python3 tini \
-		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev libdw-dev; \
+		gcc libc6-dev make pkg-config libjansson-dev libbsd-dev zlib1g-dev libutf8proc-dev libdw-dev \
+		bubblewrap libarchive-tools; \
 	suite=; \
 	if grep -qx VERSION_CODENAME=bookworm /etc/os-release; then \
 		suite=bookworm-backports; \
@@ -26,6 +28,7 @@ RUN set -eu; export DEBIAN_FRONTEND=noninteractive; \
 		apt-get update -qq; \
 	fi; \
 	apt-get install -qq -y --no-install-recommends ${suite:+-t $suite} golang-go; \
+	rm -f /usr/local/bin/go /usr/local/bin/gofmt; \
 	apt-get clean; rm -rf /var/lib/apt/lists/*; \
 	useradd --create-home --shell /bin/bash eddy
 
@@ -37,7 +40,7 @@ RUN go build bufio context encoding/json log math/rand os/signal && chmod -R a+r
 FROM tools AS build
 ARG CFLAGS=-O2
 COPY . /eddy
-RUN make -s -C /eddy install CFLAGS="$CFLAGS" NODE_CC=cc DESTDIR=/installed
+RUN make -s -C /eddy install CFLAGS="$CFLAGS" DESTDIR=/installed
 
 FROM tools
 COPY --from=build /installed/usr/local /usr/local

@@ -61,6 +61,12 @@ jobs:
         with:
           node-version: 26
       - run: ln -s "$(command -v node)" /usr/local/bin/node
+      # Debian 12's CMake and emscripten are too old. The tests get an emscripten with micromamba by themselves.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: micromamba create -y -q -p /opt/cmake -c conda-forge cmake=4.4 && ln -s /opt/cmake/bin/cmake /usr/local/bin
       - run: .ci/run ${{ matrix.group }}
 
   archives:

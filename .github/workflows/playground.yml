@@ -13,7 +13,7 @@ jobs:
   build:
     runs-on: ubuntu-latest
     # make playground takes Debian's emscripten, and its sources of three libraries.
-    container: debian:12
+    container: debian:13
     timeout-minutes: 30
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make

@@ -25,9 +25,11 @@ own_buildah() {
 	BUILDAH_ISOLATION=chroot unshare --mount buildah --root "$images/root" --runroot "$images/run" "$@"
 }
 
+# As in GCC's image, its /usr/local/bin has a go that is not Go.
 make_base() {
 	own_buildah inspect --type image localhost/base >/dev/null 2>&1 && return
 	new_root trixie "$scratch/base" && cp "$(command -v node)" "$scratch/base/usr/local/bin" &&
+		ln -s /usr/bin/false "$scratch/base/usr/local/bin/go" &&
 		empty=$(own_buildah from scratch) &&
 		own_buildah add -q "$empty" "$scratch/base" / && own_buildah commit -q --rm "$empty" localhost/base
 }
@@ -75,5 +77,6 @@ check 'a bug is found in simulation' in_new_container 1 lost sim -w broadcast --
 check 'its scenario replays in another container' in_new_container 1 lost sim --replay "$(cd "$home" && echo scenario-*)"
 check 'a node in JavaScript passes' in_new_container 0 Valid sim -w g-set --bin ./set.js --time-limit 5
 check 'a node in C is compiled' in_new_container 0 'all valid' sim -w g-set --node c/my-node.c --seeds 1..2
+check "the grader's tools are there" in_new_container 0 bsdtar bash -c 'bwrap --version && bsdtar --version'
 check "the results are the user's" results_are_the_users
 finish

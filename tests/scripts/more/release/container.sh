@@ -58,7 +58,9 @@ else
 	echo 'skipped the lint of workflows: no actionlint; put it on the PATH, or set ACTIONLINT'
 fi
 check 'the image has the packages of the build' has_the_packages_of_the_build
-check 'and its sources' has_the_sources
+cmake=$(sed -n 's/^cmake_minimum_required(VERSION \(.*\))$/\1/p' tests/scripts/more/core/library.sh)
+check 'the workflow installs the CMake that the tests need' grep -F "cmake=$cmake " .github/workflows/eddy.yml
+check 'the image has the sources' has_the_sources
 ! has python3 || check 'the dev container fits the Dockerfile' dev_container_fits
 check 'eddy gets the arguments' says 0 '^<glomers><3c><\.><--><a b><>$' enter glomers 3c . -- 'a b' ''
 check 'also those of a printed command' says 0 '^<sim><--bin><\.>$' enter /usr/local/bin/eddy sim --bin .
