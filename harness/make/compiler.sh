@@ -11,8 +11,10 @@ builds_eddy() {
 		'#error' '#endif' | "$@" -std=c23 -E -x c - >/dev/null 2>&1
 }
 
-# A copy of one of our nodes needs no more than this.
-knows_constexpr() { echo 'constexpr int limit = 1;' | "$@" -std=gnu2x -fsyntax-only -x c - >/dev/null 2>&1; }
+# A copy of one of our nodes needs no more of C23 than this.
+builds_nodes() {
+	printf '%s\n' '#include <stdckdint.h>' 'constexpr int limit = 1;' | "$@" -std=gnu2x -fsyntax-only -x c - >/dev/null 2>&1
+}
 
 exists() { command -v "$1" >/dev/null; }
 
@@ -46,6 +48,6 @@ find_one() {
 
 case ${1:-} in
 '') find_one builds_eddy || echo cc ;;
---for-nodes) find_one knows_constexpr "$2" || find_one exists "$2" || echo cc ;;
+--for-nodes) find_one builds_nodes "$2" || find_one exists "$2" || echo cc ;;
 *) builds_eddy "$@" ;;
 esac

@@ -3,8 +3,8 @@
 #define C_COMPILER_H
 
 /*
- * Returns the command for a user who has not set CC. That is the first compiler that knows C23's constexpr, or else the
- * first that exists, or else "cc". The search begins with the compiler that built eddy. The result is never freed.
+ * Returns the command for a user who has not set CC. That is the first compiler that can build our own nodes, or else
+ * the first that exists, or else "cc". The search begins with the compiler that built eddy. The result is never freed.
  */
 const char *c_compiler_default(void);
 

@@ -202,7 +202,7 @@ explain_constexpr(const struct c_object *o, const char *source)
 	if (!p->is_cxx && !o->tool.quiet &&
 	    tool_run(&(struct tool){.source = p->name, .quiet = true}, command, NULL) == 0)
 		tool_fail(0,
-		    "%s uses C23's constexpr, and your compiler is too old for that. Install GCC 13, Clang 19 or a "
+		    "%s uses C23's constexpr, and your compiler is too old for that. Install GCC 14, Clang 19 or a "
 		    "later version, and unset CC",
 		    source);
 }
