@@ -203,6 +203,13 @@ load(struct record_file *file, struct buffer *bytes, struct buffer *why)
 	return true;
 }
 
+/* An unfinished copy is of no use, and takes room from the other nodes. Only the holder of the lock may remove it. */
+static void
+remove_copy(const struct record_file *file)
+{
+	unlinkat(file->dir, file->temp, 0);
+}
+
 struct record_file *
 record_file_open(const char *dir, const char *id, struct buffer *bytes, struct buffer *why)
 {
@@ -213,8 +220,11 @@ record_file_open(const char *dir, const char *id, struct buffer *bytes, struct b
 		return NULL;
 	}
 	file = record_file_new(dir, id);
-	if (open_dir(file, dir, why) && open_locked(file, why) && load(file, bytes, why))
-		return file;
+	if (open_dir(file, dir, why) && open_locked(file, why)) {
+		remove_copy(file); /* after a kill */
+		if (load(file, bytes, why))
+			return file;
+	}
 	record_file_close(file);
 	return NULL;
 }
@@ -313,6 +323,7 @@ replace(struct record_file *file, const struct storing *storing, struct buffer *
 	if (fd == -1)
 		return failed(file, "what replaces it cannot be opened", why);
 	if (!write_new(file, fd, storing, why)) {
+		remove_copy(file);
 		close(fd);
 		return false;
 	}

@@ -1,5 +1,9 @@
 /* A store names its program, node and cluster, and others leave it alone. Real nodes start on real files. */
+#include <sys/resource.h>
+#include <sys/stat.h>
+
 #include <limits.h>
+#include <signal.h>
 #include <unistd.h>
 
 #include "common/runtime/record_file.h"
@@ -288,12 +292,48 @@ a_failed_adoption_leaves_the_owner(void **state)
 	(void)state;
 	copy_store(NAMED);
 	snprintf(temporary, sizeof(temporary), "%s.new", path);
-	assert_int_equal(symlink("nowhere/file", temporary), 0);
+	assert_int_equal(mkdir(temporary, 0777), 0);
 	begin(&fake, (struct start){.program = "lin-kv", .adopts = true});
 	assert_false(store(&fake));
 	end(&fake);
 	assert_true(remove_beside(".new"));
 	expect_start((struct start){.program = OWNER});
+}
+
+/* A limit on the size of files stands in for a full disk. */
+static void
+a_start_without_room_leaves_no_copy(void **)
+{
+	struct rlimit usual;
+	struct fake fake;
+	bool stored;
+
+	copy_store(NAMED);
+	begin(&fake, (struct start){.program = OWNER});
+	assert_int_equal(getrlimit(RLIMIT_FSIZE, &usual), 0);
+	signal(SIGXFSZ, SIG_IGN);
+	assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){content.length / 2, usual.rlim_max}), 0);
+	stored = store(&fake);
+	assert_int_equal(setrlimit(RLIMIT_FSIZE, &usual), 0);
+	end(&fake);
+	assert_false(stored);
+	assert_true(remove_beside(".cut")); /* so it has come as far as the copy */
+	assert_false(remove_beside(".new"));
+	expect_start((struct start){.program = OWNER});
+}
+
+static void
+a_start_removes_the_copy_of_a_killed_node(void **)
+{
+	char temporary[PATH_MAX];
+	struct fake fake;
+
+	copy_store(NAMED);
+	snprintf(temporary, sizeof(temporary), "%s.new", path);
+	assert_int_equal(link(path, temporary), 0);
+	begin(&fake, (struct start){.program = OWNER});
+	end(&fake);
+	assert_false(remove_beside(".new"));
 }
 
 /* Adopting does not hide damage. Deleting the line, as docs/reference/nodes.md says, repairs it. */
@@ -494,6 +534,8 @@ main(void)
 	    IN_A_DIRECTORY(a_file_keeps_its_name_without_records),
 	    IN_A_DIRECTORY(an_older_file_is_named_by_who_takes_its_records),
 	    IN_A_DIRECTORY(a_failed_adoption_leaves_the_owner),
+	    IN_A_DIRECTORY(a_start_without_room_leaves_no_copy),
+	    IN_A_DIRECTORY(a_start_removes_the_copy_of_a_killed_node),
 	    IN_A_DIRECTORY(a_damaged_identity_is_damage),
 	    IN_A_DIRECTORY(an_incomplete_identity_is_refused),
 	    IN_A_DIRECTORY(a_file_that_lost_synced_records_is_refused),
