@@ -133,7 +133,8 @@ struct replication_program {
 	/*
 	 * With `copies`, for a program that must never use an index of its log twice. Each node remembers the first
 	 * incarnation of every peer, ignores any other, and tells that one so. That node is then fenced: it takes
-	 * no further part, and to its peers it is silent. So is a node whose file has lost synced records. The
+	 * no further part, and to its peers it is silent. So is a node whose file has lost synced records. Nodes
+	 * that have all lost their memory cannot fence each other, and start as a new cluster. The
 	 * program must append nothing until replication_is_informed().
 	 */
 	bool retires;

@@ -199,8 +199,9 @@ static const struct node_about nodes_catalogue[] = {
 	    "majority of the nodes. A new node first needs more than half of its peers once. After an unfinished "
 	    "write, sends and commits need a majority once",
 	.without_disk =
-	    "messages that no other node had are lost. The restarted node refuses all requests, and its keys are "
-	    "read-only",
+	    "messages that no other node had are lost. If a peer that met it still has its memory and answers, the "
+	    "restarted node refuses all requests, and its keys are read-only. Otherwise, as after a kill of all "
+	    "nodes, it may give out old offsets again",
 	.state_limit = "none: it never sends its whole state",
 	.play = "--node-count 3 --key-count 2",
 	.breaks = {{.assumes = "a disk",
@@ -250,7 +251,8 @@ static const struct node_about nodes_catalogue[] = {
 	.promise = "read atomic and causal, but not snapshot isolation",
 	.without_disk =
 	    "transactions that no other node had heard of are lost. A node that starts empty lets its first "
-	    "transactions wait up to two seconds for its peers",
+	    "transactions wait up to two seconds for its peers. If none answers, its writes win against older ones "
+	    "only if no clock is wrong or has been ahead",
 	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
 	.play = "--node-count 3 --key-count 3 --max-txn-length 2",
 	.breaks = {{.assumes = "that a lost update does no harm",

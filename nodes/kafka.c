@@ -38,13 +38,15 @@
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
  * killed node forgets which offsets it has given out, and its peers may lack the last
  * ones. So a node that starts empty answers error 11 until more than half of its peers
- * have met it. An earlier incarnation needed as many, so one of them has met both. The
- * node is then fenced: it refuses all requests, and counts as gone. So is a node whose
- * file has lost synced records. A new cluster therefore needs most of its nodes once:
- * all of two or three, and four of five. They meet before they answer init.
+ * have met it. An earlier incarnation needed as many, so one of them has met both. If
+ * that peer still has its memory, the node is fenced: it refuses all requests, and
+ * counts as gone. A node whose file has lost synced records is fenced, too. A new
+ * cluster therefore starts only once most of its nodes have met: all of two or three,
+ * and four of five. They meet before they answer init.
  *
  * Assumes: all nodes have been told of the same nodes. Without --data-dir, a peer that
- * answers still has its memory, or else the nodes take themselves for a new cluster.
+ * answers still has its memory. A node without peers, or nodes that were all killed,
+ * take themselves for a new cluster, and give out old offsets again.
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011). Its logs have no copies, and its offsets count bytes.

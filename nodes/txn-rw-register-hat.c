@@ -22,10 +22,12 @@
  * version (lost update) or read what the other writes (write skew).
  *
  * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node forgets, but its wall clock still makes its writes win against older
- * ones. A node that starts empty, or has cut off the end of its file, lets its first
- * transactions wait for what the others have, for two seconds at most. If it is cut
- * off, its clients may read older values. It stays read committed and read atomic.
+ * killed node forgets. A node that starts empty, or has cut off the end of its file,
+ * lets its first transactions wait for what the others have, for two seconds at most.
+ * If it is cut off, its clients may read older values. It stays read committed and
+ * read atomic. Its writes then win against older ones only by its wall clock. That
+ * fails if a clock is wrong or has been ahead, since the others' hybrid clocks keep a
+ * jump forward until real time catches up.
  *
  * Costs: a transaction takes about half as much processor time again as in the plain
  * node. That buys the log of versions, in whose order causes arrive before effects.
@@ -43,7 +45,7 @@
 
 constexpr int ACK_MS = 300;
 constexpr int PROBE_MS = 2000;
-constexpr int INCARNATIONS = 1000000; /* an origin tells so many incarnations of a node apart */
+constexpr int INCARNATIONS = 1000000; /* how many incarnations of a node get different origins */
 
 struct hat {
 	struct replication replication; /* first */
