@@ -288,7 +288,7 @@ const struct flag flags[] = {
 	.offset = AT(minimise_s), .given = AT(minimise_s_given), .max = SECONDS_MAX, .alias = "minimize-budget",
 	.help = "limit shrinking by the clock instead; 0: only shrink with --minimise"},
     {"scenario", IN_SIM, GROUP_SCENARIOS, ROLE_HANDLING, &flag_text, .metavar = "FILE", .offset = AT(scenario),
-	.otherwise = "scenario-WORKLOAD-SEED, in the directory of --store if given", .alias = "save-scenario",
+	.otherwise = "scenario-WORKLOAD-SEED, in the directory of --store if given",
 	.help = "the scenario file to write"},
     {"record", IN_SIM, GROUP_SCENARIOS, ROLE_COMMAND, &flag_text, .metavar = "FILE", .offset = AT(record),
 	.help = "write the whole run to this file as a scenario, whatever its verdict"},

@@ -574,10 +574,10 @@ part_class() {
 	for student in $(seq $students); do
 		mkdir -p "$scratch/class/$student" && cp tests/programs/labs/broadcast/{node.py,break-5.txt} "$scratch/class/$student"
 	done
-	"$eddy" lab grade "$scratch/class" --lab broadcast --seeds secret --jobs 2 --out "$scratch/marks" >"$scratch/output"
+	"$eddy" lab grade "$scratch/class" --lab broadcast --secret secret --jobs 2 --out "$scratch/marks" >"$scratch/output"
 	row "each is graded in" $(((SECONDS - began) / students)) s
 	row "with all points" "$(grep -c 100/100 "$scratch/output")" students '>=' $students
-	command_line "$eddy lab grade CLASS --lab broadcast --seeds secret --jobs 2"
+	command_line "$eddy lab grade CLASS --lab broadcast --secret secret --jobs 2"
 }
 
 # gradebook_seconds STUDENTS: prints the processor time for matching this many names.
@@ -611,7 +611,7 @@ sandboxed() {
 }
 
 part_sandbox() {
-	local lab=(--lab broadcast --seeds secret --jobs 2) limit=1.5 language student ratio inside outside
+	local lab=(--lab broadcast --secret secret --jobs 2) limit=1.5 language student ratio inside outside
 
 	heading "The sandbox"
 	table "a solution of the lab broadcast: the median of $rounds pairs"

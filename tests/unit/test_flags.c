@@ -187,7 +187,7 @@ test_sim_flags(void **state)
 	assert_true(o->sweep && o->test.seed == 3 && o->last_seed == UINT64_MAX);
 	assert_true(o->time_budget_s == 1.5 && o->test.schedule.message_budget == 5000);
 	done(&line);
-	parse_good(&line, COMMAND_SIM, SIM "--seed 7 --seeds 100 --minimize --minimize-work=4 --save-scenario file");
+	parse_good(&line, COMMAND_SIM, SIM "--seed 7 --seeds 100 --minimize --minimize-work=4 --scenario file");
 	assert_true(o->sweep && o->test.seed == 1 && o->last_seed == 100);
 	assert_true(o->minimise && o->minimise_s == 4 && !o->minimise_by_clock);
 	assert_string_equal(o->scenario, "file");

@@ -101,7 +101,7 @@ static const char glomers_usage[] =
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
-	const char *lang, *stage, *in, *out, *lab, *secret, *seeds, *node, *bug, *confine, *stage_limit;
+	const char *lang, *stage, *in, *out, *lab, *secret, *node, *bug, *confine, *stage_limit;
 	const char *jobs, *junit, *minimise_budget, *rates, *run, *bin, *search, *date, *message_limit;
 	const char *init_timeout, *turn_limit, *topology, *with_seed, *deadline, *student, *column;
 	struct shell_words variables; /* of --env */
@@ -137,7 +137,6 @@ static const struct flag own_flags[] = {
     {FLAG_TEXT("out", AT(out)), .commands = MARK | START | GRADE | GLOMERS},
     {FLAG_TEXT("lab", AT(lab)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("secret", AT(secret)), .commands = MARK | GRADE | GLOMERS},
-    {FLAG_TEXT("seeds", AT(seeds)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("date", AT(date)), .commands = MARK | GRADE | GLOMERS},
     {FLAG_TEXT("node", AT(node)), .commands = MARK},
     {FLAG_TEXT("bug", AT(bug)), .commands = MARK},
@@ -187,20 +186,6 @@ date_of(const struct arguments *a)
 		errx(EXIT_ARGUMENTS, "%s takes " START_DATE_FORM ", not '%s'",
 		    a->date != NULL ? "--date" : START_DATE_VARIABLE, date);
 	return date;
-}
-
-/* --seeds is the older name of --secret. In `eddy sim` it takes a range or a number, which it does not mean here. */
-static const char *
-secret_of(const struct arguments *a)
-{
-	if (a->seeds == NULL)
-		return a->secret;
-	if (a->secret != NULL)
-		errx(EXIT_ARGUMENTS, "--seeds is another name for --secret here: leave it out");
-	if (a->seeds[strspn(a->seeds, "0123456789.")] == '\0')
-		warnx("warning: here --seeds takes a secret from which the seeds are drawn, and adds no runs.\n"
-		      "If you mean that, write --secret. To run many seeds: eddy sim WORKLOAD PROGRAM --seeds 100");
-	return a->seeds;
 }
 
 static void
@@ -342,7 +327,7 @@ static char *const *
 deciding_flags(struct arena *arena, const struct arguments *a)
 {
 	static const char *const names[] = {
-	    "real", "secret", "seeds", "date", "stage-limit", "message-limit", "init-timeout", "turn-limit", NULL};
+	    "real", "secret", "date", "stage-limit", "message-limit", "init-timeout", "turn-limit", NULL};
 	struct shell_words *words = shell_words_new(arena);
 
 	for (const char *const *name = names; *name != NULL; name++) {
@@ -464,7 +449,7 @@ run(const struct subcommand *command, const struct arguments *a)
 	struct submission s = {.arena = &arena,
 	    .eddy = self != NULL ? self : os_arguments[0],
 	    .out = a->out,
-	    .secret = secret_of(a),
+	    .secret = a->secret,
 	    .confine = a->confine,
 	    .node = a->node,
 	    .bug = a->bug,

@@ -92,7 +92,7 @@ measure() {
 			more=$(((seeds * eighths + 7) / 8 - done))
 			[ $more -gt 0 ] || continue
 			[ $more -le 10000 ] || more=10000
-			marks=$(mark --stage "$1" --run "$run" --rates $more --seeds "proof $eighths") ||
+			marks=$(mark --stage "$1" --run "$run" --rates $more --secret "proof $eighths") ||
 				{ echo "$marks" && return 1; }
 			echo "$marks" | tr -d ,: | awk '$1 == "stage" { print $4, $6, $7, $9 }' >>"$scratch/counts"
 			awk -v asked=certain -f tests/programs/labs/escape.awk "$scratch/counts" && return

@@ -54,16 +54,9 @@ done
 
 # ---- a secret ---------------------------------------------------------------
 
-# draws FLAG: with this flag, the text 1..100 must be the secret.
-draws() { says 0 ' --seed 821918 ' "$eddy" glomers 1 "${eddy%/*}/echo" -v --search 0 "$1" 1..100; }
-warns_of_range() { draws --seeds && has_line 'warning: here --seeds takes a secret'; }
-takes_secret() { draws --secret && lacks 'warning: here'; }
-
-if can_trace; then
-	check 'eddy glomers --seeds warns of a range' warns_of_range
-	check 'eddy glomers --secret does not warn' takes_secret
-fi
-check 'not both' says 254 'another name for --secret' "$eddy" glomers 1 ./none --secret a --seeds b
+! can_trace || check 'a secret that looks like a range is a secret' says 0 ' --seed 821918 ' \
+	"$eddy" glomers 1 "${eddy%/*}/echo" -v --search 0 --secret 1..100
+check 'eddy glomers has no --seeds' says 254 '[-]-seeds' "$eddy" glomers 1 "${eddy%/*}/echo" --seeds 1..100
 
 # ---- an edited scenario -----------------------------------------------------
 

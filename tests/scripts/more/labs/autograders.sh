@@ -104,7 +104,7 @@ gradescope() {
 	check 'and past no guard' grep 'could: \.' "$scratch/stdout"
 	seed=$(sed -n 's/.*--with-seed \([0-9]*\).*/\1/p' "$scratch/stdout" | head -n 1)
 	check 'the seed is from the secret' says 1 "--seed $seed " \
-		"$eddy" lab -v --lab "$lab" --in "$started" --out "$scratch/again" --seeds $secret
+		"$eddy" lab -v --lab "$lab" --in "$started" --out "$scratch/again" --secret $secret
 	check 'students see it only later' holds "$results" \
 		"r['stdout_visibility'] == 'after_published' and '$seed' not in str(r)"
 	check 'and the secret never' expect 1 grep -r $secret "$scratch/stdout" "$results" "$root/autograder/marks"
@@ -123,7 +123,7 @@ gradescope() {
 check 'a bundle' env EDDY_SECRET=$secret $kit/gradescope/bundle.sh "$handout.tar.gz" "$lab" "$scratch/autograder.zip"
 check 'of no lab' says 254 'no lab' $kit/gradescope/bundle.sh "$handout.tar.gz" nothing "$scratch/none.zip"
 check 'a secret where other users can read it' says 254 'EDDY_SECRET' \
-	"$eddy" lab grade "$scratch" --lab echo --confine user --seeds $secret
+	"$eddy" lab grade "$scratch" --lab echo --confine user --secret $secret
 # Ubuntu 22.04 has glibc 2.35 and jansson 2.13. Its libbsd has arc4random_buf(), which came to glibc with 2.36.
 links_on_ubuntu_22() {
 	nm -D "$(cc -print-file-name=libc.so.6)" | sed -n 's/.* \(.*\)@@GLIBC_2\.36$/\1/p' |

@@ -78,7 +78,7 @@ refuses 'from 1 to 4' --in "$me" --stage 5
 refuses 'not for this command' list --pay
 refuses 'needs --lab' grade "$scratch"
 refuses 'needs --run' --in "$me" --stage 1 --with-seed 7
-refuses 'not empty' grade "$scratch" --lab echo --seeds ''
+refuses 'not empty' grade "$scratch" --lab echo --secret ''
 
 begin broadcast python
 answer 5 break-5.txt "break-5.txt:2: a second 'run'" '# mine' 'run -w echo --node echo'
@@ -88,7 +88,7 @@ answer 5 break-5.txt 'the limit is 120' 'op 1000000 0 read nil'
 answer 5 break-5.txt "no lines 'choice' or 'final'" 'op 1 0 broadcast 1' 'final 1.01 1 read nil'
 seed() { "$eddy" lab -v --minimise-budget 0 --in "$me" "$@" | grep -o -e '--seed [0-9]*'; }
 check 'a secret gives seeds of its own, always the same' test "$({
-	seed && seed --seeds a && seed --seeds a && seed --seeds b
+	seed && seed --secret a && seed --secret a && seed --secret b
 } | uniq -c | awk '{ printf "%s", $1 }')" = 121
 
 answer 5 break-5.txt 'put - before the map' 'fault 0 start partition {"n0" ["n1"]}'
@@ -165,7 +165,7 @@ check 'and its own run in place' grep -q 'not written yet' "$me/eddy-results/run
 # With this secret, a full message of the reference follows a silence.
 begin causal python
 check "the runtime's own stamp does not count as bytes of a message" \
-	"$eddy" lab --in "$me" --node lab:causal --stage 4 --seeds r7
+	"$eddy" lab --in "$me" --node lab:causal --stage 4 --secret r7
 
 # ---- a teacher's own lab ----------------------------------------------------
 
@@ -227,8 +227,8 @@ has_true_cause() (
 	linked --bug 4 --minimise-budget 3600 | tests/scripts/more/verdicts/causes.py "$build" -
 )
 check 'and it is true' has_true_cause
-check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --seeds s --jobs 1)" = \
-	"$(linked --bug 4 --seeds s --jobs 4)"
+check 'marks do not depend on the number of jobs' test "$(linked --bug 4 --secret s --jobs 1)" = \
+	"$(linked --bug 4 --secret s --jobs 4)"
 
 stages 'flags -w lin-kv --node-count 3 --concurrency 2n --rate 20 --time-limit 120 --latency 10' 'build 10 x' \
 	'run --nemesis partition --partitions one --nemesis-interval 6 stall-ms<=5000' 'seeds 3'
@@ -280,7 +280,7 @@ rows() {
 
 # The nosy student tries each guard, on this test's own files and listener. Its reason names what it could do.
 begin echo python "$class/nosy"
-grade() { python3 tests/programs/labs/nosy.py "$class" "$scratch/$1" "$eddy" lab grade "$class" --lab echo --seeds secret \
+grade() { python3 tests/programs/labs/nosy.py "$class" "$scratch/$1" "$eddy" lab grade "$class" --lab echo --secret secret \
 	--out "$scratch/$1" --confine "$1" --junit "$scratch/class.xml"; }
 check 'a class, with limits' says 0 '^6 of 6 submissions' grade limits
 rows limits

@@ -64,7 +64,7 @@ with_code 'int other(void); other();' && cp node.c class/ann && cp echo.c class/
 printf '/* "other.c" */\nint other(void) { return 0; }\n#ifdef TEST\nint main(void) {}\n#endif\n' >class/ann/other.c
 check 'the files beside node.c, but no older copy' says 0 '^20 of 20' "$eddy" lab --in class/ann --stage 1
 check 'it says how much was checked' has_line '^Of stage 1, [1-9][0-9]* runs? w[a-z]+ checked for memory errors'
-check 'also in a class' says 0 'ann +[1-9][0-9]+' "$eddy" lab grade --lab echo --seeds 1 --out marks class
+check 'also in a class' says 0 'ann +[1-9][0-9]+' "$eddy" lab grade --lab echo --secret 1 --out marks class
 
 # ---- the compiler -----------------------------------------------------------------
 

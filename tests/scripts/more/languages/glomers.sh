@@ -82,7 +82,7 @@ if command -v flock >/dev/null; then
 	check 'the same one waits' says 124 'waiting for another eddy that tests challenge 1 ' \
 		flock eddy-results/glomers/.1-lock timeout 5 "$eddy" glomers 1 "$nodes/echo"
 fi
-check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --seeds secret --bin "$nodes/echo"
+check 'a secret gives another seed' says 0 ' --seed [0-9]{2}' glomers -v --stage 1 --secret secret --bin "$nodes/echo"
 
 # The tracer passes on only some variables of the environment.
 # shellcheck disable=SC2016 # for the script
