@@ -158,6 +158,17 @@ test_older_formats_keep_their_defaults(void **state)
 }
 
 static void
+test_broadcast_with_direct_is_a_node_now(void **)
+{
+	assert_upgrade("format 3\nrun -w broadcast --node broadcast --node-count 1 -- --direct --batch-ms 9\n",
+	    "format 3\nrun -w broadcast --node broadcast-direct --seed 1 --node-count 1 -- --batch-ms 9\n");
+	assert_upgrade("format 3\nrun -w broadcast --bin build/bin/broadcast --node-count 1 -- --direct\n",
+	    "format 3\nrun -w broadcast --bin build/bin/broadcast-direct --seed 1 --node-count 1\n");
+	assert_upgrade("format 3\nrun -w broadcast --bin ./broadcast --node-count 1 -- --direct\n",
+	    "format 3\nrun -w broadcast --bin ./broadcast --seed 1 --node-count 1 -- --direct\n");
+}
+
+static void
 test_what_is_read_is_written(void **state)
 {
 	static const char text[] =
@@ -377,6 +388,7 @@ main(void)
 	    cmocka_unit_test(test_exit_status_of_malformed_files),
 	    cmocka_unit_test(test_what_is_read_is_written),
 	    cmocka_unit_test(test_older_formats_keep_their_defaults),
+	    cmocka_unit_test(test_broadcast_with_direct_is_a_node_now),
 	    cmocka_unit_test(test_flags_beside_it),
 	    cmocka_unit_test(test_another_node),
 	    cmocka_unit_test(test_words),
