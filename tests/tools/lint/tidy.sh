@@ -34,6 +34,8 @@ linted() {
 	clang_tidy=$(harness/make/llvm.sh clang-tidy)
 	tidy_flags="-x c -std=c23 $flags -Itests/tools/lint/include $(pkg-config --cflags cmocka)"
 	tidy_flags="$tidy_flags -Xclang -analyzer-config -Xclang max-nodes=${DEPTH:-40000}"
+	# The analyzer does not know how Clang spells va_start() in C23, and would take every list for unset.
+	tidy_flags="$tidy_flags -D__builtin_c23_va_start=__builtin_va_start"
 	printf '%s\n' $(printf '%s\n' $sources | grep '\.c$' | grep -v '^tests/unit/') $new_tests | sort -u |
 		FLAGS=$tidy_flags xargs -P "$processors" -n 1 sh -c '"$0" --quiet "$1" -- $FLAGS 2>/dev/null' "$clang_tidy" |
 		grep -E ':[0-9]+: (error|warning): ' | sort -u >"$scratch/clang-tidy"
@@ -42,6 +44,7 @@ linted() {
 }
 
 # cppcheck needs the macros of jansson and libbsd, but not all of /usr/include. It does not know _Noreturn.
+# Debian's version has no C23 either, so it reads constexpr as the nearest thing in C11.
 checked() {
 	mkdir "$scratch/include"
 	ln -s "$(pkg-config --variable=includedir jansson)"/jansson*.h "$scratch/include"
@@ -49,7 +52,8 @@ checked() {
 	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --inline-suppr --std=c11 -j "$processors" \
 		--template='{file}:{line}: {message} [{id}]' --suppress='*:/usr/*' --suppress="*:$scratch/*" \
 		--suppress=funcArgOrderDifferent --suppress='nullPointer:tests/*' $in_old_headers \
-		--language=c -D__linux__ '-D_Noreturn=__attribute__((noreturn))' -I"$scratch/include" \
+		--language=c -D__linux__ '-D_Noreturn=__attribute__((noreturn))' '-Dconstexpr=static const' \
+		-I"$scratch/include" \
 		$(echo " $flags" | sed 's/ -isystem */ -I/g') \
 		common harness nodes workloads $new_tests
 }
