@@ -11,7 +11,7 @@ static const char script[] = {
     '\0'};
 
 const char *
-c_compiler_default(void)
+c_compiler_default(const char *source)
 {
 	static struct arena arena;
 	static char *found;
@@ -21,9 +21,9 @@ c_compiler_default(void)
 		return found;
 	if (tool_begin() == NULL)
 		return "cc";
-	status = tool_ask(&(struct tool){.source = "eddy", .missing = TOOL_CC_MISSING},
-	    arena_printf(&arena, "set -- --for-nodes '%s'\n%s", TOOLCHAIN_CC, script), "cannot look for a C compiler",
-	    &arena, &found);
+	status = tool_ask(&(struct tool){.source = source, .missing = TOOL_CC_MISSING},
+	    arena_printf(&arena, "set -- --for-nodes '%s'\n%s", TOOLCHAIN_CC, script),
+	    "needs a C compiler, and the search for one has failed", &arena, &found);
 	tool_end();
 	if (status != 0) {
 		found = NULL;

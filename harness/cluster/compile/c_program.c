@@ -200,7 +200,7 @@ c_program_command(const struct c_program *p, const char *format, ...)
 	rest = arena_vprintf(p->arena, format, arguments);
 	va_end(arguments);
 	return arena_printf(p->arena, "cd %s || exit; CC=%s CFLAGS=%s home=%s; %s", quote_word(p->arena, r->directory),
-	    quote_word(p->arena, *r->cc != '\0' ? r->cc : c_compiler_default()), quote_word(p->arena, r->cflags),
+	    quote_word(p->arena, *r->cc != '\0' ? r->cc : c_compiler_default(p->name)), quote_word(p->arena, r->cflags),
 	    quote_word(p->arena, home_path(HOME_HEADERS)), rest);
 }
 

@@ -17,6 +17,21 @@ export XDG_CACHE_HOME="$scratch/cache"
 with_code() { sed "12s|.*|$1|" echo.c >node.c; }
 simulate() { "$eddy" sim echo "$@" --node-count 2 --time-limit 2 --minimise-budget 0; }
 
+# ---- compilers --------------------------------------------------------------------
+
+# with_only NAME COMPILER COMMAND...: runs it on a machine whose only compiler has this name.
+with_only() {
+	rm -rf some && mkdir some &&
+		find /usr/bin/ -mindepth 1 -maxdepth 1 ! -name cc ! -name 'gcc*' ! -name 'clang*' -exec ln -s -t some {} + &&
+		ln -s "$(command -v "$2")" "some/$1" && shift 2 && env -u CC PATH="$PWD/some" "$@"
+}
+
+if has gcc-12; then
+	check 'an older compiler builds a node' with_only cc gcc-12 "$eddy" build echo.c
+	check 'but no constexpr' says 255 "uses C23's constexpr, and your compiler is too old" with_only cc gcc-12 "$eddy" build g-set.c
+fi
+! has clang-22 || check 'a compiler is found under a versioned name' with_only clang-21 clang-22 "$eddy" build g-set.c
+
 # ---- sources ----------------------------------------------------------------------
 
 with_code 'int other(void); other();'

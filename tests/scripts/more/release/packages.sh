@@ -28,11 +28,12 @@ tarball_is_whole() {
 }
 
 # Makes a fresh system, and downloads what will be installed in it: a mirror that fails is no fault of the packages.
+# The user's node is in older C, as Debian 12's gcc needs it.
 prepare() {
 	rm -rf "$root"
 	new_root "$1" "$root" && inside "$root" "$apt -d gcc libc6-dev pkg-config libjansson-dev libbsd-dev zlib1g-dev $tools $2" &&
 		cp "$build"/deb/*.deb "$build"/eddy-[0-9]*.tar.gz "$scratch"/eddy-linux-*.tar.gz "$root/tmp" &&
-		sed 's/g_set_program/my_node_program/' nodes/crdts/g-set.c >"$root/root/my-node.c"
+		sed 's/g_set_program/my_node_program/; s/^constexpr /static const /' nodes/crdts/g-set.c >"$root/root/my-node.c"
 }
 
 use_packages() {
