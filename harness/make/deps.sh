@@ -19,7 +19,7 @@ newest_clang() {
 	version=19
 	for known in $(apt-cache pkgnames clang- 2>/dev/null); do
 		case $known in
-		clang-[1-9][0-9]) [ "${known#clang-}" -lt $version ] || version=${known#clang-} ;;
+		clang-[1-9][0-9]) [ "${known#clang-}" -lt "$version" ] || version=${known#clang-} ;;
 		esac
 	done
 	echo "$version"

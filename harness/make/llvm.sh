@@ -4,6 +4,6 @@
 # default versions are too old, so there the name has a version in it.
 
 case $("$1" --version 2>/dev/null) in
-*' version '2[2-9].* | *' version '[3-9][0-9].*) echo "$1" ;;
+*" version 2"[2-9].* | *" version "[3-9][0-9].*) echo "$1" ;;
 *) echo "$1-22" ;;
 esac
