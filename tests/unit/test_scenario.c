@@ -162,10 +162,11 @@ test_broadcast_with_direct_is_a_node_now(void **)
 {
 	assert_upgrade("format 3\nrun -w broadcast --node broadcast --node-count 1 -- --direct --batch-ms 9\n",
 	    "format 3\nrun -w broadcast --node broadcast-direct --seed 1 --node-count 1 -- --batch-ms 9\n");
-	assert_upgrade("format 3\nrun -w broadcast --bin build/bin/broadcast --node-count 1 -- --direct\n",
-	    "format 3\nrun -w broadcast --bin build/bin/broadcast-direct --seed 1 --node-count 1\n");
-	assert_upgrade("format 3\nrun -w broadcast --bin ./broadcast --node-count 1 -- --direct\n",
-	    "format 3\nrun -w broadcast --bin ./broadcast --seed 1 --node-count 1 -- --direct\n");
+	assert_upgrade(
+	    "format 3\nrun -w broadcast --bin build/bin/broadcast --date 2030-01-01 --node-count 1 -- --direct\n",
+	    "format 3\nrun -w broadcast --bin build/bin/broadcast-direct --seed 1 --date 2030-01-01 --node-count 1\n");
+	assert_upgrade("format 3\nrun -w broadcast --bin ./broadcast --date 2030-01-01 --node-count 1 -- --direct\n",
+	    "format 3\nrun -w broadcast --bin ./broadcast --seed 1 --date 2030-01-01 --node-count 1 -- --direct\n");
 }
 
 static void
