@@ -3,7 +3,7 @@
 # `make test`: everything that needs nothing but a C compiler and eddy's own
 # libraries. `tests/scripts/run.sh more` is `make test-more`: what needs further packages
 # or other languages. SEEDS=n sets the length of the sweeps, and FIRST_SEED=n (1)
-# where the swarms begin.
+# where the swarms begin. With FUZZ_SECONDS=n, each fuzz target also searches for that long.
 #
 #	tests/scripts/run.sh [more] [PART...]			runs these parts, or all; tests/scripts/parts.sh says how to name them
 #	tests/scripts/run.sh [more] --list [PART...]		prints their names
@@ -18,9 +18,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/lib.sh
 . tests/scripts/parts.sh
 eddy=$build/bin/eddy
-fuzz_runs=5000 # of each target ...
-fuzz_s=120     # ... or as many as a slow machine can do in so many seconds
-hang_s=1200    # unit tests take seconds: they hang if they take this long
+hang_s=1200 # unit tests take seconds: they hang if they take this long
 
 suite='' case_seeds=2 swarm_seeds=2
 if [ "${1:-}" = more ]; then
@@ -58,17 +56,23 @@ part_corpus() {
 	finish
 }
 
-# Runs a fuzz target on its stored inputs, and then on new ones. Those can differ between runs, in spite of the seed.
+# Runs the same inputs in libFuzzer's build, which has Clang's sanitizers. A search for new inputs finds different ones
+# each time, even with the same seed, so it runs only if FUZZ_SECONDS asks for it.
 part_fuzz() {
-	if [ ! -e "$build/fuzz/$1" ]; then
-		echo "skipped $1: no clang with libFuzzer"
+	target=$1 corpus=tests/tools/fuzz/corpus/${1#fuzz_}
+	if [ ! -e "$build/fuzz/$target" ]; then
+		echo "skipped $target: no clang with libFuzzer"
 		finish
 		return
 	fi
 	mkdir -p "$build/crashes" "$scratch/new"
-	check "$1" "$build/fuzz/$1" -seed=1 -runs=$fuzz_runs -max_total_time=$fuzz_s -timeout=$hang_s \
-		-rss_limit_mb=4096 -close_fd_mask=3 -artifact_prefix="$build/crashes/$1-" "$scratch/new" \
-		"tests/tools/fuzz/corpus/${1#fuzz_}"
+	if [ -n "${FUZZ_SECONDS:-}" ]; then
+		set -- -max_total_time="$FUZZ_SECONDS" "$scratch/new" "$corpus"
+	else
+		set -- "$corpus"/*
+	fi
+	check "$target" "$build/fuzz/$target" -timeout=$hang_s -rss_limit_mb=4096 -close_fd_mask=3 \
+		-artifact_prefix="$build/crashes/$target-" "$@"
 	finish
 }
 

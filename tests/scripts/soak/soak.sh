@@ -22,6 +22,7 @@
 #   sample        the same for samples of the mutants of larger algorithms, in tests/tools/mutation/samples/
 #   checked       that all our C is clean in the checked build
 #   oracle        that the changes which eddy shows of 2,100 made-up nodes are those that they log
+#   fuzz          a search for new inputs, FUZZ_SECONDS (120) long for each target; what fails stays in BUILD/crashes
 #   upkeep        the checks that have make targets of their own, and the first commands on a fresh Debian 12
 #   debian-13     the packages and the tarball in a fresh Debian 13, as root
 #   emscripten    that the playground has the native hashes with the emscripten of Debian 13, as root
@@ -49,7 +50,7 @@ version() {
 	changes=$(
 		{
 			git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0 cat /dev/null
-			env | grep -E '^(SWARM|SEEDS|LIBRARY_SEEDS|DATABASE_SEEDS|SECRETS|EFFORT|SEARCH|MINIMISE_S|SUITES)=' | sort
+			env | grep -E '^(SWARM|SEEDS|LIBRARY_SEEDS|DATABASE_SEEDS|SECRETS|EFFORT|SEARCH|MINIMISE_S|SUITES|FUZZ_SECONDS)=' | sort
 		} 2>/dev/null | cksum
 	)
 	git rev-parse --short=8 HEAD 2>/dev/null | tr -d '\n' | grep . || cksum <"$eddy" | cut -d ' ' -f 1
@@ -185,6 +186,8 @@ part_sample() {
 
 make_it() { ${MAKE:-make} --no-print-directory BUILD="$build" SEEDS= "$@"; }
 
+part_fuzz() { FUZZ_SECONDS=${FUZZ_SECONDS:-120} make_it test-more ONLY=fuzz; }
+
 part_upkeep() {
 	case $1 in
 	valgrind | load | bench-count | test-arm) make_it "$1" ;;
@@ -210,7 +213,7 @@ list_parts() {
 	printf '%s\n' debian-13 emscripten image always first-command availability memory out-of-memory traced/{races,files,disk}
 	printf '%s\n' libraries/{etcd,hashicorp} servers survival/{real,traced,cooperative,linked}
 	tests/scripts/soak/databases.sh --list | sed 's,^,databases/,'
-	printf '%s\n' exercises checked oracle
+	printf '%s\n' exercises checked oracle fuzz
 	nodes | sed 's, ,/,; s,^,swarm/,'
 	printf '%s\n' tests/tools/mutation/survivors/* | sed 's,.*/,mutation/,'
 	printf '%s\n' tests/tools/mutation/samples/* | sed 's,.*/,sample/,'
