@@ -2,7 +2,9 @@
 #include "stray_words.h"
 
 #include <string.h>
+#include <unistd.h>
 
+#include "harness/run/workload/registry.h"
 #include "options.h"
 
 #define NO_VALUE "\001" /* only a flag for free text takes this */
@@ -22,13 +24,19 @@ accepts(const struct parsing *p, const struct flag *flag, const char *value)
 	return is_accepted;
 }
 
+/*
+ * The short form takes its first bare word for the program. If no file here and no built-in node has that name, only
+ * PATH could have it, as it has kill(1).
+ */
 static bool
-is_argument(const struct parsing *p, const char *word)
+may_be_stray(const struct parsing *p, const char *word)
 {
+	const char *bin = p->options->test.cluster.node.bin;
+
 	for (char *const *argument = p->options->test.cluster.node.args; *argument != NULL; argument++)
 		if (*argument == word)
 			return true;
-	return false;
+	return bin != NULL && strcmp(word, bin) == 0 && access(word, F_OK) == -1 && registry_find(word) == NULL;
 }
 
 /* `words` are those of the flag. */
@@ -58,7 +66,7 @@ stray_words_refuse(struct parsing *p)
 		const struct flag *flag = flag_of_word(*word, p->commands);
 
 		count = flag_word_count(flag, *word);
-		if (flag != NULL && word[count] != NULL && is_argument(p, word[count]) &&
+		if (flag != NULL && word[count] != NULL && may_be_stray(p, word[count]) &&
 		    !refuse(p, flag, word, word[count]))
 			return false;
 	}

@@ -1,4 +1,4 @@
-/* Finds a word that was meant for the flag before it, and would silently become an argument of the node. */
+/* Finds a word that was meant for the flag before it, and would silently become the node or its argument. */
 #ifndef STRAY_WORDS_H
 #define STRAY_WORDS_H
 

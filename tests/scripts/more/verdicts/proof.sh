@@ -29,6 +29,7 @@ for flags in --strict=false '--as-maelstrom --strict' '--disk-model legacy' '--l
 done
 check 'so is a fault behind a space' says 254 'partition,kill' "$eddy" sim -w echo --node echo --nemesis partition kill
 check 'and the message shows where arguments go' has_line ' -- '
+check 'that fault is not taken for a program in PATH' says 254 'partition,kill' "$eddy" sim g-set --nemesis partition kill
 check 'and a value behind a switch' says 254 ' -- ' "$eddy" sim -w echo --node echo --as-maelstrom false
 printf '%s\n' 'format 3' 'run -w echo --node echo --strict=false --disk-model legacy --linking legacy' \
 	'op 0.1 0 echo "a"' >earlier.scenario
