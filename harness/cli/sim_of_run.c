@@ -13,6 +13,7 @@
 #include "harness/exit.h"
 #include "harness/options/bare_word.h"
 #include "harness/options/flags.h"
+#include "harness/os/confine.h"
 #include "harness/present/checked_run.h"
 #include "harness/run/workload/registry.h"
 #include "harness/screen/next_command.h"
@@ -76,6 +77,23 @@ is_interpreter(struct request *r)
 	const char *script = args[args[0] != NULL && strcmp(args[0], "-jar") == 0];
 
 	return program_runs_local_module(r->bin, args) || (script != NULL && bare_word_is_interpreter(r->bin, script));
+}
+
+/* The nodes must leave the real run's data alone. Where eddy cannot enforce that, the user must name the program. */
+static bool
+confine(const struct request *r, struct buffer *error)
+{
+	const bool can = has_flag(r, "node") ? confine_is_possible() : vtime_can_confine(); /* it needs no tracer */
+
+	vtime_set_real_run(r->real.first_ns, r->real.last_ns);
+	if (can)
+		confine_set_mode(CONFINE_RERUNS);
+	if (can || r->bin == NULL)
+		return true;
+	buffer_append_string(error, "the program could change the real run's files, since eddy cannot confine it here. "
+				    "That takes " CONFINE_NEEDS ". To run it anyway, add --bin ");
+	shell_words_quote(error, r->bin);
+	return false;
 }
 
 /* The folder may be somebody else's. So eddy says what it starts, and takes no other command from PATH unasked. */
@@ -184,6 +202,8 @@ tell_found(struct request *r, const struct recurrence *found)
 
 	if (found->likeness == LIKENESS_ERROR_IN_C)
 		how = "misuses memory or the runtime";
+	else if (found->obstacle[0] != '\0')
+		how = arena_printf(&r->arena, "fails, but that proves nothing, since %s", found->obstacle);
 	else if (!r->real.has_failed)
 		how = "fails, although no failure is known of the stored run";
 	else if (r->real.is_only_ignored && found->likeness == LIKENESS_SAME)
@@ -309,8 +329,7 @@ sim_of_run_main(int argc, char *argv[], int (*sim)(int, char *[]))
 	for (int i = 1, count = 0; i < argc; i++)
 		if (argv + i != run)
 			r.words[count++] = argv[i];
-	vtime_spare_old_files();
-	if (read_request(&r, &error))
+	if (read_request(&r, &error) && confine(&r, &error))
 		status = simulate(&r, sim);
 	else
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));

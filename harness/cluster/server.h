@@ -123,6 +123,12 @@ enum server_mark {
 	MARK_GAP,       /* a linked node was not asked for its state after this turn, as its states are too large */
 };
 
+/* How a node uses a file that is left from before its run. */
+enum leak_kind {
+	LEAK_FROM_EARLIER_RUN, /* it both reads and writes the file */
+	LEAK_FROM_REAL_RUN,    /* it reads what the real run wrote; see vtime_set_real_run() */
+};
+
 /* Callbacks of a server. They are called from the loop, never from within a server_*() function, and may stop it. */
 struct server_events {
 	/* The node has violated the protocol, or deserves a warning. */
@@ -160,7 +166,7 @@ struct server_events {
 	/* The node has claimed something, or reached a place: the text for claims_take(). May be NULL. */
 	void (*claim)(void *arg, struct server *, const char *text, size_t length);
 	/* The node uses a file that is left from before the run. Must not stop the server. May be NULL. */
-	void (*leak)(void *arg, const struct server *, const char *path);
+	void (*leak)(void *arg, const struct server *, enum leak_kind, const char *path);
 	/* A clause says what a kill has done to the node's files. Also called within server_kill(). May be NULL. */
 	void (*aftermath)(void *arg, const char *text);
 	/* A race detector's report on stderr is only text. Otherwise the node is killed, and died() is called. */

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "confine.h"
 #include "memory.h"
 #include "os.h"
 #include "signals.h"
@@ -71,6 +72,8 @@ run_command(const struct child *child)
 		fail_to_start(child->output);
 	if (child->directory != NULL && chdir(child->directory) == -1)
 		fail_to_start(child->directory);
+	if (child->writable != NULL && !confine_build(child->writable))
+		fail_to_start("Landlock");
 	if (empty_input())
 		execvp(child->argv[0], child->argv);
 	fail_to_start(child->argv[0]);

@@ -22,10 +22,12 @@ struct child {
 	void *arg;
 	char *const *argv;     /* a command has its own process group, and an empty stdin */
 	const char *directory; /* the command's working directory; NULL: the current one */
-	bool is_watched;       /* the command is an eddy whose progress appears on the status line */
-	const char *output;    /* the file for stdout and stderr; NULL: they stay the parent's */
-	bool talks;            /* it gets a socket to its parent */
-	double deadline;       /* it is stopped then, on the clock of stopwatch_seconds(); 0: never */
+	const char *const
+	    *writable;      /* the command is confined to these folders, as by confine_build(); NULL: it is free */
+	bool is_watched;    /* the command is an eddy whose progress appears on the status line */
+	const char *output; /* the file for stdout and stderr; NULL: they stay the parent's */
+	bool talks;         /* it gets a socket to its parent */
+	double deadline;    /* it is stopped then, on the clock of stopwatch_seconds(); 0: never */
 
 	pid_t pid;      /* 0: it does not run */
 	int socket;     /* each side's own end; -1: there is none */

@@ -20,4 +20,17 @@ char *os_self_by_name(void);
 /* The part of os_forbid_files() that POSIX does not offer. It does nothing where the system cannot. */
 void os_freeze_folders(void);
 
+/* ---- the parts of confine.h. Each is for this process and its children, and returns false with errno on failure ----
+ */
+
+/*
+ * Allows changes to the names and contents of files only in these folders, whose list ends with NULL. It also takes
+ * root's power over the machine away, and from Linux 6.12 on it forbids signals to other processes.
+ */
+bool os_limit_changes(const char *const folders[]);
+/* Keeps all processes in their group, so that one signal ends them. */
+bool os_forbid_new_groups(void);
+/* Hands the usual calls that set a file's mode, owner, times or length to the tracer, and refuses the rare ones. */
+bool os_guard_attributes(void);
+
 #endif

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "os.h"
+#include "safe_output.h"
 #include "stopwatch.h"
 
 #define TEXT_MAX 160
@@ -38,6 +39,7 @@ static int output = -1;      /* a copy of stderr */
 static int memory_file = -1; /* behind `shared`, if there is one */
 static pid_t opener;
 static bool muted, live;
+static const char *volatile remains;
 
 struct line {
 	char text[STATUS_LEVELS * (TEXT_MAX + 2) + 64];
@@ -186,6 +188,12 @@ status_tick_while_computing(bool on)
 }
 
 void
+status_set_remains(const char *text)
+{
+	remains = text;
+}
+
+void
 status_interrupted(void)
 {
 	struct line line = {.length = 0};
@@ -193,6 +201,8 @@ status_interrupted(void)
 	if (shared == NULL || getpid() != opener)
 		return;
 	status_erase();
+	if (remains != NULL)
+		safe_output_write(STDOUT_FILENO, remains, strlen(remains));
 	put(&line, "Interrupted: ");
 	if (!put_texts(&line))
 		line.length -= strlen(": ");

@@ -40,7 +40,12 @@ void status_tick(void);
 void status_tick_while_computing(bool);
 /* Erases the live line until the next tick. It is safe in a signal handler. */
 void status_erase(void);
-/* Prints "Interrupted: " and the texts, in the process that called status_open(). It is safe in a signal handler. */
+/* Sets the results so far, which an interruption prints on stdout. The text is borrowed, and may be NULL. */
+void status_set_remains(const char *);
+/*
+ * Prints those results, and then "Interrupted: " and the texts, in the process that called status_open(). It is safe in
+ * a signal handler.
+ */
 void status_interrupted(void);
 
 #endif

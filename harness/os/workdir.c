@@ -164,6 +164,19 @@ workdir_prepare(struct buffer *error)
 	return true;
 }
 
+const char *
+workdir_root(void)
+{
+	return root;
+}
+
+const char *
+workdir_memory_root(void)
+{
+	mkdir(memory_root, S_IRWXU);
+	return is_own_folder(memory_root) ? memory_root : root;
+}
+
 char *
 workdir_new(struct buffer *error)
 {
@@ -191,9 +204,7 @@ workdir_in_memory(const char *directory)
 {
 	char path[PATH_MAX], *real;
 
-	mkdir(memory_root, S_IRWXU);
-	snprintf(
-	    path, sizeof(path), "%s%s.m", is_own_folder(memory_root) ? memory_root : root, strrchr(directory, '/'));
+	snprintf(path, sizeof(path), "%s%s.m", workdir_memory_root(), strrchr(directory, '/'));
 	if (mkdir(path, S_IRWXU) == -1 || (real = realpath(path, NULL)) == NULL)
 		trouble_err("%s", path);
 	return real;

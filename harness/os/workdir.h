@@ -13,6 +13,10 @@
 const char *workdir_parent(void);
 /* Lets the children that eddy forks from now on share its janitor. Returns false with a message in `error`. */
 bool workdir_prepare(struct buffer *error);
+/* Returns the temporary folder, once it is prepared. */
+const char *workdir_root(void);
+/* Returns its companion in /dev/shm, which the first call makes. If there can be none, returns the folder itself. */
+const char *workdir_memory_root(void);
 /* Makes a directory that is removed when eddy has ended in any way. The caller frees the path, or gets NULL. */
 char *workdir_new(struct buffer *error);
 /* Makes a companion for such a directory, in /dev/shm if possible. Its path, to be freed, is the same each time. */

@@ -207,7 +207,7 @@ on_aftermath(void *arg, const char *text)
 }
 
 static void
-on_leak(void *arg, const struct server *server, const char *path)
+on_leak(void *arg, const struct server *server, enum leak_kind kind, const char *path)
 {
 	struct run *run = ((struct test *)arg)->run;
 	struct breach warning = {.rule = "leak", .line = "", .warning = true};
@@ -215,7 +215,10 @@ on_leak(void *arg, const struct server *server, const char *path)
 	if (run->leak != NULL)
 		return;
 	warning.cause = arena_printf(&run->history.arena,
-	    "reads and writes %s, which is left from before this run: keep data under a relative path", path);
+	    kind == LEAK_FROM_REAL_RUN
+		? "reads %s, which the real run wrote: move that file away, or keep data under a relative path"
+		: "reads and writes %s, which is left from before this run: keep data under a relative path",
+	    path);
 	run->leak =
 	    arena_printf(&run->history.arena, "data leaks between runs: %s %s", server_id(server), warning.cause);
 	protocol_add(&run->protocol, server_id(server), &warning);

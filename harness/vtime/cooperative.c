@@ -13,6 +13,7 @@
 #include "harness/cluster/interrupt.h"
 #include "harness/cluster/process/spawn.h"
 #include "harness/os/affinity.h"
+#include "harness/os/confine.h"
 #include "harness/os/shortcuts.h"
 #include "harness/os/stopwatch.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -350,7 +351,8 @@ vtime_cooperative(const struct simulated_node *node, struct buffer *error)
 	    .intercept = turn_protocol_intercept};
 
 #if TRACER
-	if (observer != NULL || node->options->is_always_traced || (spared_files_exist() && !node->options->as_linked))
+	if (observer != NULL || node->options->is_always_traced ||
+	    (confine_mode() != CONFINE_NOTHING && !node->options->as_linked))
 		return guest_new(&observed_driver, node, error);
 #endif
 	return guest_new(&driver, node, error);

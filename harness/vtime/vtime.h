@@ -15,13 +15,15 @@ server_simulator vtime_traced;
 /* Returns whether this system lets the tracer work. If not, `error` says in some lines what to change or use instead.
  */
 bool vtime_can_trace(struct buffer *error);
+/* Returns whether nodes can be confined here (confine.h), which takes the tracer, too. */
+bool vtime_can_confine(void);
 /* Returns whether a folder is fit for --node-files. If not, `error` says why, and what to change. */
 bool vtime_can_copy(const char *folder, struct buffer *error);
 /*
- * From now on no traced node may change or remove a file outside its directory that exists already. If one tries, the
- * whole command ends before it has done so (trouble.h).
+ * Says when the real run that is simulated began and ended, in nanoseconds since 1970. If a traced node reads a file
+ * that was last written in that time, its run has a leak.
  */
-void vtime_spare_old_files(void);
+void vtime_set_real_run(int64_t first_ns, int64_t last_ns);
 /* Returns whether a traced program gets this "NAME=value" of eddy's environment without --env. */
 bool vtime_passes_on(const char *variable);
 /* Returns whether the processor has random numbers of its own that the tracer cannot hide. */

@@ -161,6 +161,13 @@ needs_tracing() {
 	exit
 }
 
+# Ends the script unless eddy can trace, and the kernel has the second version of Landlock or a later one.
+needs_confinement() {
+	needs_tracing
+	python3 -c 'import ctypes, sys; sys.exit(ctypes.CDLL(None).syscall(444, None, 0, 1) < 2)' ||
+		skip_rest "${about}confined programs: this kernel has no Landlock"
+}
+
 # The last line of every test. Succeeds if no check has failed.
 finish() {
 	echo "$passed passed, $failed failed"

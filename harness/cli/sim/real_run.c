@@ -1,7 +1,10 @@
 /* Reads a stored real run. eddy has stored the signature of its own run. That of Maelstrom's comes from judging it. */
 #include "real_run.h"
 
+#include <ctype.h>
 #include <libgen.h>
+#include <sys/param.h>
+#include <time.h>
 
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/options/flags.h"
@@ -12,6 +15,7 @@
 #include "harness/value/listing.h"
 
 #define VARIABLES_BYTES 65536
+#define LOG_TAIL_BYTES  (4 << 20) /* the results follow the last line with a time */
 
 bool
 real_run_is_in(const char *folder)
@@ -189,12 +193,49 @@ read_run(struct real_run *real, struct arena *arena, const char *folder, struct 
 	return true;
 }
 
+/* ---- both ---------------------------------------------------------------------------------- */
+
+/* Returns the time of a line in jepsen.log, which is local time, or -1 if the line has none. */
+static int64_t
+time_of_line(const char *line)
+{
+	const int64_t as_utc =
+	    isdigit((unsigned char)*line) || *line == '{' ? history_logged_time(line, strchr(line, '\0')) : -1;
+	const time_t seconds = (time_t)(as_utc / S_NS);
+	struct tm local;
+
+	if (as_utc == -1 || gmtime_r(&seconds, &local) == NULL)
+		return -1;
+	local.tm_isdst = -1;
+	return (int64_t)mktime(&local) * S_NS + as_utc % S_NS;
+}
+
+/* The log's times are in its text, so they stay right in a copy of the run. */
+static void
+read_times(struct real_run *real, struct arena *arena, const char *folder)
+{
+	FILE *log = fopen(arena_printf(arena, "%s/jepsen.log", folder), "re");
+	char *line = NULL;
+	size_t size = 0;
+
+	if (log == NULL)
+		return;
+	if (getline(&line, &size, log) > 0 && time_of_line(line) != -1)
+		real->first_ns = time_of_line(line);
+	fseeko(log, -LOG_TAIL_BYTES, SEEK_END);
+	while (real->first_ns != 0 && getline(&line, &size, log) > 0)
+		real->last_ns = MAX(real->last_ns, time_of_line(line) + MS_NS);
+	free(line);
+	fclose(log);
+}
+
 /* The directory of the real run has that run's data. A simulated node starts in an empty one of its own. */
 bool
 real_run_read(struct real_run *real, struct arena *arena, const char *folder, struct buffer *error)
 {
 	if (!read_run(real, arena, folder, error))
 		return false;
+	read_times(real, arena, folder);
 	server_confine_data_dir(arena, real->args.items);
 	return true;
 }

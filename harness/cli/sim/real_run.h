@@ -10,6 +10,7 @@ struct real_run {
 	const char *bin;           /* as it was typed; NULL: it is not known */
 	struct shell_words args;   /* of the program */
 	const char *variables;     /* names from withheld_list(); NULL or empty: none is known */
+	int64_t first_ns, last_ns; /* when it began and ended, since 1970; 0: that is not known */
 	bool has_failed;           /* in a known way */
 	bool is_only_ignored;      /* it is valid, but Maelstrom ignored a node after a late reply */
 	char failure[FAILURE_MAX]; /* its signature, which is empty if only too little has succeeded */

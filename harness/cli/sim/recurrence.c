@@ -48,6 +48,7 @@ static void
 try_seed(struct recurrence *r, struct rerun *rerun, const struct test_options *test, const struct real_run *real)
 {
 	status_set(STATUS_STEP, "looking for the failure: seed %" PRIu64, test->seed);
+	rerun->obstacle[0] = '\0';
 	rerun_test(rerun, test);
 	r->tried++;
 	r->valid += rerun->valid;
@@ -56,6 +57,7 @@ try_seed(struct recurrence *r, struct rerun *rerun, const struct test_options *t
 	r->likeness = likeness_of(rerun, real);
 	r->seed = test->seed;
 	strlcpy(r->failure, rerun->failure, sizeof(r->failure));
+	strlcpy(r->obstacle, rerun->obstacle, sizeof(r->obstacle));
 }
 
 /* As in a sweep, the first seeds are checked. One that fails is checked when it is shown. */
@@ -92,7 +94,7 @@ recurrence_find(const struct options *o, const struct real_run *real)
 			break;
 		}
 		try_seed(&r, rerun, &test, real);
-		if (test.seed == last || r.likeness >= LIKENESS_SAME ||
+		if (test.seed == last || r.likeness >= LIKENESS_SAME || r.obstacle[0] != '\0' ||
 		    (r.likeness == LIKENESS_PARTLY && test.seed - r.seed >= SEEDS_AFTER_PARTLY))
 			break;
 		r.is_out_of_time =

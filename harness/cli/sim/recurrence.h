@@ -3,6 +3,7 @@
 #define RECURRENCE_H
 
 #include "harness/options/options.h"
+#include "harness/shrink/shrink.h"
 #include "real_run.h"
 
 #define RECURRENCE_SEEDS  100 /* without --seeds */
@@ -25,6 +26,7 @@ struct recurrence {
 	enum likeness likeness;
 	uint64_t seed;
 	char failure[FAILURE_MAX];
+	char obstacle[SHRINK_LINE_MAX]; /* why its failure does not count, such as a leak; empty: it does */
 };
 
 /* Runs seeds silently, from that of the options on. Their program must have been built. */

@@ -14,9 +14,11 @@
 
 #include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
+#include "harness/os/confine.h"
 #include "harness/os/os.h"
 #include "harness/os/signals.h"
 #include "harness/os/trouble.h"
+#include "harness/os/workdir.h"
 #include "memory.h"
 #include "program_file.h"
 
@@ -132,13 +134,13 @@ struct launch {
 	size_t argc;
 	int shared; /* becomes its descriptor 3; -1: none does */
 	const char *directory;
-	bool no_files;
+	bool no_files, is_confined;
 	const char *const *env; /* as in struct node_options */
 };
 
 /* Why the child could not start the program. */
 struct fault {
-	enum { FAULT_DIRECTORY, FAULT_EXEC } what;
+	enum { FAULT_DIRECTORY, FAULT_CONFINEMENT, FAULT_EXEC } what;
 	int error;
 };
 
@@ -202,6 +204,8 @@ child(int pipes[PIPES][2], const struct launch *launch)
 		give_up(fault, (struct fault){FAULT_DIRECTORY, errno});
 	if (launch->no_files)
 		os_forbid_files();
+	if (launch->is_confined && (setenv("TMPDIR", launch->directory, 1) == -1 || !confine_node(false)))
+		give_up(fault, (struct fault){FAULT_CONFINEMENT, errno});
 	set_variables(launch->env);
 	exec(launch->argv, launch->argc);
 	give_up(fault, (struct fault){FAULT_EXEC, errno});
@@ -276,6 +280,8 @@ start(struct spawned *spawned, const struct launch *launch, struct buffer *error
 	buffer_printf(error, "cannot start %s", launch->argv[0]);
 	if (fault.what == FAULT_DIRECTORY)
 		buffer_printf(error, " in %s: %s", launch->directory, strerror(fault.error));
+	else if (fault.what == FAULT_CONFINEMENT)
+		buffer_printf(error, ", since it cannot be confined: %s", strerror(fault.error));
 	else
 		program_explain(launch->argv[0], fault.error, error);
 	close_pipes(pipes);
@@ -322,8 +328,15 @@ spawn(struct spawned *spawned, const char *bin, char *const args[], struct buffe
 bool
 spawn_node(struct spawned *spawned, const struct node_options *node, int shared, struct buffer *error)
 {
-	return find_and_start(spawned, node->bin, node->args,
-	    (struct launch){
-		.shared = shared, .directory = node->directory, .no_files = node->no_files, .env = node->env},
-	    error);
+	struct launch launch = {.shared = shared,
+	    .directory = node->directory,
+	    .no_files = node->no_files,
+	    .is_confined = confine_mode() != CONFINE_NOTHING,
+	    .env = node->env};
+
+	if (launch.is_confined && !workdir_prepare(error))
+		return false;
+	if (launch.is_confined && launch.directory == NULL)
+		launch.directory = workdir_root();
+	return find_and_start(spawned, node->bin, node->args, launch, error);
 }

@@ -103,8 +103,3 @@ os_wait(struct pollfd *fds, int count, const sigset_t *set, int timeout_ms)
 	close(signal_pipe[1]);
 	return first;
 }
-
-void
-os_freeze_folders(void)
-{
-}

@@ -1,6 +1,7 @@
 /* The system calls that the tracer sees. One table gives their handlers and the seccomp filter; all others run freely.
  */
 #include "harness/vtime/tracer/cpu/cpu_features.h"
+#include "harness/vtime/tracer/files/confined.h"
 #include "harness/vtime/tracer/files/files.h"
 #include "harness/vtime/tracer/files/paths.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -224,6 +225,7 @@ static sys_fn *const quick_handlers[CALLS] = {
     [SYS_fallocate] = sys_change,
     [SYS_ftruncate] = sys_change,
     [SYS_fchmod] = sys_change,
+    [SYS_fchown] = sys_pass, /* for confined.h */
     [SYS_pwrite64] = sys_change,
     [SYS_pwritev] = sys_change,
     [SYS_copy_file_range] = sys_change,
@@ -252,6 +254,8 @@ calls_intercept(struct thread *t)
 {
 	const bool takes_paths = paths_are_taken_by(t->call), diverted = takes_paths && paths_divert(t);
 
+	if (confined_refuses(t))
+		return true;
 	if ((size_t)t->call < CALLS && quick_handlers[t->call] != NULL)
 		return quick_handlers[t->call](t);
 	if (diverted && t->call != SYS_execve)

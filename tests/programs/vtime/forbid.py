@@ -18,7 +18,7 @@ PERSONALITIES = [0, 8, 0x20000, 0x20008, 0xFFFFFFFF]
 CALLS = {
     "clone": (56, 220), "clone3": (435, 435), "get_mempolicy": (239, 236), "io_uring_setup": (425, 425),
     "kcmp": (312, 272), "mbind": (237, 235), "memfd_create": (319, 279), "mount": (165, 40),
-    "perf_event_open": (298, 241),
+    "landlock_create_ruleset": (444, 444), "perf_event_open": (298, 241),
     "personality": (135, 92), "pidfd_getfd": (438, 438), "pidfd_open": (434, 434), "pidfd_send_signal": (424, 424),
     "process_madvise": (440, 440), "process_vm_readv": (310, 270), "ptrace": (101, 117), "set_mempolicy": (238, 237),
     "setns": (308, 268), "unshare": (272, 97), "userfaultfd": (323, 282),

@@ -2,6 +2,7 @@
  * The system calls that change files. A kill may come before each of them. Otherwise the thread makes the call itself,
  * with its own rights, and power.h learns what it has done.
  */
+#include "confined.h"
 #include "files.h"
 #include "files_internal.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -46,6 +47,7 @@ execute(struct thread *t)
 {
 	const int64_t result = thread_execute(t, t->call, t->args);
 
+	confined_note_result(t, result);
 	thread_answer(t, result);
 	return result;
 }
@@ -293,9 +295,12 @@ bool
 files_change(struct thread *t)
 {
 	if ((size_t)t->call >= sizeof(changers) / sizeof(changers[0]) || changers[t->call] == NULL ||
-	    !files_are_watched(t))
+	    (!files_are_watched(t) && !confined_wants_result(t)))
 		return false;
-	changers[t->call](t);
+	if (files_are_watched(t))
+		changers[t->call](t);
+	if (!t->answered && guest_runs(t->machine->guest) && confined_wants_result(t))
+		execute(t);
 	return t->answered || !guest_runs(t->machine->guest);
 }
 

@@ -3,6 +3,7 @@
 #include "files_internal.h"
 #include "harness/vtime/tracer/processes/processes.h"
 
+#include "confined.h"
 #include "harness/os/file_read.h"
 #include "leaks.h"
 #include "utf8.h"
@@ -62,8 +63,10 @@ files_end(struct guest *guest)
 	free(files->attic);
 	free(files);
 	buffer_free(&error);
-	if (--nodes == 0)
-		leaks_forget();
+	if (--nodes > 0)
+		return;
+	leaks_forget();
+	confined_forget();
 }
 
 /* ---- kills --------------------------------------------------------------- */
@@ -232,13 +235,13 @@ files_is_own(const struct thread *t, const char *path)
 	return paths_is_below(path, files_of(t)->directory) && strcmp(path, files_of(t)->directory) != 0;
 }
 
-static void
-report_leak(const struct thread *t, const char *path)
+void
+files_report_leak(const struct thread *t, enum leak_kind kind, const char *path)
 {
 	const struct server *server = &t->machine->guest->server;
 
 	if (path != NULL && server->events.leak != NULL)
-		server->events.leak(server->events.arg, server, path);
+		server->events.leak(server->events.arg, server, kind, path);
 }
 
 /* The new path takes the place of a file that is gone. */
@@ -276,7 +279,7 @@ write_outside(const struct thread *t, const char *path, int flags)
 		return;
 	if ((flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == O_RDWR && stat(path, &file) == 0)
 		files_read(t, &file);
-	report_leak(t, leaks_write(path, (flags & O_TRUNC) != 0));
+	files_report_leak(t, LEAK_FROM_EARLIER_RUN, leaks_write(path, (flags & O_TRUNC) != 0));
 }
 
 /* ---- the system calls that leaks.h hears of ------------------------------- */
@@ -285,7 +288,7 @@ void
 files_read(const struct thread *t, const struct stat *file)
 {
 	if (S_ISREG(file->st_mode) && file->st_size > 0)
-		report_leak(t, leaks_read(file));
+		files_report_leak(t, LEAK_FROM_EARLIER_RUN, leaks_read(file));
 }
 
 bool

@@ -55,6 +55,8 @@ bool files_resolve(const struct thread *, int which, char path[PATH_MAX]);
 bool files_is_own(const struct thread *, const char *path);
 /* Notes a file outside the directory that the node writes. A power failure warns that it is exempt. */
 void files_note_outside(const struct thread *, const char *path);
+/* Tells the run that the node uses data from before it. A NULL path means that it does not. */
+void files_report_leak(const struct thread *, enum leak_kind, const char *path);
 /* Returns whether the calls that change files need to be looked at. */
 bool files_are_watched(const struct thread *);
 /* Sets `moment` to words like "while it syncs", and the file. NULL stands for several files. */

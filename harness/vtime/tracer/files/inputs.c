@@ -33,22 +33,6 @@ use_of(const struct thread *t, bool is_last_path)
 	return USE_TOUCHED;
 }
 
-/* Makes a path absolute, and keeps its symbolic links. Returns false if it leads nowhere. */
-static bool
-complete(const struct thread *t, int from, const char *name, char path[PATH_MAX])
-{
-	char origin[64], folder[PATH_MAX] = "";
-
-	if (name[0] == '/')
-		return strlcpy(path, name, PATH_MAX) < PATH_MAX;
-	if (from == AT_FDCWD)
-		snprintf(origin, sizeof(origin), "/proc/%d/cwd", t->tid);
-	else
-		snprintf(origin, sizeof(origin), "/proc/%d/fd/%d", t->tid, from);
-	return readlink(origin, folder, sizeof(folder) - 1) != -1 && folder[0] == '/' &&
-	       snprintf(path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX;
-}
-
 /* A path in the node's own folders only counts if it leads out of them. */
 static void
 note(const struct thread *t, const char *path, enum file_use use)
@@ -85,7 +69,7 @@ inputs_note(const struct thread *t, int from, const char *name, bool is_last_pat
 	    withheld_is_looking() && (t->call == SYS_execve || (is_open(t) && use_of(t, is_last_path) == USE_READ));
 	char path[PATH_MAX];
 
-	if ((!watched_is_used() && !is_searched) || !complete(t, from, name, path))
+	if ((!watched_is_used() && !is_searched) || !paths_complete(t, from, name, path))
 		return;
 	if (is_searched && !paths_is_private(t->machine, path))
 		withheld_search(path);

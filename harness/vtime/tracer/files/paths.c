@@ -11,6 +11,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 
+#include "confined.h"
 #include "harness/os/trouble.h"
 #include "harness/value/digest.h"
 #include "harness/vtime/tracer/processes/processes.h"
@@ -93,9 +94,8 @@ paths_read(const struct thread *t, uint64_t address, char name[PATH_MAX])
 	name[PATH_MAX - 1] = '\0';
 }
 
-/* Sets `path` to one by which eddy reaches what the thread reaches by this name. Returns false if it is too long. */
-static bool
-reach(const struct thread *t, int from, const char *name, char path[PATH_MAX])
+bool
+paths_reach(const struct thread *t, int from, const char *name, char path[PATH_MAX])
 {
 	if (paths_is_below(name, SELF))
 		return snprintf(path, PATH_MAX, PROC "%d%s", t->tid, name + strlen(SELF)) < PATH_MAX;
@@ -109,11 +109,26 @@ reach(const struct thread *t, int from, const char *name, char path[PATH_MAX])
 }
 
 bool
+paths_complete(const struct thread *t, int from, const char *name, char path[PATH_MAX])
+{
+	char origin[64], folder[PATH_MAX] = "";
+
+	if (name[0] == '/')
+		return strlcpy(path, name, PATH_MAX) < PATH_MAX;
+	if (from == AT_FDCWD)
+		snprintf(origin, sizeof(origin), "/proc/%d/cwd", t->tid);
+	else
+		snprintf(origin, sizeof(origin), "/proc/%d/fd/%d", t->tid, from);
+	return readlink(origin, folder, sizeof(folder) - 1) != -1 && folder[0] == '/' &&
+	       snprintf(path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX;
+}
+
+bool
 paths_resolve(const struct thread *t, int from, const char *name, char path[PATH_MAX])
 {
 	char whole[PATH_MAX], *slash;
 
-	if (!reach(t, from, name, whole))
+	if (!paths_reach(t, from, name, whole))
 		return false;
 	slash = strrchr(whole, '/');
 	*slash = '\0';
@@ -260,7 +275,7 @@ divert_to_socket(const struct thread *t, int from, const char *name, char to[PAT
 {
 	struct stat file;
 
-	if (reach(t, from, name, to) && lstat(to, &file) == 0)
+	if (paths_reach(t, from, name, to) && lstat(to, &file) == 0)
 		return S_ISSOCK(file.st_mode) && paths_of_socket(t, from, name, to);
 	return t->machine->aliases != NULL && paths_of_socket(t, from, name, to) && to[0] == '/' &&
 	       lstat(to, &file) == 0;
@@ -321,8 +336,10 @@ paths_divert(struct thread *t)
 			   quota_divert(t, from, name, to);
 		if (!diverted && kinds[i] == 'p' && name[0] != '\0')
 			diverted = is_socket = (is_socket ? paths_of_socket : divert_to_socket)(t, from, name, to);
+		if (!diverted && name[0] != '\0')
+			diverted = confined_divert(t, from, name, kinds[i + 1] == '\0', to);
 		if (!diverted && name[0] != '\0') {
-			spared_check(t, from, name);
+			confined_note_read(t, from, name);
 			inputs_note(t, from, name, kinds[i + 1] == '\0');
 		}
 		if (diverted && thread_write(t, room, to, strlen(to) + 1)) {

@@ -20,6 +20,10 @@ bool paths_have_temporary(const struct node_options *);
 bool paths_is_below(const char *path, const char *directory);
 /* Copies a name from the thread's memory. A bad address gives "". */
 void paths_read(const struct thread *, uint64_t address, char name[PATH_MAX]);
+/* Sets `path` to one by which eddy reaches what the thread reaches by this name. Returns false if it is too long. */
+bool paths_reach(const struct thread *, int from, const char *name, char path[PATH_MAX]);
+/* Makes a name absolute, and keeps its symbolic links. Returns false if it leads nowhere. */
+bool paths_complete(const struct thread *, int from, const char *name, char path[PATH_MAX]);
 /*
  * Sets `path` to where a name leads for the thread on the host. Its last part need not exist, and stays as it is.
  * Returns false if there is no such place.
@@ -43,10 +47,6 @@ int paths_argument(const struct thread *, int which, char name[PATH_MAX]);
 bool paths_divert(struct thread *);
 /* For one of its paths that leads to the host: hands the file to watched.h and withheld.h, if they are in use. */
 void inputs_note(const struct thread *, int from, const char *name, bool is_last_path);
-/* For such a path: ends the command if the call would change a file that vtime_spare_old_files() protects. */
-void spared_check(const struct thread *, int from, const char *name);
-/* Returns whether that function has been called. */
-bool spared_files_exist(void);
 /* For such a path: if it opens the processor quota of a container, sets `to` to a file without a limit. */
 bool quota_divert(const struct thread *, int from, const char *name, char to[PATH_MAX]);
 

@@ -11,6 +11,7 @@
 #include <sys/resource.h>
 
 #include "harness/cluster/process/program_file.h"
+#include "harness/os/confine.h"
 #include "harness/os/os.h"
 #include "harness/os/trouble.h"
 #include "harness/shell/shell_words.h"
@@ -72,6 +73,7 @@ execute(struct progress *progress, const char *path, const struct node_options *
 	environment_choose(&environment, options);
 	if (options->no_files) /* a program that cooperates, under an observer */
 		os_forbid_files();
+	require(progress, "Landlock", confine_node(true));
 	become_traced(progress);
 	execve(path, words.items + 1, environment.items);
 	if (errno == ENOEXEC && program_is_text(path))

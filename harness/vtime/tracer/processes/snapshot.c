@@ -9,6 +9,7 @@
  * A node that was killed must see its files, the time, and random numbers of its own. So a second snapshot serves its
  * restarts. That one is taken earlier, before the program has seen any of these (scout.c).
  */
+#include "harness/vtime/tracer/files/confined.h"
 #include "harness/vtime/tracer/files/files.h"
 #include "harness/vtime/tracer/time/virtual_time.h"
 #include "processes.h"
@@ -155,7 +156,7 @@ can_copy(const struct thread *t)
 	const struct dirent *entry;
 	DIR *fds;
 
-	can &= t->machine->transient == NULL && t->machine->segment_count == 0;
+	can &= t->machine->transient == NULL && t->machine->segment_count == 0 && !confined_has_stand_ins();
 	/* Memory that is shared, left out of forks, or wiped in them. */
 	can &= strstr(map, " rw-s ") == NULL && strstr(map, " dc ") == NULL && strstr(map, " wf ") == NULL;
 	free(map);
@@ -395,7 +396,8 @@ restart(struct place *place, struct machine *m, struct buffer *error)
 	const struct simulated_node *node = &m->guest->node;
 	struct thread *t;
 
-	if (fits(&place->restart, m) && scout_is_current(place->scout) && (t = restore(&place->restart, m)) != NULL) {
+	if (fits(&place->restart, m) && !confined_has_stand_ins() && scout_is_current(place->scout) &&
+	    (t = restore(&place->restart, m)) != NULL) {
 		renew(t, place);
 		return true;
 	}
@@ -426,7 +428,7 @@ snapshot_start(struct machine *m, struct buffer *error)
 	users_take_back(place->directory);
 	if (!files_begin(m->guest, place->directory, error))
 		return false;
-	if (fits(&place->start, m) && restore(&place->start, m) != NULL)
+	if (fits(&place->start, m) && !confined_has_stand_ins() && restore(&place->start, m) != NULL)
 		return true;
 	discard(&place->start);
 	place->start.key = key_of(m->guest);

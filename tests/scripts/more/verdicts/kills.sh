@@ -65,6 +65,7 @@ check 'any run with kills gets the queue' says 0 'Replay .* --maelstrom-queue' "
 
 # ---- the data of a real run ---------------------------------------------------------
 
+needs_confinement
 is_unchanged() { cksum data/* | cmp - sums; }
 real() { rm -rf data store && mkdir data && "$eddy" test -q --node-count 2 --time-limit 1 --recovery 1 --store store "$@"; }
 
@@ -85,6 +86,10 @@ case \$(cat '$scratch/how') in
 append) echo more >>'$scratch/data/file' ;;
 replace) echo new >new && mv new '$scratch/data/file' ;;
 remove) rm '$scratch/data/file' ;;
+link) ln -s '$scratch/data/file' link && echo more >>link ;;
+chmod) chmod 0 '$scratch/data/file' ;;
+read) cat '$scratch/data/file' >&2 && exit 1 ;;
+create) mkdir -p '$scratch/data/new' && echo new >'$scratch/data/new/file' && test -s '$scratch/data/new/file' || exit 1 ;;
 esac
 exec '$bin/echo'
 END
@@ -92,11 +97,24 @@ chmod +x keeper
 echo append >how
 real -w echo --bin ./keeper >/dev/null
 cksum data/* >sums
-for how in append replace remove; do
+for how in append replace remove link chmod; do
 	echo $how >how
 	check "another program may not $how a file" says 255 'would change .*/data/file' "$eddy" sim store/latest --seeds 1
 	check 'so it stays' is_unchanged
 done
+echo create >how
+check 'a new folder gets a stand-in' says 0 '2 of them passed' "$eddy" sim store/latest --seeds 2
+check 'and does not appear' test ! -e data/new
+echo read >how
+check 'a file that the real run wrote is named' says 255 'reads [^ ]*/data/file, which the real run wrote' \
+	unwrapped "$eddy" sim store/latest --seeds 1 --store own
+check 'and the failure counts for nothing' lacks 'in the same way|without any fault'
+touch -d '1 hour ago' data/file
+check 'an older file is no such data' says 255 'exited with status 1' "$eddy" sim store/latest --seeds 1 --store own
+check 'so it is not named' lacks 'real run wrote'
 echo nothing >how
+forbidden() { "$root/tests/programs/vtime/forbid.py" landlock_create_ruleset "$eddy" sim store/latest --seeds 1 "$@"; }
+check 'without Landlock the program must be named' says 254 'add --bin \./keeper$' forbidden
+check 'and then it runs' says 0 '1 of them passed' forbidden --bin ./keeper
 check 'but it is simulated if it leaves the file alone' says 0 '1 of them passed' "$eddy" sim store/latest --seeds 1
 finish
