@@ -1,10 +1,12 @@
 /* Builds one binary of a Cargo project, which is named by its main file or by the project's folder. */
 #include <jansson.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "build_cache.h"
 #include "harness/exit.h"
+#include "harness/os/confine.h"
 #include "harness/os/file_read.h"
 #include "recipe.h"
 #include "watched.h"
@@ -123,6 +125,23 @@ read_artifacts(struct recipe_job *job, const char *workspace, char *lines)
 }
 
 /*
+ * A build runs the project's own code: its build.rs and its macros. If the user has not named the project, Cargo first
+ * downloads the dependencies, and then builds in confinement. Returns the command that puts Cargo.lock back.
+ */
+static const char *
+prepare_confined(const struct recipe_job *job, const char *workspace)
+{
+	const char *lock = tool_quote(job->arena, arena_printf(job->arena, "%s/Cargo.lock", workspace));
+	const char *copy = tool_quote(job->arena, arena_printf(job->arena, "%s.lock", job->output));
+
+	tool_run(&(struct tool){.source = job->tool.source, .quiet = true},
+	    arena_printf(job->arena, "rm -f %s; cp -p %s %s; cd %s && cargo fetch", copy, lock, copy, job->folder),
+	    NULL);
+	return arena_printf(job->arena, "if [ -e %s ]; then cmp -s %s %s || cp -p %s %s; else rm -f %s; fi", copy, copy,
+	    lock, copy, lock, lock);
+}
+
+/*
  * The binaries of a workspace share their dependencies. Cargo says where it has put the program. A build that fails is
  * repeated on eddy's own stderr, so that its errors have their colours.
  */
@@ -132,13 +151,23 @@ compile(struct recipe_job *job, const char *workspace, const char *flags)
 	const char *said = arena_printf(job->arena, "%s.said", job->output);
 	const char *shown = arena_printf(job->arena, "%s.warnings", job->output);
 	const char *target = build_cache_folder(job->arena, workspace, "cargo");
+	const bool is_confined = confine_mode() == CONFINE_CANDIDATES;
 	const char *cargo = arena_printf(job->arena,
-	    "cd %s && " DEBUG " cargo build --quiet --message-format json-render-diagnostics --target-dir %s %s",
-	    job->folder, tool_quote(job->arena, target), flags);
+	    "cd %s && " DEBUG " cargo build --quiet --message-format json-render-diagnostics --target-dir %s %s%s",
+	    job->folder, tool_quote(job->arena, target), flags, is_confined ? " --offline" : "");
 	const char *command = arena_printf(job->arena, "(%s) 2>%s || (%s)", cargo, tool_quote(job->arena, said), cargo);
+	const char *restore = is_confined ? prepare_confined(job, workspace) : NULL;
+	struct tool tool = job->tool;
 	char *lines;
-	int status = tool_ask(&job->tool, command, "does not compile", job->arena, &lines);
+	int status;
 
+	if (is_confined) {
+		tool.confined_to[0] = target;
+		tool.confined_to[1] = dirname(arena_printf(job->arena, "%s", job->output));
+	}
+	status = tool_ask(&tool, command, "does not compile", job->arena, &lines);
+	if (is_confined)
+		tool_run(&job->tool, restore, "has a Cargo.lock that eddy cannot put back");
 	if (status == 0 && !job->tool.quiet)
 		show_warnings(job, said, shown);
 	read_artifacts(job, workspace, lines);

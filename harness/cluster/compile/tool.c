@@ -102,20 +102,26 @@ break_off(struct child *shell, int signal)
 
 /* Returns the exit status. Without a file of its own, stdout goes to stderr. */
 static int
-run_shell(struct arena *arena, const char *command, const char *out, bool quiet)
+run_shell(struct arena *arena, const struct tool *tool, const char *command, const char *out)
 {
 	char name[] = "/bin/sh", flag[] = "-c";
-	char *script = arena_printf(arena, SCRIPT, tool_quote(arena, build.folder), quiet ? "2>/dev/null" : "",
+	char *script = arena_printf(arena, SCRIPT, tool_quote(arena, build.folder), tool->quiet ? "2>/dev/null" : "",
 	    out != NULL ? tool_quote(arena, out) : "&2", command);
-	struct child shell = {.argv = (char *const[]){name, flag, script, NULL}};
+	const char *const writable[] = {build.folder, tool->confined_to[0], tool->confined_to[1], NULL};
+	struct child shell = {.argv = (char *const[]){name, flag, script, NULL},
+	    .writable = tool->confined_to[0] != NULL ? writable : NULL};
+	pid_t group;
 
 	child_start(&shell, &build.shells);
+	group = shell.pid;
 	while (shell.pid != 0) {
 		children_wait(&build.shells, CHILD_TICK_MS);
 		if (build.shells.signal != 0)
 			break_off(&shell, build.shells.signal);
 		status_tick();
 	}
+	if (tool->confined_to[0] != NULL)
+		kill(-group, SIGKILL);
 	return shell.status;
 }
 
@@ -130,7 +136,7 @@ run(const struct tool *tool, const char *command, const char *problem, struct bu
 		return EXIT_CRASH;
 	out = answer != NULL ? arena_printf(&arena, "%s/answer", build.folder) : NULL;
 	status_set(STATUS_STEP, "building %s", tool->source);
-	status = run_shell(&arena, command, out, tool->quiet);
+	status = run_shell(&arena, tool, command, out);
 	status_clear(STATUS_STEP);
 	if (answer != NULL)
 		file_read(answer, out, FILE_READ_ALL);

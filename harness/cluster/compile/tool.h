@@ -26,6 +26,8 @@ struct tool {
 	const char *source;  /* what it works on; all messages begin with this */
 	const char *missing; /* how a message goes on if the shell does not find the tool */
 	bool quiet;          /* a command that fails prints nothing */
+	/* The only folders that it may change, beside a temporary one. If the first is NULL, it is not confined. */
+	const char *confined_to[2];
 };
 
 /*

@@ -7,18 +7,16 @@
 #include "c_program.h"
 #include "harness/os/file_read.h"
 #include "harness/os/os.h"
-#include "harness/shell/shell_words.h"
 #include "harness/value/listing.h"
+#include "tool.h"
 
-#define AFTER_MAKE "name the program. With -g among its compiler's flags, eddy can show the lines"
+#define JVM_FILES "*.java *.kt *.scala"
 
-struct builder {
+static const struct compiler {
 	const char *files;
-	const char *command; /* the path of the source or of the project's folder follows it */
+	const char *command; /* the path of the source follows it */
 	const char *then;    /* NULL: name the program */
-};
-
-static const struct builder sources[] = {
+} compilers[] = {
     {"*.zig", "zig build-exe", NULL},
     {"*.ts", "tsc --sourceMap --target es2020 --module commonjs", "name the .js file"},
     {"*.java", "javac -d classes", "name `java -cp classes MAIN_CLASS`"},
@@ -27,51 +25,119 @@ static const struct builder sources[] = {
     {"*.ml", "ocamlopt -o node", NULL},
     {"*.swift", "swiftc -g", NULL},
     {"*.nim", "nim compile", NULL},
-    {0},
+    {},
 };
 
-static const struct builder projects[] = {
-    {"[Mm]akefile", "make -C", AFTER_MAKE},
-    {"GNUmakefile", "make -C", AFTER_MAKE},
-    {"CMakeLists.txt", "cmake -DCMAKE_BUILD_TYPE=Debug -B build -S", "run `cmake --build build`, and name the program"},
-    {0},
+/* If a folder has the files of two tools, the first one counts. */
+const struct unbuilt_tool unbuilt_tools[] = {
+    {.name = "Make",
+	.files = "[Mm]akefile GNUmakefile",
+	.sources = UNBUILT_C_FILES,
+	.command = "make -C @",
+	.note = "With -g among its compiler's flags, eddy can show the lines"},
+    {.name = "CMake",
+	.files = "CMakeLists.txt",
+	.sources = UNBUILT_C_FILES,
+	.command = "cmake -DCMAKE_BUILD_TYPE=Debug -S @ -B @/build && cmake --build @/build"},
+    {.name = "Bazel",
+	.files = "MODULE.bazel WORKSPACE WORKSPACE.bazel",
+	.sources = UNBUILT_C_FILES " " JVM_FILES,
+	.command = "(cd @ && bazel build -c dbg //...)",
+	.output = "bazel-bin"},
+    {.name = "Maven", .files = "pom.xml", .sources = JVM_FILES, .products = "*.jar", .command = "mvn -f @ package"},
+    {.name = "Gradle",
+	.files = "build.gradle build.gradle.kts settings.gradle settings.gradle.kts",
+	.sources = JVM_FILES,
+	.products = "*.jar",
+	.command = "gradle -p @ assemble"},
+    {.name = "Leiningen",
+	.files = "project.clj",
+	.sources = "*.clj",
+	.products = "*.jar",
+	.command = "(cd @ && lein uberjar)"},
+    {.name = ".NET", .files = "*.sln *.slnx *.[cf]sproj", .sources = "*.cs *.fs", .command = "dotnet build @"},
+    {},
 };
 
-static bool
-advise(const struct builder *b, const char *path, struct buffer *text)
+bool
+unbuilt_matches(const char *patterns, const char *path)
 {
-	buffer_printf(text, "eddy does not build that. Run `%s ", b->command);
-	shell_words_quote(text, path);
-	buffer_printf(text, "`, and then %s", b->then != NULL ? b->then : "name the program");
-	return true;
+	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+	char copy[256], *rest = copy;
+
+	strlcpy(copy, patterns, sizeof(copy));
+	while (rest != NULL)
+		if (fnmatch(strsep(&rest, " "), name, 0) == 0)
+			return true;
+	return false;
 }
 
 bool
-unbuilt_advise(const char *path, struct buffer *text)
+unbuilt_is_project_of(const struct unbuilt_tool *tool, const char *folder)
 {
-	struct arena arena = {0};
-	const char *name = basename(arena_printf(&arena, "%s", path));
-	const bool is_text = file_is_regular(path) && !(os_is_program(path) && c_program_is_script(path));
-	bool is_known = false;
+	struct arena arena = {};
+	char **name = listing_names(&arena, folder);
+	bool is_project = false;
 
-	for (const struct builder *b = sources; is_text && !is_known && b->files != NULL; b++)
-		is_known = fnmatch(b->files, name, 0) == 0 && advise(b, path, text);
-	for (const struct builder *b = projects; !is_known && b->files != NULL; b++) {
-		if (is_text && fnmatch(b->files, name, 0) == 0)
-			is_known = advise(b, dirname(arena_printf(&arena, "%s", path)), text);
-		else if (*listing_paths(&arena, path, arena_printf(&arena, "/%s", b->files)) != NULL)
-			is_known = advise(b, path, text);
-	}
+	for (; name != NULL && *name != NULL && !is_project; name++)
+		is_project = unbuilt_matches(tool->files, *name) &&
+			     file_is_regular(arena_printf(&arena, "%s/%s", folder, *name));
 	arena_free(&arena);
-	return is_known;
+	return is_project;
+}
+
+static const struct unbuilt_tool *
+tool_of(const char *folder)
+{
+	for (const struct unbuilt_tool *tool = unbuilt_tools; tool->name != NULL; tool++)
+		if (unbuilt_is_project_of(tool, folder))
+			return tool;
+	return NULL;
 }
 
 bool
 unbuilt_is_project(const char *folder)
 {
-	struct buffer ignored = {0};
-	const bool is_project = unbuilt_advise(folder, &ignored);
+	return tool_of(folder) != NULL;
+}
 
-	buffer_free(&ignored);
-	return is_project;
+const char *
+unbuilt_command(struct arena *arena, const struct unbuilt_tool *tool, const char *folder)
+{
+	char *rest = arena_printf(arena, "%s", tool->command);
+	const char *command = strsep(&rest, "@");
+
+	while (rest != NULL)
+		command = arena_printf(arena, "%s%s%s", command, tool_quote(arena, folder), strsep(&rest, "@"));
+	return command;
+}
+
+static void
+advise_project(struct arena *arena, const struct unbuilt_tool *tool, const char *folder, struct buffer *text)
+{
+	buffer_printf(text, "eddy does not build %s projects. Run `%s`, and then name the program", tool->name,
+	    unbuilt_command(arena, tool, folder));
+	if (tool->note != NULL)
+		buffer_printf(text, ". %s", tool->note);
+}
+
+bool
+unbuilt_advise(const char *path, struct buffer *text)
+{
+	const bool is_text = file_is_regular(path) && !(os_is_program(path) && c_program_is_script(path));
+	const size_t before = text->length;
+	struct arena arena = {};
+
+	for (const struct compiler *c = compilers; is_text && text->length == before && c->files != NULL; c++)
+		if (unbuilt_matches(c->files, path))
+			buffer_printf(text, "eddy does not build that. Run `%s %s`, and then %s", c->command,
+			    tool_quote(&arena, path), c->then != NULL ? c->then : "name the program");
+	for (const struct unbuilt_tool *tool = unbuilt_tools; text->length == before && tool->name != NULL; tool++) {
+		if (is_text && unbuilt_matches(tool->files, path))
+			advise_project(&arena, tool, dirname(arena_printf(&arena, "%s", path)), text);
+		else if (unbuilt_is_project_of(tool, path))
+			advise_project(&arena, tool, path, text);
+	}
+	arena_free(&arena);
+	return text->length > before;
 }

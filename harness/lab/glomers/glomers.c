@@ -53,6 +53,14 @@ read_challenge(struct reader *r, char **words, int count)
 }
 
 static bool
+read_probe(struct reader *r, char **words, const struct test_case **probe)
+{
+	if ((*probe = case_parse_flags(r->arena, words[1], words + 2, &r->error)) == NULL)
+		return false;
+	return (*probe)->figure_count == 1 || mistake(r, "this line needs exactly one bound");
+}
+
+static bool
 read_line(struct reader *r, const char *line)
 {
 	char **words = arena_zero(r->arena, (LAB_WORDS_MAX + 1) * sizeof(*words));
@@ -61,8 +69,10 @@ read_line(struct reader *r, const char *line)
 
 	if (count < 2)
 		return mistake(r, "an unclosed quote, or too few or too many words");
+	if (strcmp(words[0], "control") == 0)
+		return read_probe(r, words, &r->glomers->control);
 	if (strcmp(words[0], "workload") == 0)
-		return (r->probe = case_parse_flags(r->arena, words[1], words + 2, &r->error)) != NULL;
+		return read_probe(r, words, &r->probe);
 	if (strcmp(words[0], "challenge") == 0)
 		return read_challenge(r, words, count);
 	if (r->probe == NULL || r->glomers->count == 0)
@@ -100,6 +110,8 @@ glomers_load(struct arena *arena, const char *topology)
 		if (*line != '\0' && *line != '#' && !read_line(&r, line))
 			errx(EXIT_CRASH, "%s:%d: %s", path, number, buffer_string(&r.error));
 	}
+	if (r.glomers->control == NULL)
+		errx(EXIT_CRASH, "%s has no line control", path);
 	for (struct challenge *c = r.glomers->challenges; c < r.glomers->challenges + r.glomers->count; c++) {
 		if (c->mark_count == 0)
 			errx(EXIT_CRASH, "%s: the challenge %s has no line mark", path, c->name);

@@ -2,7 +2,8 @@
  * The Gossip Glomers: challenges on which any program for Maelstrom is marked, without a student's folder. The file
  * workloads/lab-kit/glomers has all that is special to them. Its words are quoted as in a shell:
  *
- *	workload NAME FLAGS BOUNDS            a program knows this workload if such a run keeps the bounds
+ *	control NAME FLAGS BOUND              like `workload`, but for one that no challenge has
+ *	workload NAME FLAGS BOUND             a program knows this workload if it replies to what the bound counts
  *	challenge NAME TITLE NODE ARGUMENTS   a challenge of the last workload, and our node for it
  *		takes --topology              the user may give this flag to the lines that follow
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
@@ -57,6 +58,7 @@ struct challenge {
 struct glomers {
 	struct challenge challenges[GLOMERS_CHALLENGES_MAX];
 	int count;
+	const struct test_case *control; /* the line `control` */
 };
 
 /* The program that is marked. Of the submission only the flags count: it has no lab and no folder. */
@@ -205,6 +207,22 @@ void glomers_choose(const struct entrant *, const struct glomers *, const char *
 /* Creates the folder for the results, and returns it. */
 const char *glomers_create_out(const struct submission *);
 
+/* ---- glomers_score.c ---- */
+
+/* Why a program has no result for some challenge, although it may be meant for one. */
+struct glomers_doubt {
+	enum glomers_doubt_kind {
+		DOUBT_NONE,
+		DOUBT_NO_NODE,       /* it exits with 0 and never answers init, or is a library */
+		DOUBT_NO_BUILD,      /* it does not compile */
+		DOUBT_NO_START,      /* it crashes or hangs before it answers init */
+		DOUBT_WORKLOAD,      /* it crashes on the workload of `challenge`, and not as it does on any request */
+		DOUBT_ANY_CHALLENGE, /* it answers no workload, and crashes or violates the protocol */
+	} kind;
+	const char *finding;               /* one line, with the error that the program printed */
+	const struct challenge *challenge; /* whose test shows the finding; NULL: any does */
+};
+
 /* What has come of a program. Its texts are in the submission's arena. */
 struct glomers_scores {
 	struct glomers_score {
@@ -213,22 +231,26 @@ struct glomers_scores {
 		const char *finding;              /* why it has not passed, or has passed with a warning; or NULL */
 		const char *costs[GLOMERS_COSTS]; /* only if the challenge is about them */
 	} of[GLOMERS_CHALLENGES_MAX];             /* in the order of the challenges */
-	const char *no_result;                    /* why it has no result at all; NULL: it has one */
-	bool is_unbuilt;                          /* the reason is that it does not compile */
-	bool has_crashed;                         /* the reason is that it does not start, or does not answer init */
+	bool has_any;                             /* a challenge has a result */
+	struct glomers_doubt doubt;
+
+	/* The caller sets these, and zeroes the rest. */
+	void (*changed)(void *arg); /* is called after each new result */
+	void *arg;
 };
 
 /*
  * Marks the program on each challenge of `stage` whose workload it knows, and prints nothing on stdout. Each result is
  * that of glomers_mark() for the challenge alone. Only summaries stay in the folder `out`, which must exist.
  */
-struct glomers_scores glomers_score(struct entrant *, const struct glomers *, const char *stage, const char *out);
+void glomers_score(
+    struct glomers_scores *, struct entrant *, const struct glomers *, const char *stage, const char *out);
 
 /* ---- glomers_board.c ---- */
 
 /*
- * Marks each program of a repository, which must have one, with the entrant's flags and arguments. Prints the
- * scoreboard, and returns an exit status.
+ * Marks each program of a repository with the entrant's flags and arguments, and prints the scoreboard. If there is no
+ * program, or none can be confined, it says what to do instead. Returns an exit status.
  */
 int glomers_board(const struct entrant *, const struct repository *, const char *stage);
 

@@ -29,38 +29,11 @@
 #include "harness/screen/closing.h"
 #include "harness/vtime/vtime.h"
 #include "launcher.h"
+#include "marking.h"
 
-struct marking {
-	const struct entrant *entrant;
-	struct arena *arena;
-	const char *out;
-	const char *not_simulated; /* why all runs are in real time; NULL: they need not be */
-	const char *warnings;      /* of the checked build and of the compiler, after a failure */
-	struct junit junit;
-	const struct glomers *glomers;
-	int locks[GLOMERS_CHALLENGES_MAX]; /* descriptors; 0: there is none yet */
-	const char *not_begun;             /* why the program has not begun the last probe; NULL: it has */
-};
-
-/* What has come of a challenge. */
-struct mark {
-	const struct challenge *challenge;
-	/* Up to the first that is not valid. That of our node follows those of all marks, if it has a folder. */
-	struct glomers_run runs[GLOMERS_TESTS_MAX + 1];
-	int count;
-	const struct glomers_run *last; /* of the marks */
-	struct ranked_list findings;    /* beside the result */
-	const char *error_in_c;         /* the folder of a run of the checked build that has one; NULL: there is none */
-	const char *checked;            /* otherwise what that build has to say of valid runs, as lines */
-	bool valid;                     /* all runs are */
-	bool lacks_verdict;             /* the last run is unknown, or has not started the program */
-	bool at_a_glance;               /* it has failed in its first seconds */
-	const char *why;                /* it has failed; NULL: it has passed */
-};
-
-/* Two markings of a challenge in one folder would read each other's results. The lock ends with the process. */
-static void
-lock(struct marking *m, const struct challenge *challenge)
+/* Two markings of a challenge in one folder would read each other's results. */
+void
+marking_lock(struct marking *m, const struct challenge *challenge)
 {
 	int *file = &m->locks[challenge - m->glomers->challenges];
 
@@ -74,10 +47,10 @@ lock(struct marking *m, const struct challenge *challenge)
 	(void)flock(*file, LOCK_EX);
 }
 
-static const char *
-folder_for(const struct marking *m, const struct challenge *challenge, const char *what, int index)
+const char *
+marking_folder(const struct marking *m, const struct challenge *challenge, const char *kind, int index)
 {
-	return arena_printf(m->arena, "%s/%s-%s%.0d", m->out, challenge->name, what, index > 0 ? index + 1 : 0);
+	return arena_printf(m->arena, "%s/%s-%s%.0d", m->out, challenge->name, kind, index > 0 ? index + 1 : 0);
 }
 
 /* `spared` is the folder of a run that has been explained, or NULL. */
@@ -104,9 +77,9 @@ simulate(const struct marking *m, bool with_ours, struct mark *mark)
 	const char *folders[GLOMERS_TESTS_MAX + 2] = {0};
 
 	for (int i = 0; i < challenge->mark_count; i++)
-		folders[i] = folder_for(m, challenge, "test", i);
+		folders[i] = marking_folder(m, challenge, "test", i);
 	if (with_ours)
-		folders[challenge->mark_count] = folder_for(m, challenge, "ours", 0);
+		folders[challenge->mark_count] = marking_folder(m, challenge, "ours", 0);
 	mark->at_a_glance =
 	    challenge->glance_s != NULL &&
 	    glomers_run_glance(&mark->runs[0], m->entrant, challenge->marks[0].run, challenge->glance_s, folders[0]);
@@ -118,7 +91,7 @@ simulate(const struct marking *m, bool with_ours, struct mark *mark)
 static void
 review(struct marking *m, struct mark *mark)
 {
-	const char *folder = folder_for(m, mark->challenge, "checked", 0), *count;
+	const char *folder = marking_folder(m, mark->challenge, "checked", 0), *count;
 
 	checked_run_begin(NULL);
 	for (const struct glomers_run *run = mark->runs; run <= mark->last && mark->error_in_c == NULL; run++)
@@ -141,15 +114,15 @@ add_to_junit(struct marking *m, const struct challenge *challenge, struct junit_
 }
 
 /* The simulations come first, side by side. A run in real time then has the machine to itself. */
-static const struct mark *
-mark_challenge(struct marking *m, const struct challenge *challenge, bool with_ours)
+const struct mark *
+marking_run(struct marking *m, const struct challenge *challenge, bool with_ours)
 {
 	const char *not_simulated = m->not_simulated;
 	struct mark *mark = arena_alloc(m->arena, sizeof(*mark));
 	struct junit_case outcome = {0};
 
 	*mark = (struct mark){.challenge = challenge, .checked = ""};
-	lock(m, challenge);
+	marking_lock(m, challenge);
 	if (not_simulated == NULL)
 		simulate(m, with_ours, mark);
 	do {
@@ -157,8 +130,8 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 		struct glomers_run *run = &mark->runs[mark->count];
 
 		if (run->folder == NULL)
-			*run = glomers_run_once(
-			    m->entrant, test->run, NULL, folder_for(m, challenge, "test", mark->count), not_simulated);
+			*run = glomers_run_once(m->entrant, test->run, NULL,
+			    marking_folder(m, challenge, "test", mark->count), not_simulated);
 		else
 			*run = glomers_run_settle(m->entrant, run);
 		not_simulated = run->not_simulated;
@@ -186,9 +159,8 @@ mark_challenge(struct marking *m, const struct challenge *challenge, bool with_o
 
 /* ---- its words ------------------------------------------------------------------------- */
 
-/* Returns the finding by which eddy's own verdict differs from a pass, or NULL. */
-static const struct ranked *
-objection_to(const struct mark *mark)
+const struct ranked *
+mark_objection(const struct mark *mark)
 {
 	const struct ranked *gravest = mark->findings.items;
 
@@ -201,7 +173,7 @@ reservation(struct arena *arena, const struct mark *mark)
 {
 	if (mark->error_in_c != NULL)
 		return C_REVIEW_BUT;
-	return objection_to(mark) != NULL ? arena_printf(arena, ", but %s.", objection_to(mark)->title) : "";
+	return mark_objection(mark) != NULL ? arena_printf(arena, ", but %s.", mark_objection(mark)->title) : "";
 }
 
 /* Returns the first run that has a finding, or NULL. A warning without a kind has none. */
@@ -240,7 +212,7 @@ print_findings(struct arena *arena, const struct mark *mark, const char *indent)
 	const char *command;
 
 	for (const struct ranked *f = mark->findings.items; f < mark->findings.items + mark->findings.count; f++) {
-		if (f != objection_to(mark) || mark->error_in_c != NULL)
+		if (f != mark_objection(mark) || mark->error_in_c != NULL)
 			print_finding(f, indent);
 		if (*indent == '\0' && (command = explain_command(arena, mark, f)) != NULL)
 			printf("  Explain it: %s\n", command);
@@ -335,7 +307,7 @@ struct searching {
 static const char *
 next_folder(struct searching *s)
 {
-	return folder_for(s->m, s->mark->challenge, "search", s->done++);
+	return marking_folder(s->m, s->mark->challenge, "search", s->done++);
 }
 
 /* Prints eddy's own warnings about a sweep, which have no kind, if they are new. */
@@ -443,7 +415,7 @@ search_on(struct searching *s, const struct challenge_test *test)
 static void
 weigh_race(struct searching *s)
 {
-	const struct ranked *own = objection_to(s->mark);
+	const struct ranked *own = mark_objection(s->mark);
 	const struct glomers_run *run;
 
 	if (s->shown.folder != NULL && s->severity < SEVERITY_SLIGHT)
@@ -504,7 +476,7 @@ static void
 print_verdict(const struct marking *m, const struct mark *mark)
 {
 	const struct screen_verdict v = verdict_on(m->arena, mark, reservation(m->arena, mark));
-	const struct ranked *objection = objection_to(mark);
+	const struct ranked *objection = mark_objection(mark);
 
 	screen_print_verdict(v.subject, v.mood, v.word, v.rest, stdout);
 	if (v.mood != SCREEN_GOOD)
@@ -534,7 +506,7 @@ static void
 print_figures(const struct marking *m, const struct mark *mark, const struct value *ours)
 {
 	const struct challenge *challenge = mark->challenge;
-	const char *folder = folder_for(m, challenge, "ours", 0);
+	const char *folder = marking_folder(m, challenge, "ours", 0);
 
 	if (ours == NULL) {
 		struct glomers_run run = mark->runs[challenge->mark_count];
@@ -618,8 +590,8 @@ static bool
 mark_one(struct marking *m, const struct challenge *challenge)
 {
 	const struct value *ours =
-	    glomers_ours_recall(m->entrant->submission, challenge, folder_for(m, challenge, "ours", 0));
-	const struct mark *mark = mark_challenge(m, challenge, ours == NULL);
+	    glomers_ours_recall(m->entrant->submission, challenge, marking_folder(m, challenge, "ours", 0));
+	const struct mark *mark = marking_run(m, challenge, ours == NULL);
 
 	print_verdict(m, mark);
 	for (const struct glomers_run *run = mark->runs; mark->error_in_c == NULL && run <= mark->last; run++) {
@@ -676,7 +648,7 @@ mark_several(struct marking *m, const struct challenge *const *chosen)
 			add_to_junit(m, challenge, (struct junit_case){.outcome = JUNIT_SKIPPED});
 			continue;
 		}
-		mark = mark_challenge(m, challenge, false);
+		mark = marking_run(m, challenge, false);
 		if (mark->why == NULL)
 			trim(m, challenge, mark->error_in_c);
 		passed += mark->why == NULL;
@@ -725,66 +697,10 @@ glomers_choose(
 		errx(EXIT_ARGUMENTS, "--topology is only for the challenges%s", with_topology);
 }
 
-/* Returns the finding of a run that is not valid in one line, or else `otherwise`. */
-static const char *
-finding_words(const struct marking *m, const struct glomers_run *run, const char *otherwise)
-{
-	const char *title = submission_screen_title(m->entrant->submission, run->folder);
-
-	if (record_crash_is(&run->record, "not-started"))
-		return evidence_text(run->record.crash, "how");
-	return title != NULL && !glomers_has_too_many_messages(&run->record) ? title : otherwise;
-}
-
-/* Tries a second of a challenge's workload. The first workload has no set-up but init, which is the same for all. */
-static bool
-knows_workload(struct marking *m, const struct challenge *c, const char *not_simulated)
-{
-	struct glomers_run run;
-
-	lock(m, c);
-	run = glomers_run_once(m->entrant, c->probe, not_simulated == NULL ? "--minimise=false" : NULL,
-	    folder_for(m, c, not_simulated != NULL ? "probe-real" : "probe", 0), not_simulated);
-	if (c == m->glomers->challenges && run.record.crash != NULL &&
-	    evidence_number(run.record.crash, "operations") == 0)
-		m->not_begun = finding_words(m, &run, evidence_text(run.record.crash, "how"));
-	return run.record.results != NULL && case_first_missed(c->probe, run.record.results) == NULL;
-}
-
-/* Adds those of the challenges to `known` whose workloads the program knows. Returns whether there are any. */
-static bool
-find_known(
-    struct marking *m, const struct challenge *const *all, const char *not_simulated, const struct challenge **known)
-{
-	bool knows = false;
-	int count = 0;
-
-	m->not_begun = NULL;
-	for (int i = 0; all[i] != NULL && m->not_begun == NULL; i++) {
-		if (i == 0 || all[i]->probe != all[i - 1]->probe)
-			knows = knows_workload(m, all[i], not_simulated);
-		if (knows)
-			known[count++] = all[i];
-	}
-	return count > 0;
-}
-
-/* Leaves only those in the list. */
-static void
-keep_known(struct marking *m, const struct challenge **chosen)
-{
-	const struct challenge *known[GLOMERS_CHALLENGES_MAX + 1] = {0};
-
-	if (!find_known(m, chosen, m->not_simulated, known) && m->not_simulated == NULL)
-		find_known(m, chosen, "the simulation found no workload", known);
-	memcpy(chosen, known, sizeof(known));
-}
-
 /* ---- the command -------------------------------------------------------------------------- */
 
-/* Returns why a built program is not there, or NULL. Sets why it cannot be simulated at all. */
-static const char *
-check_program(struct marking *m)
+const char *
+marking_check_program(struct marking *m)
 {
 	const char *built = bin_source_program(m->entrant->bin, BIN_PLAIN);
 	struct buffer error = {0};
@@ -801,12 +717,8 @@ check_program(struct marking *m)
 	return NULL;
 }
 
-/*
- * Returns whether the program has a checked build that can be simulated. Without the tracer, only a node on the runtime
- * can. The runs that give the result never use it.
- */
-static bool
-build_checked(const struct entrant *e)
+bool
+marking_build_checked(const struct entrant *e)
 {
 	struct buffer ignored = {0};
 	const bool is_wanted = checked_options_wanted(e->bin) &&
@@ -842,6 +754,7 @@ glomers_mark(struct entrant *e, const char *stage)
 	struct marking m = {.entrant = e, .arena = e->submission->arena, .warnings = ""};
 	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
 	const struct glomers *glomers = glomers_load(m.arena, e->topology);
+	struct glomers_doubt doubt = {};
 	const char *advice, *missing;
 	bool passed = false;
 	int status;
@@ -851,16 +764,19 @@ glomers_mark(struct entrant *e, const char *stage)
 	if ((status = bin_source_build(e->bin, BIN_PLAIN, false)) != 0)
 		return status;
 	advice = checked_options_advice(m.arena, e->bin);
-	e->is_checked = build_checked(e);
-	if ((missing = check_program(&m)) != NULL)
+	e->is_checked = marking_build_checked(e);
+	if ((missing = marking_check_program(&m)) != NULL)
 		errx(EXIT_ARGUMENTS, "%s", missing);
 	m.out = glomers_create_out(e->submission);
 	if (stage == NULL)
-		keep_known(&m, chosen);
+		doubt = marking_probe(&m, chosen, true);
 	for (int i = 0; stage == NULL && chosen[i] != NULL; i++)
 		if (i == 0 || chosen[i]->probe != chosen[i - 1]->probe)
 			printf("No challenge was named. %s answers the requests of %s.\n", e->bin,
 			    chosen[i]->probe->workload);
+	if (doubt.kind == DOUBT_WORKLOAD)
+		printf("Warning: %s fails on the requests of %s: %s. To see why: %s\n", e->bin,
+		    doubt.challenge->probe->workload, doubt.finding, glomers_command_for(e, doubt.challenge));
 	if (chosen[0] == NULL) {
 		printf(
 		    "%s answers the requests of no challenge. To see why, name the one that it is for: " GLOMERS_USAGE
@@ -883,63 +799,4 @@ glomers_mark(struct entrant *e, const char *stage)
 	if (!junit_save(&m.junit, "eddy lab", e->submission->junit))
 		return EXIT_CRASH;
 	return passed ? 0 : 1;
-}
-
-/* ---- for the scoreboard ---------------------------------------------------------------------- */
-
-static struct glomers_score
-score_of(const struct marking *m, const struct mark *mark)
-{
-	struct glomers_score score = {.result = "passed", .outcome = JUNIT_PASSED};
-
-	if (mark->why != NULL) {
-		score.result = mark->lacks_verdict ? "NO VERDICT" : "FAILED";
-		score.outcome = mark->lacks_verdict ? JUNIT_ERROR : JUNIT_FAILED;
-		score.finding = mark->valid ? mark->why : finding_words(m, mark->last, mark->why);
-	} else if (mark->error_in_c != NULL || objection_to(mark) != NULL) {
-		score.result = "passed with a warning";
-		score.finding = mark->error_in_c != NULL
-				    ? submission_screen_title(m->entrant->submission, mark->error_in_c)
-				    : objection_to(mark)->title;
-	}
-	if (mark->last->not_simulated != NULL)
-		score.result = arena_printf(m->arena, "%s in real time", score.result);
-	if (mark->challenge->shows_costs && mark->runs[0].record.results != NULL && mark->runs[0].record.status == 0)
-		glomers_costs_of(m->arena, mark->runs[0].record.results, score.costs);
-	return score;
-}
-
-/* It tries every challenge, since a program that fails one may pass the next. */
-struct glomers_scores
-glomers_score(struct entrant *e, const struct glomers *glomers, const char *stage, const char *out)
-{
-	struct marking m = {.entrant = e, .arena = e->submission->arena, .glomers = glomers, .out = out};
-	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {0};
-	const int status = bin_source_build(e->bin, BIN_PLAIN, false);
-	const bool is_checked = node_source_is_checked();
-	struct glomers_scores scores = {.is_unbuilt = status == EXIT_CRASH, .has_crashed = true};
-
-	scores.no_result = scores.is_unbuilt ? "it does not build"
-			   : status != 0     ? "it is no program"
-					     : check_program(&m);
-	if (scores.no_result != NULL)
-		return scores;
-	e->is_brief = true;
-	glomers_choose(e, glomers, stage, chosen);
-	e->is_checked = build_checked(e);
-	keep_known(&m, chosen);
-	if (chosen[0] == NULL)
-		scores.no_result = m.not_begun != NULL ? m.not_begun : "it answers the requests of no challenge";
-	scores.has_crashed = m.not_begun != NULL;
-	for (const struct challenge **c = chosen; *c != NULL; c++)
-		scores.of[*c - glomers->challenges] = score_of(&m, mark_challenge(&m, *c, false));
-
-	glomers_trim(m.arena, out, "", NULL);
-	for (int i = 0; i < glomers->count; i++)
-		if (m.locks[i] > 0)
-			close(m.locks[i]);
-	junit_save(&m.junit, "", NULL);
-	if (is_checked) /* for the next program */
-		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
-	return scores;
 }

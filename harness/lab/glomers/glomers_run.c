@@ -245,13 +245,14 @@ show_progress(void *arg)
 
 /* The status line has room for the progress of one command, so only the first shows its own. */
 static void
-execute(const struct submission *s, struct glomers_run runs[], int count)
+execute(const struct entrant *e, struct glomers_run runs[], int count)
 {
+	const struct submission *s = e->submission;
 	struct batch b = {.submission = s, .runs = runs, .needed = count};
 	struct pool pool = {.jobs = arena_alloc(s->arena, (size_t)count * sizeof(struct job *)),
 	    .count = (size_t)count,
 	    .capacity = s->jobs,
-	    .passes_sigint = true,
+	    .passes_sigint = !e->is_brief,
 	    .ended = collect,
 	    .tick = show_progress,
 	    .arg = &b};
@@ -264,7 +265,7 @@ execute(const struct submission *s, struct glomers_run runs[], int count)
 	}
 	show_progress(&b);
 	if ((interrupt = pool_run(&pool)) != 0)
-		pool_exit(&first_unfinished(&b)->job, interrupt);
+		pool_exit(e->is_brief ? NULL : &first_unfinished(&b)->job, interrupt);
 	status_clear(STATUS_TASK);
 	for (int i = b.needed; i < count; i++) {
 		folder_remove(runs[i].folder);
@@ -273,9 +274,9 @@ execute(const struct submission *s, struct glomers_run runs[], int count)
 }
 
 static struct glomers_run
-execute_alone(const struct submission *s, struct glomers_run run)
+execute_alone(const struct entrant *e, struct glomers_run run)
 {
-	execute(s, &run, 1);
+	execute(e, &run, 1);
 	return run;
 }
 
@@ -285,13 +286,13 @@ struct glomers_run
 glomers_run_once(
     const struct entrant *e, const struct test_case *c, const char *own, const char *folder, const char *not_simulated)
 {
-	return execute_alone(e->submission, prepare_test(e, c, own, folder, not_simulated));
+	return execute_alone(e, prepare_test(e, c, own, folder, not_simulated));
 }
 
 struct glomers_run
 glomers_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
-	return execute_alone(e->submission, prepare_ours(e->submission, challenge, folder));
+	return execute_alone(e, prepare_ours(e->submission, challenge, folder));
 }
 
 void
@@ -304,7 +305,7 @@ glomers_run_together(
 		runs[count] = prepare_test(e, challenge->marks[count].run, NULL, folders[count], NULL);
 	if (folders[count] != NULL)
 		runs[count++] = prepare_ours(e->submission, challenge, folders[challenge->mark_count]);
-	execute(e->submission, runs, count);
+	execute(e, runs, count);
 }
 
 static const struct test_case *
@@ -436,7 +437,7 @@ glomers_run_search(const struct entrant *e, const struct test_case *c, const cha
 	add_entrant(words, e, c, true);
 	if (e->is_checked && !repeats_mark)
 		unsetenv(NODE_SOURCE_CHECKED_VARIABLE);
-	run = execute_alone(s, prepare(s, words, words_take(s->arena, &own), folder, e->search_s));
+	run = execute_alone(e, prepare(s, words, words_take(s->arena, &own), folder, e->search_s));
 	setenv(NODE_SOURCE_CHECKED_VARIABLE, "off", 1);
 	return run;
 }

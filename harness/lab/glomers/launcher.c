@@ -88,8 +88,10 @@ launcher_names_repository(const struct entrant *e, const char *stage, struct rep
 		return false;
 	*r = repository_read(e->submission->arena, e->bin);
 	source = bin_source_expand(r->arena, e->bin);
-	return r->programs.count > 0 && (stage == NULL || !bin_source_is(source) ||
-					    (r->source_count > 1 && bin_source_build(source, BIN_PLAIN, true) != 0));
+	if (r->count == 0)
+		return r->projects != NULL;
+	return stage == NULL || !bin_source_is(source) ||
+	       (r->source_count > 1 && bin_source_build(source, BIN_PLAIN, true) != 0);
 }
 
 void
@@ -129,8 +131,8 @@ names_own_code(const struct entrant *e)
 }
 
 /* Java's launcher has no exit status of its own, so only its words tell that it has not reached main(). */
-static bool
-found_no_main(const char *output)
+bool
+launcher_found_no_main(const char *output)
 {
 	static const char *const words[] = {"Error: Could not find or load main class", "no main manifest attribute",
 	    "Error: LinkageError occurred while loading main class", "Error: Unable to initialize main class",
@@ -147,5 +149,5 @@ launcher_has_failed(const struct entrant *e, const struct record *run)
 {
 	return record_crash_is(run, "not-started") ||
 	       (record_crash_is(run, "by-itself") && evidence_number(run->crash, "operations") == 0 &&
-		   (!names_own_code(e) || found_no_main(run->output)));
+		   (!names_own_code(e) || launcher_found_no_main(run->output)));
 }

@@ -21,5 +21,7 @@ void launcher_prepare(struct entrant *, const char *stage);
 
 /* Returns whether a run has ended before any code of the author is known to have run. */
 bool launcher_has_failed(const struct entrant *, const struct record *);
+/* Returns whether the output of a run says that Java has found no main() to start. */
+bool launcher_found_no_main(const char *output);
 
 #endif

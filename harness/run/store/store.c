@@ -255,6 +255,8 @@ write_crash(struct store *store, const struct run *run, struct buffer *error)
 	value_put_string(arena, map, "by-itself",
 	    value_bool(mishap->ending.kind == ENDING_EXITED || mishap->ending.kind == ENDING_SIGNALLED));
 	value_put_string(arena, map, "hung", value_bool(ending_is_endless_turn(mishap->ending.kind)));
+	if (mishap->ending.kind == ENDING_EXITED)
+		value_put_string(arena, map, "status", value_int(arena, mishap->ending.number));
 	if (mishap->ending.kind == ENDING_NOT_STARTED)
 		value_put_string(arena, map, "not-started", &value_true);
 	if (mishap->ending.kind == ENDING_RACE)

@@ -36,7 +36,7 @@ check 'a mistyped flag of eddy is still refused' says 254 'serach' glomers pytho
 check 'go run' says 254 'glomers 1 \./several/a$' glomers go run ./several/a
 check 'cargo run' says 254 'glomers 1 src/bin/echo\.rs$' glomers cargo run --release --bin echo
 check 'a folder without a program' says 254 'several/ is a folder' glomers several/
-check 'a project that eddy cannot build' says 254 'build the program and name its file\.$' glomers maven
+check 'a project that eddy cannot build' says 254 'mvn -f maven package' glomers maven
 
 check 'a launcher that finds no program' says 1 'NO VERDICT' glomers java Main --junit junit
 check 'is an error for JUnit' has_line '<error' junit

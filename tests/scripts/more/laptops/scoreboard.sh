@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 about='scoreboard: '
 eddy=$(cd "$build/bin" && pwd)/eddy
 repository="$scratch/my solutions"
-needs_tracing
+needs_confinement
 
 # No name says what its program is for.
 mkdir -p "$repository/kafka" "$repository/b|c" "$repository/node_modules/x" "$repository/scripts"
