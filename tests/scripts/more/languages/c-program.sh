@@ -83,6 +83,10 @@ check 'also in a class' says 0 'ann +[1-9][0-9]+' "$eddy" lab grade --lab echo -
 
 # ---- the compiler -----------------------------------------------------------------
 
+with_code 'node_unpack(n, m, "{}");'
+check 'an ignored node_unpack() gets a warning' says 0 'node.c:12:.*warning: ignoring return value' "$eddy" build node.c
+check 'also in C11' says 0 'node.c:12:.*warning: ignoring return value' env CFLAGS=-std=gnu11 "$eddy" build node.c
+
 wrong='json_object_set_new(m->body, "echo", json_null());'
 if echo | ${CC:-cc} -fanalyzer -fsyntax-only -x c - 2>/dev/null; then
 	unset='int *p = malloc(sizeof(*p)); node_log(n, LOG_LEVEL_TRACE, "%d", *p + 1); free(p);'
