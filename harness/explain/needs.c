@@ -146,6 +146,7 @@ name_messages(struct finder *f, size_t number, bool wants_overtaken)
 		count += kind != NEED_FAULT;
 		if (kind == NEED_FAULT || types.count == NEEDS_MESSAGES || f->t->entries[i].row == 0 ||
 		    transcript_is_background(f->t, f->t->entries[i].row) ||
+		    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a cause with a fault has this array */
 		    (kind == NEED_DELAYED && wants_overtaken && !f->is_overtaken[i]))
 			continue;
 		if ((*number_map_add(&types, digest_number(trace_type(m), kind), 0))++ == 0)

@@ -415,6 +415,7 @@ c_program_open(struct c_program *p, struct arena *arena, const char *word)
 		trouble_err("the working directory");
 	p->is_cxx = has_cxx(arena, p->request.sources);
 	p->sources = c_program_split(arena, p->request.sources);
+	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): each word has at least one source */
 	add_file(p, p->sources.items[0]); /* it comes first */
 	take_ldflags(p);
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++)
