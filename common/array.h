@@ -1,6 +1,6 @@
 /*
- * Arrays that grow: a pointer to the items, their count, and the capacity: how many
- * items there is memory for.
+ * Growable arrays. Each consists of a pointer to the items, their count, and the
+ * capacity, which is the number of items that fit into the allocated memory.
  */
 #ifndef ARRAY_H
 #define ARRAY_H
@@ -8,8 +8,8 @@
 #include "memory.h"
 
 /*
- * Makes room for one more item behind the first `count` ones. `items` and `capacity`
- * are variables, which begin as NULL and 0. Free the items with free(3).
+ * Makes room for one more item after the first `count`. `items` and `capacity` are
+ * variables that start as NULL and 0. Free the items with free(3).
  */
 #define ARRAY_GROW(items, count, capacity)                                              \
 	do {                                                                            \

@@ -1,15 +1,15 @@
 /*
  * Assertions that eddy checks while a node runs, whether it is linked, traced or a real process. If one fails, eddy
- * ends the run and minimises it. Each is a line in the node's log (docs/reference/claims.md), so Maelstrom only logs
- * it, and the node goes on. A key or text must not have a newline. All but a failed node_assert() need --log-level
- * info, the default.
+ * ends the run and minimises it. Each assertion is a line in the node's log (docs/reference/claims.md), so under
+ * Maelstrom it is only logged, and the node continues. Keys and texts must not contain a newline. Except for a
+ * failed node_assert(), all of them need --log-level info, which is the default.
  */
 #ifndef ASSERTIONS_H
 #define ASSERTIONS_H
 
 #include "node.h"
 
-/* Asserts that something holds. The text says what, and eddy tells failures apart by its words up to a ":" or "(". */
+/* Asserts the condition that the text describes. eddy tells failures apart by the words before a ":" or "(". */
 static inline void
 node_assert(struct node *n, bool holds, const char *text)
 {
@@ -24,7 +24,7 @@ node_assert_monotonic(struct node *n, const char *key, int64_t value)
 	node_log(n, LOG_LEVEL_INFO, "@monotonic %s = %lld", key, (long long)value);
 }
 
-/* The same across restarts. Call it in the turn that stores the value, or later. */
+/* Like node_assert_monotonic(), but also across restarts. Call it in the turn that stores the value, or later. */
 static inline void
 node_assert_durable(struct node *n, const char *key, int64_t value)
 {

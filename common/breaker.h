@@ -4,7 +4,7 @@
  *
  *	closed		requests pass; BREAKER_TIMEOUTS time-outs in a row open it
  *	open		nothing passes until BREAKER_PAUSE_MS after the last time-out or probe
- *	half open	one request passes, the probe: a reply closes it, even an error other than 0
+ *	half open	one request passes as a probe; any reply except error 0 closes it
  *
  * Source: Nygard, Release It! (2007).
  */
@@ -14,10 +14,10 @@
 #include "bucket.h"
 #include "task.h"
 
-#define BREAKER_TIMEOUTS 3    /* in a row open the breaker */
-#define BREAKER_PAUSE_MS 1000 /* between two probes, at least */
+#define BREAKER_TIMEOUTS 3    /* this many time-outs in a row open the breaker */
+#define BREAKER_PAUSE_MS 1000 /* the minimum time between two probes */
 
-/* Keep one for each receiver, in the node's state. All zero: it is closed. */
+/* Keep one breaker per receiver in the node's state. A zeroed breaker is closed. */
 struct breaker {
 	int timeouts;         /* since the last reply, up to BREAKER_TIMEOUTS */
 	struct bucket probes; /* gains a token each millisecond; a probe costs a whole pause */
@@ -25,7 +25,7 @@ struct breaker {
 
 /*
  * Like task_call() (task.h): call it inside a task; it steals `body`, and *reply is yours if it returns TASK_OK. But if
- * nothing may pass, it sends nothing and returns ERROR_TEMPORARILY_UNAVAILABLE at once.
+ * the breaker blocks the request, it sends nothing and returns ERROR_TEMPORARILY_UNAVAILABLE at once.
  */
 int breaker_call(struct node *, struct breaker *, const char *dest, json_t *body, int64_t timeout_ms, json_t **reply);
 

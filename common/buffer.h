@@ -15,12 +15,12 @@ struct buffer {
 	size_t length, capacity;
 };
 
-/* Allocates room for `more` bytes behind the contents, for buffer_reserve(). */
+/* Allocates room for `more` bytes after the contents, for buffer_reserve(). */
 void buffer_grow(struct buffer *, size_t more);
 
 /*
- * Makes room for `more` bytes behind the contents and returns where they go. Write
- * there, and add to `length` what you have written. The pointer is valid until
+ * Makes room for `more` bytes after the contents and returns where they go. Write
+ * them there, and then add their number to `length`. The pointer is valid until
  * the next call that appends.
  */
 static inline char *

@@ -1,6 +1,6 @@
 /*
  * Texts and hashes that are the same for equal JSON values, whatever the order of
- * their objects' keys. They serve to look values up and to compare them.
+ * their objects' keys. Use them to look up and compare values.
  */
 #ifndef CANONICAL_H
 #define CANONICAL_H
@@ -14,17 +14,20 @@ char *canonical_text(const json_t *value);
 uint64_t canonical_hash(const json_t *value);
 
 /*
- * Earlier versions left this text to jansson, so their stores may spell reals otherwise (real.h).
- * The caller frees what these functions return.
+ * Earlier releases let jansson write this text, so their stores may spell real numbers
+ * differently (real.h). The caller frees what these functions return.
  */
 
-/* Returns the text of a value in that other spelling. */
+/* Returns the text of a value in that older spelling. */
 char *canonical_other_text(const json_t *value);
-/* Returns today's spelling of a stored text, or NULL if it is spelled so already. */
+/* Returns the current spelling of a stored text, or NULL if the text already has it. */
 char *canonical_respell(const char *stored);
-/* Returns a shallow copy of an object with its keys in today's spelling. Of two spellings the later member counts. */
+/*
+ * Returns a shallow copy of an object with its keys in the current spelling. If a key occurs in
+ * both spellings, the later member wins.
+ */
 json_t *canonical_respell_keys(json_t *object);
-/* The same in the other spelling. */
+/* The same, but with the keys in the older spelling. */
 json_t *canonical_other_keys(json_t *object);
 
 #endif

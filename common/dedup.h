@@ -1,6 +1,6 @@
 /*
- * Remembers which of a peer's numbered messages have come already. The network
- * may deliver a message twice, and some must be acted on only once.
+ * Remembers which of a peer's numbered messages have already arrived. The
+ * network may deliver a message twice, and some must be acted on only once.
  */
 #ifndef DEDUP_H
 #define DEDUP_H
@@ -17,10 +17,10 @@ struct dedup {
 };
 
 /*
- * Returns whether message `id` of that incarnation comes for the first time, and
- * remembers it. A peer numbers its messages 1, 2, ... and begins anew when it is
- * restarted, as a new incarnation with a higher number. Messages of earlier
- * incarnations than the newest count as seen.
+ * Returns whether message `id` of that incarnation is arriving for the first
+ * time, and remembers it. A peer numbers its messages 1, 2, ... After a restart
+ * it is a new incarnation with a higher number, and counts from 1 again.
+ * Messages from any incarnation before the newest count as seen.
  */
 bool dedup_first(struct dedup *, int64_t incarnation, int64_t id);
 

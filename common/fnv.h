@@ -1,12 +1,12 @@
-/* The hash FNV-1a with 64 bits (Fowler, Noll, Vo). It gives the same results on every machine. */
+/* The 64-bit FNV-1a hash (Fowler, Noll, Vo). It gives the same results on every machine. */
 #ifndef FNV_H
 #define FNV_H
 
 #include <stdint.h>
 
-#define FNV_BASIS UINT64_C(0xcbf29ce484222325) /* the hash of nothing, to begin with */
+#define FNV_BASIS UINT64_C(0xcbf29ce484222325) /* the initial value: the hash of no data */
 
-/* Returns a hash with one more piece, which is a byte in the original algorithm. */
+/* Adds one piece to a hash, and returns the new hash. In the original algorithm a piece is a byte. */
 static inline uint64_t
 fnv_add(uint64_t hash, uint64_t piece)
 {

@@ -1,13 +1,13 @@
 /*
- * Fences off nodes that were killed and started again without a disk. Such a node has forgotten what it promised, so
+ * Fences off nodes that were killed and restarted without a disk. Such a node has forgotten what it promised, so
  * nothing that it says may count any more. Each incarnation has a random number, which its messages carry. Nodes
  * announce their numbers to each other as soon as the cluster is in use. A node ignores any incarnation of a peer but
- * the first one it met, and tells the later one so. That one is then fenced: it takes no further part.
+ * the first one it met, and tells the later one so. The later incarnation is then fenced: it takes no further part.
  *
  * That is as safe as if the node had stayed dead, provided that every node that counts its messages has met its first
- * incarnation. Without a disk, no algorithm can do better and still serve whenever a majority is there: two nodes of
- * three that have met nobody cannot tell whether they are the first. To let a node come back takes more (Michael et
- * al., Recovering Shared Objects Without Stable Storage, DISC 2017).
+ * incarnation. Without a disk, no algorithm can do better and still serve whenever a majority is up: two nodes of
+ * three that have met nobody cannot tell whether they are the first incarnations. Letting a node rejoin takes a more
+ * elaborate protocol (Michael et al., Recovering Shared Objects Without Stable Storage, DISC 2017).
  */
 #ifndef INCARNATION_H
 #define INCARNATION_H
@@ -20,7 +20,7 @@ struct incarnations {
 	const char *type; /* the message type of announcements */
 	int64_t own;      /* this node's incarnation; 0: it has a disk, and is never fenced */
 	int64_t *known;   /* by peer: the first incarnation that this node met; 0: none */
-	bool *met;        /* by peer: whether it has met ours */
+	bool *met;        /* by peer: whether it has met our incarnation */
 	bool begun;       /* whether this node has announced itself */
 	int64_t wait_ms;  /* the pause before the next announcement to silent peers */
 	uint64_t timer;
@@ -36,7 +36,7 @@ struct incarnations {
 void incarnations_init(
     struct incarnations *, struct node *, const char *type, int64_t own, void (*fence)(void *arg), void *arg);
 void incarnations_free(struct incarnations *);
-/* Starts the announcements, once. Call it for a client's request, which shows that all nodes exist. */
+/* Starts the announcements, once. Call it when a client's request arrives, since that shows that all nodes exist. */
 void incarnations_announce(struct incarnations *);
 /* Adds this node's incarnation to a message, as "life", unless the node has a disk. Returns the same message. */
 json_t *incarnations_add(const struct incarnations *, json_t *message);

@@ -5,7 +5,7 @@
  * (Maelstrom, doc/services.md).
  *
  * seq-kv may answer reads from an old state, however long you wait. To see the
- * newest one, first write a new value to any key.
+ * newest state, first write a new value to any key.
  *
  * Call these functions inside a task (task.h): they wait for the service.
  */
@@ -24,7 +24,7 @@
 
 /*
  * `service` is one of the names above. Keys and values may be any JSON and are
- * borrowed. Each function returns
+ * borrowed. Each function returns one of these:
  *	KV_OK                      it is done;
  *	ERROR_KEY_DOES_NOT_EXIST   the service has no such key;
  *	ERROR_PRECONDITION_FAILED  task_kv_cas(): the value is not `from`;
@@ -33,7 +33,7 @@
  *	another code of enum error that the service sent, or ERROR_CRASH if its reply made no sense.
  */
 
-/* Reads a key. *value becomes its value, which you must json_decref(), or NULL unless the result is KV_OK. */
+/* Reads a key. With KV_OK, *value becomes its value, which you must json_decref(). Otherwise it becomes NULL. */
 int task_kv_read(struct node *, const char *service, json_t *key, int64_t timeout_ms, json_t **value);
 int task_kv_write(struct node *, const char *service, json_t *key, json_t *value, int64_t timeout_ms);
 /*
@@ -45,7 +45,10 @@ int task_kv_cas(struct node *, const char *service, json_t *key, json_t *from, j
 /* Gets a new timestamp from lin-tso; 0 unless the result is KV_OK. */
 int task_kv_timestamp(struct node *, int64_t timeout_ms, int64_t *timestamp);
 
-/* One operation on a service, for task_kv_insist(). It borrows its members. With neither `write` nor `to` it reads. */
+/*
+ * One operation on a service, for task_kv_insist(). Its members are borrowed. If
+ * neither `write` nor `to` is set, the operation is a read.
+ */
 struct kv_question {
 	const char *service;
 	json_t *key;
@@ -60,12 +63,12 @@ struct kv_question {
  * Repeats an operation until the service has said what happened. Returns KV_OK,
  * ERROR_KEY_DOES_NOT_EXIST, ERROR_PRECONDITION_FAILED or TASK_CANCELLED.
  *
- * The operation may happen more than once, so it must be one that you may
- * repeat. The first attempt waits patience_ms for its answer. Each further one
- * waits twice as long, up to KV_PATIENCE_MAX_MS, because an answer that comes
- * after its wait is lost. *found becomes the value that a read has found, which
- * you must json_decref(); for other operations it becomes NULL, but `found`
- * itself must not be NULL.
+ * The operation may happen more than once, so it must be safe to repeat. The
+ * first attempt waits patience_ms for its answer. Each further one waits twice
+ * as long, up to KV_PATIENCE_MAX_MS, because an answer that arrives after its
+ * time-out is lost. *found becomes the value that a read found, which you must
+ * json_decref(); for other operations it becomes NULL, but `found` itself must
+ * not be NULL.
  */
 int task_kv_insist(struct node *, const struct kv_question *, int64_t patience_ms, json_t **found);
 

@@ -5,14 +5,14 @@
  * The difficult part is a change whose answer is lost: it may have happened, or may
  * still happen. So kv_cell_change() repeats it until there is an answer. It takes
  * effect at most once, because each change stores a new random tag with the value:
- * the service never has the same state twice. If the answer is that the state is
- * another one, either an earlier attempt has succeeded, or another node was faster.
- * The tag of this node in the new state tells.
+ * the service never has the same state twice. If the service answers that the state
+ * has changed, then either an earlier attempt succeeded or another node was faster.
+ * This node's tag in the new state tells which.
  *
  * In the service, a state is [value, {node: tag of its last change}].
  *
- * Call the functions that take a node inside a task (task.h), for each cell one at a
- * time.
+ * Call the functions that take a node inside a task (task.h), and only one at a
+ * time per cell.
  */
 #ifndef KV_CELL_H
 #define KV_CELL_H
@@ -21,10 +21,10 @@
 
 #define KV_CELL_PATIENCE_MS 1200 /* how long the first attempt waits for an answer: enough at 500 ms of latency */
 
-/* When other nodes were faster KV_CELL_RACES times in a row, a node pauses for a random time up to KV_CELL_PAUSE_MS. */
+/* After losing KV_CELL_RACES races in a row to other nodes, a node pauses for a random time up to KV_CELL_PAUSE_MS. */
 #define KV_CELL_RACES     3
 #define KV_CELL_PAUSE_MS  20
-#define KV_CELL_PAUSE_MAX 320 /* the limit doubles each further time, up to this */
+#define KV_CELL_PAUSE_MAX 320 /* that limit doubles with each further lost race, up to this */
 
 struct kv_cell {
 	const char *service;
@@ -46,9 +46,10 @@ int kv_cell_read(struct node *, struct kv_cell *);
 /*
  * Replaces the value as last seen by `value` (stolen). Returns TASK_OK,
  * TASK_CANCELLED, or ERROR_PRECONDITION_FAILED if another node was faster. In that
- * case the change has not happened and never will, and kv_cell_value() is the
- * newer value. After TASK_OK, too, it may be a newer one than `value`, if an answer
- * was lost. So base the next change on kv_cell_value(), and not on a copy of your own.
+ * case the change has not happened and never will, and kv_cell_value() is the newer
+ * value. Even after TASK_OK, the cell may hold something newer than `value` if an
+ * answer was lost. So base the next change on kv_cell_value(), and not on a copy of
+ * your own.
  */
 int kv_cell_change(struct node *, struct kv_cell *, json_t *value);
 

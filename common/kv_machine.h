@@ -8,18 +8,18 @@
 
 /* Returns a machine that keeps its registers in a map, which must outlive it. */
 struct state_machine kv_machine_bounded(struct kv_map *);
-/* The same in an empty object, without a limit on their sum. */
+/* The same, but keeps them in an object, which must start empty. There is no limit on their total size. */
 struct state_machine kv_machine(json_t *values);
 
 /*
- * Makes the command of a request "read", "write" or "cas" (a new reference). Returns NULL if the request is malformed;
+ * Turns a "read", "write" or "cas" request into a command (a new reference). Returns NULL if the request is malformed;
  * it has then been answered with an error. A command that writes has the limit CAPACITY_MESSAGE_BYTES.
  */
 json_t *kv_machine_command(struct node *, const struct message *);
 /* Performs such a command on a struct kv_map. Returns the body of the reply (a new reference). */
 json_t *kv_machine_apply(void *map, json_t *command);
 
-/* Performs a command (borrowed) on the register with this text as its key. Returns a new reply, or NULL. */
+/* Performs a command (borrowed) on the register whose key has this text. Returns a new reply, or NULL. */
 typedef json_t *kv_machine_submit_fn(struct node *, const char *key, json_t *command);
 /*
  * For a store that is partitioned by the texts of its keys. Finds the text under which the command's key is stored,

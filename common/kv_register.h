@@ -8,7 +8,7 @@
 #include "node.h"
 
 /*
- * Makes the command of a request "read", "write" or "cas" (a new reference). *key
+ * Turns a "read", "write" or "cas" request into a command (a new reference). *key
  * becomes the request's key (borrowed). Returns NULL if the request is malformed or
  * too long; it has then been answered with an error.
  */

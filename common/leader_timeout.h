@@ -1,18 +1,18 @@
 /*
- * How long to wait for a leader before replacing it. The time doubles with each replacement, so that in the end a
- * leader has enough of it in a slow network, too. It shrinks again while requests are answered quickly.
+ * How long to wait for a leader before replacing it. The time doubles with each replacement, so that a leader
+ * eventually gets enough time even in a slow network. It shrinks again while requests are answered quickly.
  */
 #ifndef LEADER_TIMEOUT_H
 #define LEADER_TIMEOUT_H
 
 #include "node.h"
 
-#define LEADER_TIMEOUT_TICK_MS  50 /* how often to look whether it has run out */
+#define LEADER_TIMEOUT_TICK_MS  50 /* how often to check whether the time-out has expired */
 #define LEADER_TIMEOUT_MIN_MS   400
 #define LEADER_TIMEOUT_FIRST_MS 1000
-#define LEADER_TIMEOUT_MAX_MS   (NODE_DEADLINE_MS * 3 / 4) /* it must run out while a client still waits */
+#define LEADER_TIMEOUT_MAX_MS   (NODE_DEADLINE_MS * 3 / 4) /* it must expire while the client is still waiting */
 
-/* Returns the nearest time within the limits. */
+/* Clamps a time-out to these limits. */
 static inline int64_t
 leader_timeout_limit(int64_t ms)
 {
@@ -21,7 +21,7 @@ leader_timeout_limit(int64_t ms)
 					    : ms;
 }
 
-/* Returns the time-out after a request that took `took_ms`: it moves towards four times as much. */
+/* Returns the new time-out after a request that took `took_ms`. It moves towards four times that duration. */
 static inline int64_t
 leader_timeout_learn(int64_t ms, int64_t took_ms)
 {

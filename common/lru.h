@@ -18,7 +18,7 @@
 
 struct lru;
 
-/* Gets a value just before it is evicted, replaced or freed with the map. It must not use the map. */
+/* Called with a value just before it is evicted, replaced or freed with the map. It must not use the map. */
 typedef void lru_drop_fn(void *value, void *arg);
 
 /* Makes a map whose keys, values and book-keeping take at most `capacity` bytes. `drop` may be NULL. */
@@ -34,9 +34,12 @@ void *lru_get(struct lru *, const char *key);
  */
 void *lru_put(struct lru *, const char *key, size_t size);
 
-/* Gets an entry. It must not use the map. */
+/* Called with each entry. It must not use the map. */
 typedef void lru_visit_fn(const char *key, const void *value, void *arg);
-/* Visits up to `most` entries, the most recently used one first. This counts as no use. Returns how many there are. */
+/*
+ * Visits up to `most` entries, the most recently used first. This does not count as a use.
+ * Returns the number of entries in the map.
+ */
 size_t lru_visit(const struct lru *, size_t most, lru_visit_fn *, void *arg);
 
 #endif

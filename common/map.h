@@ -15,7 +15,7 @@
  * A zeroed `struct accounts` is empty. The map allocates and frees its items, and an item never moves.
  *
  *	accounts_get(map, key)         returns the item with this key, or NULL
- *	accounts_add(map, key)         returns a new item, which is zeroed but for its key; the key must be new
+ *	accounts_add(map, key)         returns a new item, which is zeroed except for its key; the key must be new
  *	accounts_remove(map, item)     frees an item
  *	accounts_clear(map, drop)      frees all items, after drop(item) unless `drop` is NULL
  *	accounts_describe(map, row)    returns a new description (shapes.h): under "accounts", row(item) for the items

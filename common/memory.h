@@ -9,7 +9,7 @@
 #include <assert.h>
 #include <stddef.h>
 
-#define MEMORY_EXHAUSTED 255 /* eddy exits with it, too: it is none of the statuses that stand for a verdict */
+#define MEMORY_EXHAUSTED 255 /* eddy exits with it, too: it differs from every status that means a verdict */
 
 /*
  * 1 if the program is built with AddressSanitizer, otherwise 0. Code that reuses
@@ -27,19 +27,19 @@
 #define MEMORY_WATCHED 0
 #endif
 
-void *memory_alloc(size_t) __attribute__((malloc)); /* that many bytes, or none */
+void *memory_alloc(size_t) __attribute__((malloc)); /* the size may be 0 */
 void *memory_zero(size_t) __attribute__((malloc));  /* the same, zeroed */
-/* Resizes an allocation to `count` items of `size` bytes, and returns where it is now. NULL allocates a new one. */
+/* Resizes an allocation to `count` items of `size` bytes, and returns its new address. NULL allocates a new one. */
 void *memory_resize(void *, size_t count, size_t size);
-/* Copies `length` bytes and adds a NUL behind them, so that a copied text is a C string. */
+/* Copies `length` bytes and adds a NUL after them, so that a copied text is a C string. */
 char *memory_copy(const void *bytes, size_t length) __attribute__((malloc));
 /* Ends the process as described above. Call it when a library reports that it is out of memory. */
 _Noreturn void memory_exhausted(void);
 
 /*
- * Starts loading bytes into the processor's caches. Worth it for memory that you
- * read soon and have not used for so long that no cache has it any more. Ask for
- * no more than can be loaded while other work goes on.
+ * Starts loading bytes into the processor's caches. This pays off for memory
+ * that you will read soon, but have not used for so long that it has left the
+ * caches. Do not ask for more than can be loaded while you do other work.
  */
 static inline void
 memory_fetch(const void *bytes, size_t length)

@@ -1,14 +1,16 @@
 /*
- * Everything a node needs: this is the one header to read before you write
- * one. It is in reading order, and includes headers for the rarer needs.
+ * Everything a node needs: this is the one header to read before you write one.
+ * It is meant to be read from top to bottom, and includes other headers for
+ * things that you will need less often.
  *
  * A node is a state machine. The runtime calls it with a message or a due
  * timer; the node answers by sending messages and setting timers. Handlers run
  * one at a time and never block. A node has no clock, no randomness and no
- * files of its own: it asks for them below. That is why the same object file
- * runs as a process under Maelstrom and, many at a time, inside eddy's
- * simulator. Keep all state in node_state(): with global or static variables
- * that change, the simulator needs a process for each node, which is slower.
+ * files of its own: it gets them from the functions below. That is why the same
+ * object file runs as a process under Maelstrom and, many at a time, inside
+ * eddy's simulator. Keep all state in node_state(). If a node changes global or
+ * static variables, the simulator needs a process for each node, which is
+ * slower.
  *
  * The protocol is Maelstrom's: JSON lines {"src", "dest", "body"}. Each body
  * has a "type". A request also has a "msg_id", and its reply carries that
@@ -30,8 +32,8 @@
  *	const struct program echo_program = {.name = "echo", .summary = "sends back what it gets", .routes = routes};
  *
  * JSON values are jansson's (json_t). A function that "steals" one takes over
- * the caller's reference; "borrowed" means that the reference stays where it
- * is, so call json_incref() on what you want to keep. In the formats of
+ * the caller's reference; "borrowed" means that the reference stays with its
+ * owner, so call json_incref() on what you want to keep. In the formats of
  * json_pack() and node_unpack(), "s" is a string, "i" an int, "I" a json_int_t,
  * and "o" any JSON value. json_pack() steals an "o", and only borrows an "O".
  */
@@ -44,7 +46,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The result of such a function says whether you may go on, so the compiler warns if you ignore it. */
+/* Marks a function whose result says whether you may continue. The compiler warns if you ignore that result. */
 #if defined(__STDC_VERSION__) && __STDC_VERSION__ > 201710L
 #define NODE_NODISCARD [[nodiscard]]
 #else
@@ -89,27 +91,29 @@ struct route {
 struct program {
 	const char *name;
 	const char *summary;          /* one line, for --help and lists */
-	size_t state_size;            /* bytes of the node's own state, which begins zeroed */
+	size_t state_size;            /* bytes of the node's own state, which starts zeroed */
 	void (*start)(struct node *); /* called once, after init and before any other message; may be NULL */
 	void (*stop)(struct node *);  /* frees what the state owns; called only if the node started; may be NULL */
 	const struct route *routes;
 	const struct option_spec *options; /* may be NULL */
 	/*
 	 * Describes the state for people, as a new JSON value; it must change nothing. May be NULL. `eddy sim --store`
-	 * calls it after each message and timer, less often once that has cost megabytes. report.html shows the result.
-	 * The page draws only the end of a long collection. shapes.h has parts that keep the description itself small.
+	 * calls it after each message and timer, but less often once the descriptions add up to megabytes. report.html
+	 * shows the result, and draws only the end of a long collection. shapes.h has helpers that keep the description
+	 * itself small.
 	 */
 	json_t *(*describe)(struct node *);
 	const struct node_about *about; /* its workload and its promise, for eddy; may be NULL */
 	/*
-	 * `eddy play` draws the time until a node's next timer. If that is only a tick, return the time-out that
-	 * matters instead: when it ends by node_now_ms(), or INT64_MAX if none runs. It must change nothing. May be
-	 * NULL.
+	 * `eddy play` draws the time until a node's next timer. If that timer is only a periodic tick, return the
+	 * time-out that really matters instead: the time at which it expires, by node_now_ms(), or INT64_MAX if
+	 * none is running. It must change nothing. May be NULL.
 	 */
 	int64_t (*describe_timer)(struct node *);
 	/*
-	 * A node refuses a file that has visibly lost synced records at its end. Return true if peers make up for them:
-	 * start() then gets the others. It is called before start(), with the options set. May be NULL.
+	 * A node normally refuses to start if its file has visibly lost synced records at the end. Return true if its
+	 * peers can make up for the loss; start() then gets the remaining records. This is called before start(), with
+	 * the options already set. May be NULL.
 	 */
 	bool (*repairs_short_file)(struct node *);
 };
@@ -126,15 +130,15 @@ const char *node_peer(const struct node *, int i);  /* the id of the node with i
 int node_find(const struct node *, const char *id); /* the index of the node with that id, or -1 */
 
 /*
- * The runtime frees what these two return when the node ends, after stop(). A state that start() builds with them
- * therefore needs no stop(). Neither returns NULL.
+ * The runtime frees what these two return when the node ends, after stop(). So if start() builds the state with
+ * them, you do not need a stop(). Neither returns NULL.
  */
 void *node_array(struct node *, size_t size);    /* a zeroed array with an item of `size` bytes for each node */
 json_t *node_keep(struct node *, json_t *value); /* steals a value, and returns it borrowed */
 
 /*
- * For a message that only the other nodes of the cluster may send: returns the index of its sender. Anybody else gets
- * error 10, and the result is -1.
+ * For a message that only the other nodes of the cluster may send: returns the index of its sender. Any other sender
+ * gets error 10, and the result is -1.
  */
 int node_sender(struct node *, const struct message *);
 
@@ -155,10 +159,11 @@ bool is_client(const char *id);
  *
  * Nodes and services start in parallel, and Maelstrom cuts a node off for the
  * rest of the test if it writes to one that does not exist yet. So messages to
- * peers and services wait in a startup queue until the receiver has sent this
- * node a message, or a client has sent it one other than init, or
- * NODE_STARTUP_MS have passed since init. If NODE_STARTUP_QUEUE_MAX messages
- * wait already, the new one is dropped and logged, as if the network had lost it.
+ * peers and services wait in a startup queue. They leave it once the receiver
+ * has sent this node a message, or a client has sent this node anything other
+ * than init, or NODE_STARTUP_MS have passed since init. If the queue already
+ * holds NODE_STARTUP_QUEUE_MAX messages, the new one is dropped and logged, as
+ * if the network had lost it.
  */
 void node_send(struct node *, const char *dest, json_t *body);
 
@@ -173,7 +178,7 @@ void node_reply_type(struct node *, const struct message *, const char *type);
  */
 void node_error(struct node *, const struct message *, enum error, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
-/* Returns the body of such a reply (a new reference). If the text is not UTF-8, its bytes beyond ASCII become '?'. */
+/* Returns the body of such a reply (a new reference). If the text is not UTF-8, its non-ASCII bytes become '?'. */
 json_t *node_error_body(enum error, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /*
@@ -192,40 +197,40 @@ NODE_NODISCARD bool node_unpack(struct node *, const struct message *, const cha
  * the simulator kills it. A repeating timer calls drop(arg) once, when it ends.
  *
  * No callback runs before the handler that set it up has returned. Each
- * function returns a handle for node_cancel(), which is never 0 and never used
- * again.
+ * function returns a handle for node_cancel(), which is never 0 and never
+ * reused.
  */
 typedef void timer_fn(struct node *, void *arg);
 typedef void drop_fn(void *arg);
 
 /*
- * Calls timer_fn once after delay_ms, or every period_ms (first after one
- * period). Timers run in the order of their times, and those of equal times in
- * the order in which they were set. Beyond NODE_TIMERS_MAX timers the process
- * ends with a message.
+ * Calls timer_fn once after delay_ms, or every period_ms, starting one period
+ * from now. Timers run in the order in which they are due; timers that are due
+ * together run in the order in which they were set. If you set more than
+ * NODE_TIMERS_MAX timers, the process ends with a message.
  */
 uint64_t node_after(struct node *, int64_t delay_ms, timer_fn *, void *arg, drop_fn *);
 uint64_t node_every(struct node *, int64_t period_ms, timer_fn *, void *arg, drop_fn *);
 
 /*
- * Cancels a timer or RPC and calls its drop(arg). Does nothing if it has ended
- * already. A repeating timer may cancel itself from its callback.
+ * Cancels a timer or RPC and calls its drop(arg). Does nothing if it has
+ * already ended. A repeating timer may cancel itself from its callback.
  */
 void node_cancel(struct node *, uint64_t handle);
 
 /* ---- requests to others (RPC) ---------------------------------------------------- */
 
 /*
- * Gets the reply, of whatever type, errors included; or NULL if none came in time. The reply is borrowed. An RPC may
- * have NULL in place of this function, and of its `arg` and `drop`.
+ * Called with the reply, whatever its type, errors included; or with NULL if no reply came in time. The reply is
+ * borrowed. When you start an RPC, you may pass NULL for this function, and for its `arg` and `drop`.
  */
 typedef void reply_fn(struct node *, const struct message *reply, void *arg);
 
 /*
  * Sends a request, through the startup queue as node_send() does, and calls
  * reply_fn with its reply, or with NULL after timeout_ms. Later replies are
- * dropped and logged. If NODE_RPCS_MAX RPCs wait for a reply already, nothing is
- * sent, and reply_fn gets NULL after timeout_ms all the same.
+ * dropped and logged. If NODE_RPCS_MAX RPCs are already waiting for a reply,
+ * nothing is sent, but reply_fn still gets NULL after timeout_ms.
  *
  * Where a conversation has several steps, task.h lets you write them as
  * straight-line code.
@@ -236,23 +241,23 @@ uint64_t node_rpc(struct node *, const char *dest, json_t *body, int64_t timeout
  * When to send a request again. The first wait is initial_ms, and each one is
  * twice as long as the one before, up to cap_ms. Each is then shortened at
  * random to between half and all of its length, in whole milliseconds, so that
- * nodes do not repeat in step. 0 < initial_ms <= cap_ms.
+ * nodes do not all retry at the same moment. 0 < initial_ms <= cap_ms.
  */
 struct retry {
 	int64_t initial_ms, cap_ms;
-	int64_t give_up_ms; /* from the first attempt on; then reply_fn gets NULL. 0: never */
+	int64_t give_up_ms; /* how long after the first attempt to give up and pass NULL to reply_fn; 0: never */
 };
 
 /*
  * Like node_rpc(), but sends the request again, with the same msg_id, until any
  * attempt is answered. The receiver may act on each copy, so use it for
- * idempotent requests only. Beyond NODE_RPCS_MAX it is sent at the first retry
- * that finds a free place.
+ * idempotent requests only. If NODE_RPCS_MAX RPCs are already waiting, the
+ * request is first sent at a retry when there is room.
  */
 uint64_t node_rpc_retry(
     struct node *, const char *dest, json_t *body, const struct retry *, reply_fn *, void *arg, drop_fn *);
 
-/* Returns the code of an error reply, -1 if the reply is no error, or ERROR_TIMEOUT if `reply` is NULL. */
+/* Returns the code of an error reply, -1 if the reply is not an error, or ERROR_TIMEOUT if `reply` is NULL. */
 int message_error(const struct message *reply);
 
 /* ---- answering a request later ---------------------------------------------------- */
@@ -261,30 +266,35 @@ int message_error(const struct message *reply);
 struct request;
 
 /*
- * Keeps a request beyond its handler. Never returns NULL. Give each struct
- * request exactly one request_reply(), request_reply_type() or request_error(),
- * which frees it. The runtime frees those that are left when the node ends.
+ * Keeps a request open after its handler returns. Never returns NULL. Give each
+ * struct request exactly one request_reply(), request_reply_type() or
+ * request_error(), which frees it. The runtime frees any requests that are left
+ * when the node ends.
  *
  * Clients give up after 5 seconds, and Maelstrom cuts a node off if it answers
  * a client that is gone. So a client's request has a deadline, NODE_DEADLINE_MS
- * after it was read: the runtime then answers it with error 0, and drops and
- * logs your own answer if it still comes. A client's request that a handler
- * neither answers nor defers gets error 0 at the deadline, too. Requests from
- * other nodes have no deadline.
+ * after it was read. At the deadline the runtime answers with error 0; if you
+ * answer later, your answer is dropped and logged. A client's request that a
+ * handler neither answers nor defers gets error 0 at the deadline, too.
+ * Requests from other nodes have no deadline.
  *
- * Some cases are rarer. docs/reference/runtime.md says what they guarantee:
- * - With a slow network, Maelstrom may deliver a request late, behind a message
- *   from a peer. If that may have happened, the deadline comes earlier: by less
- *   than a second, unless that message is a reply that has taken longer.
- * - If the process stood still for more than NODE_STALL_MS, the requests that may
- *   be NODE_SILENCE_MS old by now get no answer. A request that comes within
- *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after one
- *   of NODE_SILENCE_MS it reaches no handler, whether that would defer it or not.
- * - A request that was sent before a restarted node's init reaches no handler.
- * - If NODE_REQUESTS_MAX requests are deferred already, this one is answered
- *   with error 0 at once. It must still be given one answer, which goes nowhere.
- *   The error is not a definite one, because the node may act on the request
- *   all the same.
+ * There are some rarer cases, and docs/reference/runtime.md says what is
+ * guaranteed in each:
+ * - On a slow network, Maelstrom may deliver a request late, after a message
+ *   from a peer. If that may have happened, the deadline comes earlier, though
+ *   by less than a second, unless the peer's message is a reply that took
+ *   longer than that.
+ * - If the process stalled for more than NODE_STALL_MS, requests that may by
+ *   now be NODE_SILENCE_MS old get no answer. A request that arrives within
+ *   NODE_RESUME_MS after a stall counts as sent when the stall began. So after
+ *   a stall of NODE_SILENCE_MS, such a request does not reach its handler,
+ *   whether or not the handler would defer it.
+ * - A request that was sent before a restarted node's init does not reach its
+ *   handler.
+ * - If NODE_REQUESTS_MAX requests are already deferred, the new one is answered
+ *   with error 0 at once. You must still answer it once, and that answer goes
+ *   nowhere. The error is indefinite because the node may still act on the
+ *   request.
  */
 struct request *node_defer(struct node *, const struct message *);
 
@@ -293,14 +303,15 @@ void request_reply_type(struct request *, const char *type);
 void request_error(struct request *, enum error, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 /*
- * Sets another deadline, `ms` after the request was read, and the error that is
- * sent then. A client's request keeps the deadline above if that is earlier. If
- * it may have waited in Maelstrom, the runtime now allows for a wait of 3 s, so
- * the deadline may come after little more than a second.
+ * Sets a different deadline, `ms` after the request was read, and the error to
+ * send when it passes. A client's request keeps the deadline described above if
+ * that is earlier. If the request may have waited inside Maelstrom, the runtime
+ * now assumes a wait of up to 3 s, so the deadline may come after little more
+ * than a second.
  */
 void request_deadline(struct request *, int64_t ms, enum error code);
 
-/* Returns whether an answer would no longer be sent, after the deadline or a stall: you can skip the work for it. */
+/* Returns whether it is too late to answer, because of the deadline or a stall. If so, you can skip the work. */
 bool request_closed(const struct request *);
 
 /* ---- time, randomness, logs --------------------------------------------------------- */
@@ -308,9 +319,10 @@ bool request_closed(const struct request *);
 /*
  * Milliseconds on a clock that never jumps, for measuring time; it may run a
  * little fast or slow. It stands still while handlers run: the runtime works in
- * turns, and reads the clock once at the beginning of each. In a turn it runs
- * due timers, hands over the messages that have come, stores records
- * (node_storage.h), and then sends what the node has sent.
+ * turns, and reads the clock once at the beginning of each. In one turn it runs
+ * the timers that are due, passes the messages that have arrived to their
+ * handlers, stores records (node_storage.h), and finally writes out the
+ * messages that the node has sent.
  */
 int64_t node_now_ms(const struct node *);
 /* Milliseconds since 1970. This clock may jump, forwards or back. */
@@ -326,7 +338,7 @@ enum log_level { LOG_LEVEL_ERROR, LOG_LEVEL_WARN, LOG_LEVEL_INFO, LOG_LEVEL_DEBU
  * level is within --log-level (default: info). Text beyond 2000 bytes is cut off.
  */
 void node_log(struct node *, enum log_level, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-/* Returns whether lines of that level are shown, for when it costs something to make one up. */
+/* Returns whether lines of that level are shown. Use it to skip building an expensive log line. */
 bool node_logs(const struct node *, enum log_level);
 
 #ifdef NODE_LIBRARY_MAIN /* one of pkg-config's flags */

@@ -1,7 +1,7 @@
 /*
  * What a node says about itself: an optional record, which the member `about` of its struct program points to. eddy
- * holds a linked node to it, and `eddy list` prints it. The runtime reads only `durable_sibling`. A record needs only
- * two members:
+ * tests a linked node against the record, and `eddy list` prints it. The runtime reads only `durable_sibling`. A
+ * record needs only two members:
  *
  *	static const struct node_about about = {.workload = "g-set", .faults = "partition,loss"};
  *
@@ -15,14 +15,14 @@
 
 #include <stdbool.h>
 
-/* All faults that can happen to honest nodes, and those of them that leave each node its memory. */
+/* All faults that can happen to honest nodes, and the subset in which no node loses its memory. */
 #define NODE_ALL_FAULTS    "partition,kill,pause,loss,duplicate,clock,slow,disk"
 #define NODE_ALL_BUT_KILLS "partition,pause,loss,duplicate,clock,slow"
 
 #define NODE_VARIANTS_MAX 6
 #define NODE_BREAKS_MAX   2
 
-/* The clusters and networks in which a node keeps its promise. A member that is 0 has the value in brackets. */
+/* The clusters and networks in which a node keeps its promise. A member that is 0 gets the default in brackets. */
 struct node_reach {
 	int nodes;           /* the largest cluster [25, or the most that the workload allows] */
 	int latency_ms;      /* the longest constant latency [500] */
@@ -34,10 +34,10 @@ struct node_reach {
 
 /* A set of the node's arguments with which it also keeps its promise. */
 struct node_variant {
-	const char *args;   /* the arguments; "" is none */
+	const char *args;   /* the arguments; "" means none */
 	const char *unless; /* a fault that the node does not tolerate with them, or NULL */
-	const char *core;   /* the node's `core` with them, which also replaces `survives`; NULL: the usual ones */
-	const char *model;  /* its consistency model with them; NULL: the usual one */
+	const char *core;   /* the node's `core` with them, which also replaces `survives`; NULL: both are unchanged */
+	const char *model;  /* its consistency model with them; NULL: unchanged */
 };
 
 /* A run that violates an assumption of the algorithm, and is therefore invalid. */
@@ -58,15 +58,15 @@ struct node_about {
 	const char *workload;  /* the workload that the node solves, as -w takes it */
 	const char *faults;    /* the faults that it tolerates with a --data-dir, as --nemesis takes them */
 	const char *model;     /* its consistency model, if that is weaker than the workload's */
-	const char *checks;    /* flags that hold it to more than the workload asks */
+	const char *checks;    /* flags that check more than the workload requires */
 	const char *unless;    /* a fault under which `model` and `checks` do not hold */
 	const char *otherwise; /* its consistency model under that fault */
 	const char *core;      /* the nodes that serve while faults last, as --core takes it */
 	bool always;           /* whether every operation succeeds while all nodes are running */
 	struct node_reach reach;
-	int rounds; /* the times that a message must pass all nodes in a row before they have recovered */
+	int rounds; /* how many times in a row a message must pass through all nodes before they have recovered */
 	struct node_variant variants[NODE_VARIANTS_MAX]; /* the arguments that a swarm draws from */
-	const char *swarm;                               /* flags that each run of a swarm has in place of drawn ones */
+	const char *swarm;                               /* flags that replace drawn ones in every run of a swarm */
 
 	/* What people read. The texts may have `code` and [links](relative/to/the/node), as in Markdown. */
 	const char *topic;        /* its heading in the catalogue and in the playground's menu */
@@ -77,7 +77,7 @@ struct node_about {
 	const char *available;    /* when it answers; NULL: what `always` or `core` says */
 	const char *after_kill;   /* what a kill does to it despite a --data-dir; NULL: what `faults` says */
 	const char *without_disk; /* what a kill does without a --data-dir; NULL: the same */
-	const char *state_limit;  /* the most that its state may hold */
+	const char *state_limit;  /* the limit on the size of its state */
 	const char *play;         /* flags that make its cluster easier to watch in `eddy play` */
 	struct node_break breaks[NODE_BREAKS_MAX];
 	const char *title; /* the algorithm's name in menus: short, unique, and plain text; NULL: the node's name */
@@ -87,8 +87,8 @@ struct node_about {
 	const char *survives_with; /* a flag that this promise needs, with its value; NULL: none */
 
 	/*
-	 * For a node that a disk would not help through a kill: it refuses --data-dir, and names this node instead. "":
-	 * there is no such node. NULL: it takes the option.
+	 * Set this if a disk would not help the node to survive a kill. It then refuses --data-dir, and suggests the
+	 * node named here instead. "": there is no node to suggest. NULL: the node accepts --data-dir.
 	 */
 	const char *durable_sibling;
 

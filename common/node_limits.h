@@ -10,22 +10,22 @@
 
 struct node;
 
-/* Returns how many bytes of data the node should take from its clients: --state-bytes, or else `usual`. */
+/* Returns how many bytes of data the node should accept from its clients: --state-bytes, or else `usual`. */
 size_t node_state_limit(const struct node *, size_t usual);
 
 /*
  * Returns the value of one of your own limits: a window, the size of a batch or a cache, a threshold for compaction.
  * That is `usual`, unless the node was given --small-limits SEED, as in some runs of `eddy sim --swarm`. Then a third
  * of the names keep `usual`, a third get `least`, and a third get a few times that, but never more than `usual`. So
- * short tests reach the code behind a limit, as with FoundationDB's BUGGIFY. The node must keep its promises with each
- * such value.
+ * short tests reach the code that runs when a limit is hit, as with FoundationDB's BUGGIFY. The node must keep its
+ * promises with any of these values.
  *
- * The value depends on SEED and the arguments alone. Give all nodes of a cluster the same SEED, and keep it for as long
- * as their data: then a limit may also shape messages and records.
+ * The value depends on SEED and the arguments alone. Give all nodes of a cluster the same SEED, and keep it for as
+ * long as you keep their data. A limit may then also affect messages and records.
  */
 size_t node_limit(const struct node *, const char *name, size_t usual, size_t least);
 
-/* What happens beyond a limit is said at the function that meets it, or else here. */
+/* What happens when a limit is exceeded is described at the function concerned, or else here. */
 #define NODE_LINE_MAX          ((size_t)64 << 20) /* bytes of a line without its newline; longer input is skipped */
 #define NODE_DEPTH_MAX         1024               /* nesting of objects and arrays; clients get error 12 beyond it */
 #define NODE_RPCS_MAX          65536              /* RPCs that wait for a reply */

@@ -1,7 +1,8 @@
 /*
- * Where nodes may lie, a signature proves to a third node what another has said.
- * These are for tests and stop no attacker: a node's key is derived from its id.
- * eddy's fault `lie` keeps to the rules, and signs with a liar's key only.
+ * When nodes may lie, a signature proves to a third node what another node has
+ * said. These signatures are for tests, and would not stop an attacker, because
+ * a node's key is derived from its id. eddy's fault `lie` plays by the rules,
+ * and signs only with a liar's key.
  *
  * node.h includes this header.
  */
@@ -15,10 +16,13 @@ struct node;
 /*
  * Adds "signer" and "signature" to an object, and returns the same object. The
  * signature covers all other members, in any order. RPCs and replies get a msg_id
- * or in_reply_to later, so there sign an object inside the body.
+ * or in_reply_to later, so for those, sign an object inside the body rather than
+ * the body itself.
  */
 json_t *node_sign(const struct node *, json_t *object);
-/* Returns the index of the node that has signed a value (borrowed; may be NULL), or -1 if none has signed it as it is.
+/*
+ * Returns the index of the node that signed a value (borrowed; may be NULL). Returns -1
+ * if no node signed the value in its present form.
  */
 int node_verify(const struct node *, json_t *value);
 

@@ -2,17 +2,17 @@
  * State that survives a kill.
  *
  * With --data-dir a node has a file of records, which are JSON values of any
- * form you like. It outlives the process: a node that is killed and started
- * again reads in start() what it had stored. Without --data-dir the functions
+ * form you like. The file outlives the process: a node that is killed and
+ * restarted reads its records back in start(). Without --data-dir the functions
  * below do nothing and find nothing.
  *
  * If you call node_sync() in a turn, all records of that turn are on the disk
- * before any message of that turn is sent. So to make a promise, append it,
- * sync, and reply, in any order within one handler. If the disk fails, or a
- * record is longer than NODE_RECORD_MAX, the process ends.
+ * before any message of that turn is sent. So a reply can safely promise that a
+ * record is stored if the same handler appends it and syncs, in any order. If
+ * the disk fails, or a record is longer than NODE_RECORD_MAX, the process ends.
  *
  * The file also holds the program's name, the node's id and the cluster's ids.
- * If they are not this node's, it ends before start(), unless it was given
+ * If they do not match, the node exits before start(), unless it was given
  * --adopt-data. The member "eddy-store" of a record is reserved for this.
  *
  * node.h includes this header.
@@ -38,7 +38,7 @@ bool node_is_durable(const struct node *);
  */
 json_t *node_next_record(struct node *);
 
-/* How a node has found the end of its file. */
+/* The state in which a node found the end of its file. */
 enum node_file_end {
 	NODE_FILE_WHOLE,
 	NODE_FILE_TORN,      /* the last write looked unfinished, and was cut off */
@@ -58,23 +58,24 @@ void node_sync(struct node *);
  */
 void node_rewrite(struct node *, json_t *records);
 
-/* Returns how many bytes the records take, with those of this turn, so that you can tell when to rewrite them. */
+/* Returns how many bytes the records take, including this turn's. Use it to decide when to rewrite them. */
 size_t node_stored(const struct node *);
 /*
- * Returns whether they take more than `factor` times as many bytes as after this process's last node_rewrite(), plus
- * `slack`. If you rewrite them only then, the work for that is proportional to what you append.
+ * Returns whether the records take more than `factor` times as many bytes as after this process's last
+ * node_rewrite(), plus `slack`. If you rewrite them only then, the cost of rewriting is proportional to what you
+ * append.
  */
 bool node_is_overgrown(const struct node *, size_t factor, size_t slack);
 /*
- * Returns the number of syncs that are done. Each is done at the end of its
- * turn; once the number has grown, everything appended before is durable.
+ * Returns the number of completed syncs. A sync happens at the end of its turn.
+ * Once the number has grown, everything that you appended before is durable.
  */
 uint64_t node_syncs(const struct node *);
 
 /*
- * For a node that cannot go on, for instance because of the records it found:
- * logs the reason and returns. At the end of the turn the process exits with
- * status 1; nothing of this turn is sent or stored.
+ * For a node that cannot continue, for instance because of the records it
+ * found: logs the reason and returns. At the end of the turn the process exits
+ * with status 1; nothing from this turn is sent or stored.
  */
 void node_fail(struct node *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 

@@ -5,7 +5,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
-#define ORDINAL_MAX ((int64_t)1 << 60) /* nobody counts so far, and adding to it does not overflow */
+#define ORDINAL_MAX ((int64_t)1 << 60) /* no count gets this high, and adding to it does not overflow */
 
 /* Returns an object's member if it is an integer from 0 to ORDINAL_MAX; otherwise, or if there is no object, -1. */
 static inline int64_t

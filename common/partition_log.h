@@ -1,7 +1,8 @@
 /*
- * Append-only logs in memory, as the kafka workload has them. Each key has a log,
- * in which each message has the next offset, from 0 on, and a committed offset,
- * which only grows. The functions below also read requests and make the replies.
+ * Append-only logs in memory, as in the kafka workload. Each key has a log, whose
+ * messages have consecutive offsets starting at 0. It also has a committed
+ * offset, which only grows. The functions below also parse requests and build the
+ * replies.
  *
  * Sources: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
  * Processing (NetDB 2011); Maelstrom, doc/workloads.md, "Kafka".
@@ -18,7 +19,7 @@
 
 #include "node.h"
 
-/* What does not fit into a reply waits for the next poll, but the first message always fits. */
+/* Messages that do not fit into a reply wait for the next poll, but the first message always fits. */
 #define PARTITION_LOGS_MESSAGE_BYTES_MAX ((size_t)1 << 20) /* of one message's JSON text; nodes refuse larger ones */
 #define PARTITION_LOGS_POLL_BYTES_MAX    ((size_t)1 << 20) /* of all messages in one reply */
 #define PARTITION_LOGS_POLL_MAX          8192              /* messages in one reply */
@@ -26,7 +27,7 @@
 struct partition_message {
 	union {
 		json_t *pair;    /* [offset, message], as in a reply; owned */
-		json_t *message; /* in a lean log, in its place */
+		json_t *message; /* replaces `pair` in a lean log */
 	};
 	size_t bytes; /* of the pair's JSON text */
 };
@@ -56,19 +57,19 @@ struct partition_log *partition_logs_get(struct partition_logs *, const char *ke
 /* Appends a message (borrowed) and returns its offset. */
 int64_t partition_logs_append(struct partition_log *, json_t *message);
 /*
- * The same, but the log keeps only the message, and each poll makes the pair anew. That takes a quarter of the memory
- * for a small message. All messages of a log must be appended in the same way.
+ * The same, but the log keeps only the message, and each poll builds the pair again. That takes a quarter of the
+ * memory for a small message. All messages of a log must be appended in the same way.
  */
 int64_t partition_logs_append_lean(struct partition_log *, json_t *message);
 
 /* ---- requests ------------------------------------------------------------------ */
 
 /*
- * These read the arguments of a request, which are borrowed. If it is malformed, they send error 12 and return false
- * or NULL.
+ * These functions read a request's arguments, which are borrowed. If the request is malformed, they send error 12
+ * and return false or NULL.
  */
 
-/* Reads what to send. */
+/* Reads the key and the message of a "send". */
 NODE_NODISCARD bool partition_logs_unpack_send(
     struct node *, const struct message *, const char **key, json_t **message);
 /* Returns the offsets of a "poll" or "commit_offsets": {key: offset, ...}. */

@@ -1,7 +1,8 @@
 /*
- * Client requests where nodes may lie, from their signing to their execution. A client's node signs a request of
- * sessions.h and sends it to all. Every replica keeps it until it is executed: the replica watches that the leader gets
- * that done, and may be the next leader. Arguments are borrowed unless it says otherwise.
+ * Tracks client requests from signing to execution, in clusters where nodes may lie. The node that a client talks to
+ * signs the request (sessions.h) and sends it to all replicas. Every replica keeps the request until it is executed, so
+ * that it can check that the leader makes progress, and because it may be the next leader. Arguments are borrowed
+ * unless stated otherwise.
  */
 #ifndef PENDING_H
 #define PENDING_H
@@ -22,10 +23,10 @@ struct pending {
 	struct sessions *sessions;
 	const struct record_log *records; /* for signed_send() */
 	const char *type;                 /* of the message that carries a request */
-	size_t share;                     /* so many requests of one node are kept: a liar cannot crowd out others */
+	size_t share;                     /* the most requests kept per node, so that a liar cannot crowd out others */
 	size_t bytes_max;                 /* of a valid batch */
 	size_t batch_bytes;               /* of a batch that this node proposes, unless it has only one request */
-	void (*answer)(void *arg, struct request_id); /* called when a request is executed, and if it comes again */
+	void (*answer)(void *arg, struct request_id); /* called when a request is executed, and if it arrives again */
 	void *arg;
 
 	struct pending_request *requests; /* the oldest first */
@@ -36,38 +37,41 @@ void pending_free(struct pending *);
 
 /* ---- as a client --------------------------------------------------------- */
 
-/* Signs a request and sends it to all. Steals the command. Beyond a limit it answers, and returns false. */
+/*
+ * Signs a request and sends it to all replicas. Steals the command. If a limit is exceeded, sends the client an error
+ * and returns false.
+ */
 bool pending_submit(struct pending *, struct request *client, json_t *command);
-/* Repeats the requests of this node's clients that were sent `ms` ago or earlier. */
+/* Resends the requests of this node's clients that were last sent at least `ms` ago. */
 void pending_resend(struct pending *, int64_t ms);
 
 /* ---- as a replica -------------------------------------------------------- */
 
 /* Keeps a request, if the owner of its session has signed it and it is new. */
 void pending_on_request(struct pending *, json_t *message);
-/* Passes the oldest request on to all, since its sender may have died, or may lie. There must be one. */
+/* Relays the oldest request to all nodes, since its sender may have died or may be lying. A request must be pending. */
 void pending_relay_oldest(const struct pending *);
 /*
- * Passes the requests of other nodes on to the leader if they have waited for a moment, each only once. The leader may
- * not hear their senders, whose clients would otherwise wait for a time-out each.
+ * Relays other nodes' requests to the leader, once each, after they have waited for a moment. The leader may not be
+ * able to hear their senders, and each of their clients would otherwise have to wait for a time-out.
  */
 void pending_relay_to_leader(struct pending *, int leader);
 /* Checks a proposed array of requests. The leader can choose their order, but cannot make one up for another node. */
 bool pending_is_valid_batch(const struct pending *, json_t *batch);
-/* Executes those requests of a committed batch that are not executed yet. */
+/* Executes the requests in a committed batch that have not been executed yet. */
 void pending_execute(struct pending *, json_t *batch);
-/* Returns whether there is an oldest request, and it is executed. */
+/* Returns whether there is an oldest request, and it has been executed. */
 bool pending_oldest_is_done(const struct pending *);
 /* Removes the executed requests. */
 void pending_forget_done(struct pending *);
 
 /* ---- as the leader ------------------------------------------------------- */
 
-/* Returns whether any request is not proposed yet. */
+/* Returns whether any request has not been proposed yet. */
 bool pending_has_new(const struct pending *);
 /* Returns a new array of the oldest such requests, and marks them as proposed. */
 json_t *pending_next_batch(struct pending *);
-/* Marks all requests as not proposed, when the leader changes. */
+/* Marks all requests as not proposed. Call it when the leader changes. */
 void pending_propose_anew(struct pending *);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * Asks several nodes the same question, and goes on when enough of them have
+ * Asks several nodes the same question, and continues once enough of them have
  * answered. The question is repeated until then, so it must be idempotent.
  *
  * Any two majorities share a node, so a majority knows whatever an earlier one was
@@ -12,29 +12,32 @@
 
 #include "node.h"
 
-#define QUORUM_STAND_IN_MS 1000 /* from then on stand-ins are asked, as many at a time as answers are missing */
-#define QUORUM_ANYBODY_MS  2000 /* then all that are left */
+#define QUORUM_STAND_IN_MS 1000 /* after this long, ask as many stand-ins at a time as answers are missing */
+#define QUORUM_ANYBODY_MS  2000 /* after this long, ask all remaining stand-ins */
 #define QUORUM_GIVE_UP_MS  3000
-#define QUORUM_LINGER_MS   500 /* late answers are awaited for at least so long */
+#define QUORUM_LINGER_MS   500 /* the minimum time to wait for late answers */
 
 /* Returns a node's answer to a question (borrowed) as a new body, or NULL if the question is malformed. */
 typedef json_t *quorum_answer_fn(struct node *, json_t *question);
-/* Gets {node id: its answer, ...}, or NULL if too few came in time. Errors do not count. Both values are borrowed. */
+/*
+ * Called with {node id: its answer, ...}, or with NULL if too few answers came in time. Errors do not count as
+ * answers. Both values are borrowed.
+ */
 typedef void quorum_done_fn(struct node *, struct request *, json_t *question, json_t *answers);
-/* Gets all answers so far, after one that came too late for done(). Both values are borrowed. */
+/* Called with all answers so far, whenever one arrives too late for done(). Both values are borrowed. */
 typedef void quorum_late_fn(struct node *, json_t *question, json_t *answers);
 
 struct quorum {
 	const int *nodes;         /* indexes: `count` members, then the stand-ins. NULL: all nodes are members */
 	int count, stand_ins;     /* both 0 without `nodes` */
-	int needed;               /* answers; 0: a majority of the members */
-	quorum_answer_fn *answer; /* this node asks itself by a call, not by a message */
+	int needed;               /* the number of answers; 0: a majority of the members */
+	quorum_answer_fn *answer; /* this node answers its own question by calling this */
 	quorum_done_fn *done;     /* called once, unless the node ends; maybe before quorum_ask() returns */
 };
 
 /* Steals the question, which is a body, and copies the quorum. The request is only passed on, and may be NULL. */
 void quorum_ask(struct node *, const struct quorum *, struct request *, json_t *question);
-/* The same, but after a success it waits for the other nodes that it has asked, and calls late() for each answer. */
+/* The same, but after a success it keeps waiting for the other nodes it asked, and calls late() for each answer. */
 void quorum_ask_and_linger(
     struct node *, const struct quorum *, struct request *, json_t *question, quorum_late_fn *late);
 /*

@@ -1,6 +1,7 @@
 /*
  * The records of a consensus engine. Like durable.h it syncs each record, and replaces them all when most are out of
- * date. But it serves a module rather than a program, and counts the node's starts: {name: number} is its own record.
+ * date. But it is meant for a module rather than a program. It also counts how often the node has started, in a
+ * record of its own: {name: number}.
  */
 #ifndef RECORD_LOG_H
 #define RECORD_LOG_H
@@ -9,7 +10,7 @@
 
 #define RECORD_LOG_STARTS_MAX ((int64_t)1 << 19)
 
-/* The records are replaced at FACTOR times their size after the last replacement, plus BYTES. */
+/* The records are replaced when they reach FACTOR times their size after the last replacement, plus BYTES. */
 #define RECORD_LOG_FACTOR 4
 #define RECORD_LOG_BYTES  ((size_t)32 << 10)
 
@@ -23,16 +24,16 @@ struct record_log {
 };
 
 /*
- * Calls load() with each stored record (borrowed). The node fails if that returns false, or if the records are not of
- * the engine `name`, a constant. all() returns an array of records that make up the whole state. Returns how often the
- * node has started before.
+ * Calls load() with each stored record (borrowed). The node fails if that returns false, or if the records were not
+ * written by the engine `name`, which must be a constant string. all() returns an array of records that make up the
+ * whole state. Returns how often the node has started before.
  */
 int64_t record_log_start(struct record_log *, struct node *, const char *name, bool (*load)(void *arg, json_t *record),
     json_t *(*all)(void *arg), void *arg);
 
 /*
- * Stores a change that the state has already, before any message of this turn leaves. Steals the record. Does nothing
- * without --data-dir, or while records are loaded.
+ * Stores a change that you have already applied to the state, before any message of this turn leaves. Steals the
+ * record. Does nothing without --data-dir, or while records are being loaded.
  */
 void record_log_append(struct record_log *, json_t *record);
 

@@ -18,7 +18,7 @@
 
 #include <stdint.h>
 
-#define RING_POINTS 64 /* of each member: shares deviate from the mean by about an eighth */
+#define RING_POINTS 64 /* points per member; the shares then deviate from the mean by about an eighth */
 
 struct ring {
 	int members;

@@ -1,6 +1,6 @@
 /*
- * Estimates round-trip times from those that were measured, so that time-outs
- * adapt to the network and need no option.
+ * Estimates round-trip times from measurements, so that time-outs adapt to the
+ * network and need no option.
  */
 #ifndef RTT_H
 #define RTT_H
@@ -11,7 +11,7 @@
 /* Jacobson's estimator (Congestion Avoidance and Control, 1988). Zero-initialise before use. */
 struct rtt {
 	int64_t mean16, deviation8; /* 16 times the mean and 8 times the mean deviation, in ms */
-	bool known;                 /* there was a sample; without one all results are 0 */
+	bool known;                 /* whether there has been a sample; until then all results are 0 */
 };
 
 /* Adds a measured round trip. Ignores negative ones. */

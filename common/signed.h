@@ -1,4 +1,4 @@
-/* How nodes that may lie send and check signed messages (node_sign()). Arguments are borrowed unless it says so. */
+/* How nodes that may lie send and check signed messages (node_sign()). Arguments are borrowed by default. */
 #ifndef SIGNED_H
 #define SIGNED_H
 
@@ -6,12 +6,13 @@
 #include "record_log.h"
 #include "sessions.h"
 
-#define SIGNED_MEMBERS 3    /* that every message has: "type", "signer" and "signature" */
+#define SIGNED_MEMBERS 3    /* the members of every message: "type", "signer" and "signature" */
 #define SIGNED_TO_ALL  (-2) /* in place of a node's index */
 
 /*
- * Sends a signed message (stolen) to the node with index `to`, or to all. Nothing is sent to this node itself. Nothing
- * is sent while its records are loaded either, so that loading can take the same steps as the process before.
+ * Sends a signed message (stolen) to the node with index `to`, or to all nodes. Nothing is sent to this node itself.
+ * Nothing is sent while its records are being loaded either, so that loading can repeat the steps that the previous
+ * process took.
  */
 void signed_send(const struct record_log *, int to, json_t *message);
 
@@ -22,8 +23,8 @@ bool signed_has_type(const json_t *message, const char *type);
 bool signed_read_request(const struct sessions *, json_t *message, const char *type, struct request_id *);
 
 /*
- * Returns whether all nodes in `signatures`, an object {node: signature}, have signed this vote. Puts each voter's
- * message together again in `vote`, which is changed by that.
+ * Returns whether all nodes in `signatures`, an object {node: signature}, have signed this vote. It rebuilds each
+ * voter's message in `vote`, so `vote` is modified.
  */
 bool signed_by_all(const struct node *, json_t *vote, json_t *signatures);
 

@@ -1,7 +1,7 @@
 /*
- * Named tables of JSON values by key, kept on disk by durable.h. A change is synced
- * before any message of its turn leaves. A kill may undo the last changes of a turn
- * and keep the first ones, so their order matters.
+ * Named tables that map keys to JSON values, kept on disk by durable.h. A change is
+ * synced before any message of its turn leaves. A kill may undo the last changes of
+ * a turn and keep the first ones, so their order matters.
  */
 #ifndef TABLES_H
 #define TABLES_H
@@ -14,7 +14,7 @@ struct tables {
 	json_t *all; /* {table: {key: value, ...}, ...}; you may read it */
 };
 
-/* Each fits the member of struct program with the same name. */
+/* Use each of these as the member of struct program with the same name. */
 void tables_start(struct node *);
 void tables_stop(struct node *);
 json_t *tables_describe(struct node *);

@@ -1,8 +1,8 @@
 /*
  * Tasks: straight-line code for conversations of several steps. A task is a
- * coroutine. While it waits for a reply or for a time, the node goes on with
- * other messages and tasks. So the node's state may change during every wait:
- * read again afterwards what you had read from it before.
+ * coroutine. While it waits for a reply or sleeps, the node handles other
+ * messages and tasks. So the node's state may change during every wait. After a
+ * wait, read again whatever you had read from the state before it.
  *
  * A handler often lets a task find the answer. This one reads a key of the service
  * seq-kv (kv.h):
@@ -24,7 +24,8 @@
  *	}
  *
  * If the node ends while a task waits, the wait returns TASK_CANCELLED. The task
- * must then free what it owns and return. What it sends by then goes nowhere.
+ * must then free what it owns and return. Anything that it sends at that point
+ * goes nowhere.
  */
 #ifndef TASK_H
 #define TASK_H
@@ -45,12 +46,12 @@ typedef void task_fn(struct node *, void *arg);
 
 /*
  * Starts a task that runs fn(node, arg). It runs up to its first wait before
- * node_task() returns. If NODE_TASKS_MAX tasks exist already, or the node is
+ * node_task() returns. If NODE_TASKS_MAX tasks already exist, or the node is
  * ending, fn is not called and the result is false.
  */
 bool node_task(struct node *, task_fn *, void *arg);
 
-/* Returns the body of a reply (a new reference), or NULL for error 0. The argument is borrowed until then. */
+/* Returns the body of a reply (a new reference), or NULL for error 0. The argument is borrowed until it returns. */
 typedef json_t *task_answer_fn(struct node *, json_t *arg);
 
 /*
@@ -80,18 +81,19 @@ int task_sleep(struct node *, int64_t delay_ms);
 
 /*
  * Waits for something else in the node: stores the running task in *waiter, and waits
- * for task_wake(*waiter). Returns TASK_OK or TASK_CANCELLED, and *waiter is NULL then.
+ * for task_wake(*waiter). Returns TASK_OK or TASK_CANCELLED, and resets *waiter to
+ * NULL.
  */
 struct task;
 int task_wait(struct node *, struct task **waiter);
-/* Lets a task in task_wait() go on, after the caller's handler has returned. Call it anywhere. NULL is ignored. */
+/* Resumes a task that is in task_wait(), after the caller's handler has returned. Call it anywhere. NULL is ignored. */
 void task_wake(struct task *);
 
 /*
  * Calls fn(node, item) for each of `count` items, each `size` bytes long, and
  * returns when all calls have returned. Each call runs in a task of its own, so
- * their waits overlap. A call for which there is no task (NODE_TASKS_MAX) runs
- * in this one, before the next is started.
+ * their waits overlap. If no task can be started for a call (NODE_TASKS_MAX),
+ * it runs in the current task, before the next call is started.
  */
 void task_each(struct node *, task_fn *, void *items, size_t count, size_t size);
 
@@ -99,12 +101,12 @@ void task_each(struct node *, task_fn *, void *items, size_t count, size_t size)
  * Keeps a task from working for clients that are gone. Maelstrom stops its nodes after the last answer, and may crash
  * if a request to a service is still in flight then.
  *
- * Just after `until_ms` (node_now_ms()), task_call() and task_sleep() return TASK_CANCELLED, also in the calls of
+ * Just after `until_ms` (node_now_ms()), task_call() and task_sleep() return TASK_CANCELLED, even within the calls of
  * task_each(). A request that would arrive later, judging by the last round trip, is not sent at all. A cancelled
  * request that was sent may still take effect. Another call of task_limit() replaces the limit.
  */
 void task_limit(struct node *, int64_t until_ms);
-/* Returns a time after which a deferred request is certainly closed; INT64_MAX if no client has sent it. */
+/* Returns a time after which a deferred request is certainly closed; INT64_MAX if it is not from a client. */
 int64_t request_latest_deadline(const struct request *);
 
 #endif

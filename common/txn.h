@@ -6,9 +6,10 @@
  *	"append"  append the value to the key's list (txn-list-append)
  *	"w"       write the value to the key (txn-rw-register)
  *
- * The operations take effect in order, and either all of them or none. Keys and
- * values may be any JSON. A key that was never written reads as null. The reply is
- * {"type": "txn_ok", "txn": [...]}: the same operations with the values read.
+ * The operations take effect in order, and either all of them do or none does.
+ * Keys and values may be any JSON. A key that was never written reads as null. The
+ * reply is {"type": "txn_ok", "txn": [...]}: the same operations with the values
+ * read.
  */
 #ifndef TXN_H
 #define TXN_H
@@ -46,9 +47,9 @@ bool txn_reads_only(const json_t *txn);
 char *txn_key(const json_t *key);
 
 /*
- * Runs a transaction on an object of values by txn_key(). Returns its operations
- * with the values read (a new reference). It replaces values and never changes
- * them, so a shallow copy of the object stays as it is.
+ * Runs a transaction on an object that maps each txn_key() to its value. Returns
+ * its operations with the values read (a new reference). It replaces values and
+ * never changes them, so a shallow copy of the object stays as it is.
  */
 json_t *txn_run(json_t *values, const json_t *txn);
 /* The same, but leaves `values` alone: the new values go into `changes`, an empty object. */

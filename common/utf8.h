@@ -9,21 +9,21 @@
 #define UTF8_REPLACEMENT 0xfffd
 
 /*
- * Returns the code point at *cursor, which must be before `end`, and moves behind it. If it is malformed, moves behind
- * as many bytes as Java replaces by one U+FFFD.
+ * Returns the code point at *cursor, which must be before `end`, and advances the cursor past it. If it is malformed,
+ * skips as many bytes as Java replaces with one U+FFFD.
  */
 int32_t utf8_next(const char **cursor, const char *end);
 /* The same, but returns -1 in place of that U+FFFD. */
 int32_t utf8_next_strictly(const char **cursor, const char *end);
 
-/* Returns whether a byte belongs to a character that has begun before it. */
+/* Returns whether a byte is a continuation byte, rather than the start of a character. */
 static inline bool
 utf8_continues(char byte)
 {
 	return ((unsigned char)byte & 0xc0) == 0x80;
 }
 
-/* Returns where the character begins to which the byte at this offset belongs. Text may be cut there. */
+/* Returns the start of the character that contains the byte at this offset. Text may safely be cut there. */
 static inline size_t
 utf8_start(const char *text, size_t offset)
 {
@@ -32,7 +32,7 @@ utf8_start(const char *text, size_t offset)
 	return offset;
 }
 
-/* Returns the number of characters in so many bytes. */
+/* Returns the number of characters in the first `length` bytes. */
 static inline size_t
 utf8_count(const char *text, size_t length)
 {
@@ -43,7 +43,7 @@ utf8_count(const char *text, size_t length)
 	return count;
 }
 
-/* Returns the bytes of the first `count` characters of a string, or all of its bytes if it has fewer. */
+/* Returns the length in bytes of the first `count` characters of a string, or of the whole string if it has fewer. */
 static inline size_t
 utf8_prefix(const char *text, size_t count)
 {
@@ -54,7 +54,7 @@ utf8_prefix(const char *text, size_t count)
 	return length;
 }
 
-/* Returns the surrogate that utf8_put() has written at `bytes`, or -1 if there is another code point. */
+/* Returns the surrogate that utf8_put() has written at `bytes`, or -1 if a different code point is there. */
 static inline int32_t
 utf8_lone_surrogate(const char *bytes, const char *end)
 {

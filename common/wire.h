@@ -1,7 +1,8 @@
 /*
- * Messages and records that are declared, not coded. A table lists the members of a JSON object, and where each lives
- * in a struct of yours. From that table one encoder writes the object, and one decoder reads and checks it. A handler
- * then gets a struct whose members have the right types and ranges, whatever a peer has sent.
+ * Messages and records whose format you declare, instead of writing code for it. A table lists the members of a JSON
+ * object, and where each lives in a struct of yours. From that table one encoder writes the object, and one decoder
+ * reads and checks it. A handler then gets a struct whose members have the right types and ranges, whatever a peer
+ * has sent.
  *
  *	struct vote {
  *		int64_t term;
@@ -34,8 +35,8 @@
 /* ---- members ------------------------------------------------------------------- */
 
 /*
- * A row of a table begins with one of these. `type` is your struct, and `member` names both its member and the one in
- * JSON. The last column is the value that stands for "none".
+ * A row of a table begins with one of these. `type` is your struct, and `member` names both the struct's member and
+ * the JSON object's. The last column is the value that stands for "none".
  *
  *	kind		in the struct	in JSON						none
  *	WIRE_NUMBER	an integer	an integer from .min (0) to .max (ORDINAL_MAX)	-1
@@ -49,10 +50,10 @@
  *	WIRE_OBJECT	json_t *	an object					NULL
  *	WIRE_STRUCT	a struct	an object with the members of another table	its first member is none
  *	WIRE_TUPLE	a struct	an array of those members, in their order	the same
- *	WIRE_INLINE	a struct	no member of its own: those members are here
+ *	WIRE_INLINE	a struct	no member of its own: its members go into this object
  *	WIRE_CUSTOM	anything	what a struct wire_codec says
  *
- * A tuple ends before the first member that is left out.
+ * If a member of a tuple is left out, the array ends there.
  */
 #define WIRE_NUMBER(type, member) WIRE_AT(NUMBER, type, member, WIRE_IF_INTEGER)
 #define WIRE_INTEGER(type, member) \
@@ -76,10 +77,10 @@
  * this is the first row of a WIRE_STRUCT's table, the encoder uses that object, unless it is NULL.
  */
 #define WIRE_WHOLE(type, member) WIRE_AT(WHOLE, type, member, json_t * : 0)
-/* Refuses an object that does not have exactly so many members. */
+/* Refuses an object that does not have exactly this many members. */
 #define WIRE_EXACTLY(count) .kind = WIRE_KIND_EXACTLY, .max = (count)
 
-/* For a member with a form of its own. Both get its address. */
+/* For a member with a custom format. Both functions get the member's address. */
 struct wire_codec {
 	json_t *(*encode)(
 	    const struct node *, const void *member); /* returns a new reference, or NULL to leave it out */
@@ -115,11 +116,11 @@ struct wire_member {
 	const struct wire_codec *codec;
 
 	/* You may add these. */
-	const char *as;   /* the name in JSON, if that is another */
-	int64_t min, max; /* of a WIRE_NUMBER. A max of 0 stands for ORDINAL_MAX. An int also has its own limits */
+	const char *as;   /* the name in JSON, if it is different */
+	int64_t min, max; /* the range of a WIRE_NUMBER. A max of 0 means ORDINAL_MAX. An int has its own limits, too */
 	bool (*check)(json_t *); /* a further test of the JSON value */
-	bool optional;           /* it is left out if it is none, and is none if it was left out */
-	bool lenient;            /* it is none if it is missing or does not fit. Only a NULL is left out */
+	bool optional;           /* "none" is left out when encoding, and a missing member decodes as "none" */
+	bool lenient;            /* a missing or invalid member decodes as "none". Only a NULL is left out */
 };
 
 #define WIRE_IF_INTEGER int : 0, unsigned : 0, long : 0, unsigned long : 0, long long : 0, unsigned long long : 0
@@ -135,19 +136,19 @@ json_t *wire_encode(const struct node *, const struct wire_member *, const void 
 json_t *wire_add(const struct node *, json_t *object, const struct wire_member *, const void *from);
 
 /*
- * Reads an object into a struct. Returns false if the value, which may be NULL, is no object, or if a member is missing
- * or does not fit; the struct is then filled in part. Members of the struct that the table does not name stay as they
- * are, and so does a WIRE_CUSTOM that is none.
+ * Reads an object into a struct. Returns false if the value, which may be NULL, is not an object, or if a member is
+ * missing or does not fit; the struct is then only partly filled. Members of the struct that the table does not name
+ * stay as they are, and so does a WIRE_CUSTOM that is "none".
  */
 NODE_NODISCARD bool wire_decode(const struct node *, const struct wire_member *, json_t *, void *to);
-/* The same for the body of a request. If it returns false, the sender has got error 12 with the member's name. */
+/* The same for the body of a request. If it returns false, the sender has been sent error 12 with the member's name. */
 NODE_NODISCARD bool wire_unpack(struct node *, const struct message *, const struct wire_member *, void *to);
 
 /* ---- tables of types ---------------------------------------------------------------- */
 
 /*
- * A type of message. It is the first member of a struct of yours, which also has the handler, so that the handler has
- * your types:
+ * A type of message. It is the first member of a struct of yours, which also holds the handler, so that the handler
+ * can take your own types as arguments:
  *
  *	static const struct type {
  *		struct wire_type wire;

@@ -16,8 +16,8 @@
  *	work_queue_add(n, &state->queue, work_new(n, m, answer));   in a handler
  *	work_queue_free(&state->queue);                             in stop()
  *
- * If a client's deadline passes first, it gets error 11 if nobody has tried its
- * request, and error 0 if the request may have happened.
+ * If a client's deadline passes first, the client gets error 11 if its request
+ * has not been tried, and error 0 if the request may have taken effect.
  */
 #ifndef WORK_QUEUE_H
 #define WORK_QUEUE_H
@@ -41,9 +41,9 @@ struct batch {
 };
 
 /*
- * Performs a batch of at least one request, inside a task (task.h). Those that it
- * does not mark as done are tried again in the next batch. Returns TASK_CANCELLED
- * if the node is ending, or any other value.
+ * Performs a batch of at least one request, inside a task (task.h). Requests that
+ * it does not mark as done are tried again in the next batch. Returns
+ * TASK_CANCELLED if the node is ending, and any other value otherwise.
  */
 typedef int perform_fn(struct node *, void *arg, struct batch *);
 
@@ -57,14 +57,14 @@ struct work_queue {
 
 /* `arg` is passed to each call of perform_fn. */
 void work_queue_init(struct work_queue *, perform_fn *, void *arg);
-/* Frees the requests that still wait, and leaves them unanswered. Does nothing with NULL. */
+/* Frees the requests that are still waiting, and leaves them unanswered. Does nothing with NULL. */
 void work_queue_free(struct work_queue *);
 
 /*
- * Defers a request (node_defer()) and makes a work of it. Give it to
+ * Defers a request (node_defer()) and wraps it in a struct work. Give it to
  * work_queue_add() if it must wait in one queue. For any number of queues, call
- * work_join() for each of them, and then work_ready() once. Both ways free it
- * when it is done.
+ * work_join() for each of them, and then work_ready() once. Either way, it is
+ * freed when it is done.
  */
 struct work *work_new(struct node *, const struct message *, json_t *(*answer)(struct node *, struct work *));
 void work_queue_add(struct node *, struct work_queue *, struct work *);
@@ -74,9 +74,9 @@ void work_ready(struct node *, struct work *);
 /* ---- for perform_fn ------------------------------------------------------------ */
 
 /*
- * Says that from now on these requests may happen. If they ask for a change, call it
- * before the first wait. Otherwise a client whose deadline passes in between hears
- * that its request will never happen, and then it happens.
+ * Declares that from now on these requests may take effect. If they ask for a
+ * change, call it before the first wait. Otherwise a client whose deadline passes in
+ * between is told that its request will never take effect, and then it does.
  */
 void batch_try(struct batch *);
 /* Marks request i as done in this queue. */

@@ -40,7 +40,7 @@ struct route {
 struct program {
 	const char *name, *summary;
 	const struct route *routes;
-	size_t state_size;            /* bytes of the node's own state, which begins zeroed */
+	size_t state_size;            /* bytes of the node's own state, which starts zeroed */
 	void (*start)(struct node *); /* is called after init; may be NULL */
 
 	json_t *(*describe)(struct node *); /* these two are ignored */
