@@ -7,12 +7,12 @@
  * neighbours. It collects values for BATCH_MS and sends them in one message, and
  * it repeats that message until the neighbour has acknowledged it.
  *
- * Why it works: a message is repeated until it arrives, so a value crosses every
- * link in the end, whatever is lost. The star connects all nodes. A node ignores
- * a value that it has already, so messages may be late, doubled or out of order,
- * and no value travels for ever.
+ * Why it works: a message is repeated until it arrives, so a value eventually
+ * crosses every link, whatever is lost. The star connects all nodes. A node
+ * ignores a value that it already has, so messages may be late, duplicated or
+ * out of order, and no value travels for ever.
  *
- * Why it is cheap: no connected graph has fewer links than a star, and a value
+ * Why it is cheap: a star connects the nodes with the fewest links, and a value
  * needs at most two hops. A batch costs two messages, however many values it has.
  *
  * Messages:
@@ -21,16 +21,16 @@
  *	topology             client to node; acknowledged and ignored
  *	gossip {values}      node to neighbour; the reply is gossip_ok
  *
- * Promises: every node answers at any time. A read may lack recent values. A node
- * that is cut off from the hub catches up when the partition has healed. Without
+ * Promises: every node answers at any time. A read may lack recent values. A
+ * node that is cut off from the hub catches up once the partition heals. Without
  * faults, a value is everywhere after two latencies and twice BATCH_MS, provided
- * that a round trip is shorter than WINDOW batches take.
+ * that a round trip takes less than WINDOW times BATCH_MS.
  *
- * Assumes: no node is killed, for the values are only in memory; and all values fit
- * into a message.
+ * Assumes: no node is killed, because the values are only in memory; and all
+ * values fit into one message.
  *
- * broadcast.c has a disk, and goes round a hub that is silent. It also waits longer
- * at the hub, and sends its acknowledgements along with other messages:
+ * broadcast.c stores its values on disk, and bypasses a silent hub. It also waits
+ * longer at the hub, and sends its acknowledgements along with other messages:
  *
  *	eddy sim -w broadcast --node NODE --node-count 25 --rate 100 --latency 100 --time-limit 20
  *	messages per operation: 5.6 for broadcast-plain, 1.1 for broadcast
@@ -42,9 +42,9 @@
 
 #include "node.h"
 
-constexpr int HUB = 0; /* its index */
+constexpr int HUB = 0; /* the hub's index */
 constexpr int BATCH_MS = 100;
-constexpr int WINDOW = 4; /* batches that may wait for one neighbour's acknowledgement */
+constexpr int WINDOW = 4; /* the most unacknowledged batches per neighbour */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 
@@ -55,7 +55,7 @@ struct peer {
 
 struct broadcast {
 	json_t *values;     /* an array of all values that this node has learned */
-	json_t *known;      /* a hash table with the JSON text of each of them */
+	json_t *known;      /* a hash table whose keys are the JSON texts of these values */
 	struct peer *peers; /* for each node, by its index */
 };
 
@@ -69,7 +69,7 @@ is_neighbour(const struct node *n, int peer)
 	return peer != me && (me == HUB || peer == HUB);
 }
 
-/* Stores a new value, and puts it into the next batch of each neighbour but the one that it came from. */
+/* Stores a new value, and adds it to the next batch of every neighbour except the one that sent it. */
 static void
 learn(struct node *n, json_t *value, const char *from)
 {
@@ -171,7 +171,7 @@ start(struct node *n)
 	node_every(n, BATCH_MS, send_batches, NULL, NULL);
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {

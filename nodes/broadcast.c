@@ -1,54 +1,59 @@
 /*
- * Broadcast with few messages. The nodes form a star: all of them bring their
- * values to the hub, the node with the smallest id, and it brings them to all
- * others, in batches. A node that misses the hub's acknowledgements or heartbeats
- * asks the other nodes in turn.
+ * Broadcast with few messages. The nodes form a star whose hub is the node with
+ * the smallest id. Every node sends its values to the hub, and the hub forwards
+ * them to all the others in batches. If a node stops getting acknowledgements or
+ * heartbeats from the hub, it asks the other nodes in turn.
  *
  * Why it works: every node keeps a log of the values that it has learned, and
- * repeats each part of it until the receiver has acknowledged it. So a value
- * crosses every link that works in both directions, and a set does not mind
- * getting it twice. The star has the fewest links that connect all nodes, and one
- * message carries all values of a batch. So the busier the clients are, the less
- * a value costs.
+ * resends each part of the log until the receiver acknowledges it. So a value
+ * crosses every link that works in both directions, and adding it to a set twice
+ * does no harm. A star connects all nodes with the fewest possible links, and one
+ * message carries a whole batch. So the busier the clients are, the less each
+ * value costs.
  *
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
  *	topology	from a client: acknowledged and ignored
  *	log		between nodes: new values, acknowledgements and heartbeats
  *
- * Read broadcast-plain.c first: it has the star and nothing else. Here replication.h
- * keeps the logs, and this file decides what goes into them. The timing of the hub
- * and the spokes is in broadcast_star.c, because broadcast-direct.c uses it, too.
+ * Read broadcast-plain.c first: it has the star and nothing else. Here
+ * replication.h keeps the logs, and this file decides what goes into them. The
+ * code that times the hub's and the spokes' messages is in broadcast_star.c,
+ * because broadcast-direct.c shares it.
  *
- * Promises: a broadcast is acknowledged at once, and every acknowledged value
- * that any living node has reaches every node, within about four seconds once
- * the network lets it through. While the hub is dead or cut off, the value still
- * reaches the nodes that can be reached. They need up to four seconds to notice,
- * and about three more to ask all others (0.1 s per node with over 32 nodes).
- * Without faults a value is everywhere after two hops, --collect-ms, --batch-ms
- * and at most 50 ms. Values are any JSON, and equal values are one.
+ * Promises: a broadcast is acknowledged at once. As long as some running node has
+ * an acknowledged value, that value reaches every node, within about four seconds
+ * once the network lets it through. While the hub is dead or cut off, the value
+ * still spreads to the nodes that can be reached. They take up to four seconds to
+ * notice that the hub is gone, and about three more to ask all the others (0.1 s
+ * per node if there are more than 32). Without faults, a value is everywhere after
+ * two hops, plus --collect-ms, plus --batch-ms, plus at most 50 ms. A value may be
+ * any JSON, and equal values count as one.
  *
- * Costs: a value travels with its index in a log, so it takes about twice the bytes
- * of broadcast-plain.c. That lets one number acknowledge many batches. While the hub
- * is gone, the other nodes keep asking each other, and every value still reaches all
- * of them. That takes several times the work of plain nodes, which wait for the hub.
+ * Costs: a value is sent together with its index in a log, so it takes about twice
+ * as many bytes as in broadcast-plain.c. In return, one number can acknowledge
+ * many batches. While the hub is gone, the other nodes keep asking each other, so
+ * every value still reaches all of them. That is several times as much work as the
+ * plain nodes do, since they just wait for the hub.
  *
- * Kills: with --data-dir no acknowledged value is lost, even if all nodes are
- * killed. Without, a killed node forgets, and gets back within seconds of its
- * return what others have. An acknowledged value is lost if its node is killed
- * before it has told another one, or if all nodes that have it are killed.
+ * Kills: with --data-dir, no acknowledged value is lost, even if all nodes are
+ * killed. Without it, a killed node forgets its values, but gets back what the
+ * others have within seconds of its restart. An acknowledged value is then lost if
+ * its node is killed before passing it on, or if all nodes that have it are
+ * killed.
  *
- * Assumes: all nodes have been told of the same nodes, and given the same
- * options. The topology that clients propose is not used.
+ * Assumes: all nodes were given the same list of nodes and the same options. The
+ * topology that clients propose is not used.
  *
  * Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance
- * (PODC 1987), for anti-entropy. Its sites ask a random peer, and not each in turn.
+ * (PODC 1987), for anti-entropy. In the paper a site asks a random peer, instead
+ * of each peer in turn.
  */
 #include "broadcast_star.h"
 
 /*
- * A value comes from a client, from a linked node or from the disk. A new one goes into this node's log, and from
- * there to all linked nodes but the one that it came from. A known one goes no further.
+ * Handles a value from a client, a linked node or the disk. A new value goes into this node's log, and from there
+ * to every linked node except the one that sent it. A known value goes no further.
  */
 static enum replication_outcome
 learn(struct node *n, const struct replication_entry *entry)
@@ -58,7 +63,7 @@ learn(struct node *n, const struct replication_entry *entry)
 	return json_set_add(&b->values, entry->json) ? REPLICATION_NEW : REPLICATION_KNOWN;
 }
 
-/* replication_admit() hands the value to learn(). The client waits for no other node. */
+/* replication_admit() hands the value to learn(). The client does not have to wait for any other node. */
 static void
 handle_broadcast(struct node *n, const struct message *m)
 {

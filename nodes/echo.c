@@ -1,7 +1,7 @@
 /*
- * Echo: what a client sends comes back, whatever its type. Promises equal
- * values and total availability; assumes nothing. It is the smallest node
- * there is (Maelstrom, doc/workloads.md, "Workload: Echo").
+ * Echo: returns whatever a client sends, of any type. It promises an equal
+ * value and total availability, and assumes nothing. This is the smallest
+ * possible node (Maelstrom, doc/workloads.md, "Workload: Echo").
  */
 #include "node.h"
 

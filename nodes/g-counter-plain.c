@@ -6,11 +6,11 @@
  * how much clients have added there. The counter's value is the sum of the
  * counts. Now and then a node sends all counts to another node.
  *
- * Why it works: only node i adds to count i, and it never subtracts. So of two
- * values for count i the greater one is the newer one, and it includes the
- * other. A node merges two states by taking the maximum of each count. Like the
- * union in g-set-plain.c, a maximum does not depend on order or repetition. So
- * messages may be late, doubled or lost.
+ * Why it works: only node i adds to count i, and it never subtracts. So the
+ * greater of two values for count i is the newer one, and includes the other. A
+ * node merges two states by taking the maximum of each count. Like the union in
+ * g-set-plain.c, a maximum does not depend on order or repetition. So messages
+ * may be late, duplicated or lost.
  *
  * Messages:
  *	add {delta}      client to node; the reply is add_ok
@@ -18,14 +18,14 @@
  *	gossip {counts}  node to node, such as {"n0": 5, "n1": 3}; no reply
  *
  * Promises: every node answers at any time. A read may lack recent adds. Once
- * the network works, every node has the exact sum after at most GOSSIP_MS for
- * each node, plus the latency.
+ * the network works, every node has the exact sum after at most GOSSIP_MS times
+ * the number of nodes, plus the latency.
  *
- * Assumes: no node is killed. It would begin again at 0, and its old count would
- * hide its new adds.
+ * Assumes: no node is killed. A killed node would start again at 0, and its old
+ * count would hide its new adds.
  *
- * g-counter.c has a disk and a count for each incarnation, so it tolerates kills. It
- * also sends only changes, or a rare heartbeat when it has none:
+ * g-counter.c stores a count per incarnation on disk, so it tolerates kills. It
+ * also sends only changes, or an occasional heartbeat when there are none:
  *
  *	eddy sim -w g-counter --node NODE --node-count 3 --rate 100 --time-limit 20
  *	messages per operation: 0.2 for g-counter-plain, 0.1 for g-counter
@@ -123,7 +123,7 @@ send_gossip(struct node *n, void *)
 	counter->last_peer = peer;
 }
 
-/* The merge: each count becomes the greater of both. One that is missing reads as 0. */
+/* The merge: for each node, keep the greater of the two counts. A missing count reads as 0. */
 static void
 handle_gossip(struct node *n, const struct message *m)
 {

@@ -1,31 +1,35 @@
 /*
  * A grow-only counter as a state-based CRDT. Every node keeps a count of its own
- * adds, nodes tell each other all the counts that they know, and the value is their
- * sum. Read g-counter-plain.c first: it has this algorithm and nothing else. This node
- * sends only the counts that have changed, or a rare heartbeat, and survives kills.
+ * adds, and the nodes tell each other all the counts that they know. The counter's
+ * value is the sum of the counts. Read g-counter-plain.c first: it has this algorithm
+ * and nothing else. This node survives kills, and sends only the counts that have
+ * changed, or else an occasional heartbeat.
  *
- * Why it works: a count has one writer and only grows, so to merge is to take the
- * maximum. That is the same in whatever order and however often the counts arrive.
+ * Why it works: each count has one writer and only grows, so merging just means
+ * taking the maximum. The result is the same however often the counts arrive, and in
+ * whatever order.
  *
  *	add	from a client: raises this node's count. A negative delta gets error 12
  *	read	from a client: the sum of the counts that this node knows
  *	log	between nodes: the counts that have changed, and acknowledgements
  *
  * Promises: total availability. Every node reads the exact sum of the acknowledged
- * adds within a few seconds once the network lets them through. The plain node gives
- * each node a share of the 64 bits. Here any node may use all of them, so concurrent
- * adds can exceed them together. Reads then return the sum with all its digits, and
- * further adds get error 22.
+ * adds within a few seconds once the network lets them through. The plain node
+ * divides the 64-bit range among the nodes. Here any node may use the whole range, so
+ * concurrent adds can overflow it together. Reads then return the full sum, with all
+ * its digits, and further adds get error 22.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without, a
- * killed node forgets. If it counted on from zero, its new adds would be hidden under
- * the count that the others remember. So each incarnation has a count of its own, and
- * gets the earlier ones back from the others. An add is lost if no other node had it.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without it, a
+ * killed node forgets its counts. If it simply counted up from zero again, the old
+ * count that the others remember would hide its new adds. So each incarnation has its
+ * own count, and gets the counts of earlier incarnations back from the other nodes.
+ * An add is lost if it had not reached any other node.
  *
  * Costs: an add takes about twice the plain node's processor time, because it goes
- * through the replicated log. That log buys the disk, and the messages with changes only.
+ * through the replicated log. In return, the log provides storage on disk, and
+ * messages that carry only the changes.
  *
- * Assumes: all nodes have been told of the same nodes.
+ * Assumes: all nodes were given the same list of nodes.
  *
  * Source: Shapiro, Preguica, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),
@@ -37,11 +41,11 @@
 #include "memory.h"
 #include "replication.h"
 
-constexpr int ACK_MS = 1000;   /* an acknowledgement waits so long for counts to travel with */
-constexpr int PROBE_MS = 2000; /* how often a silent peer is tried */
+constexpr int ACK_MS = 1000;   /* how long to delay an acknowledgement, so that it can share a message with counts */
+constexpr int PROBE_MS = 2000; /* the time between attempts to reach a silent peer */
 
 struct g_counter {
-	struct replication replication; /* first; its log has the newest count of every incarnation */
+	struct replication replication; /* must come first; its log has every incarnation's newest count */
 	int64_t gossip_ms;              /* option */
 	int64_t own;                    /* this incarnation's count */
 	__int128 value;                 /* the sum of all counts */
@@ -59,7 +63,7 @@ static bool count_unpack(struct node *, json_t *, struct count *);
 
 /* ---- the counts and their merge ---------------------------------------------------- */
 
-/* The paper's merge, for one count: the greater version wins. It comes from a peer, from the disk or from an add. */
+/* The paper's merge, for one count from a peer, the disk or an add: the greater version wins. */
 static enum replication_outcome
 merge(struct node *n, const struct replication_entry *entry)
 {
@@ -75,10 +79,10 @@ merge(struct node *n, const struct replication_entry *entry)
 	g->value += count.added - known.added;
 	if (count.incarnation == replication_incarnation(n) && node_find(n, count.node) == node_index(n))
 		g->own = count.added;
-	return REPLICATION_NEW; /* it replaces the known one in our log, and the peers get it */
+	return REPLICATION_NEW; /* it replaces the known count in our log, and is sent to the peers */
 }
 
-/* The paper's increment. The new count takes the same way as a peer's: replication_append() hands it to merge(). */
+/* The paper's increment. The new count takes the same path as a peer's: replication_append() hands it to merge(). */
 static void
 handle_add(struct node *n, const struct message *m)
 {
@@ -109,7 +113,7 @@ handle_read(struct node *n, const struct message *m)
 
 /* ---- counts in messages and records ------------------------------------------------ */
 
-/* A count has the form of pn-counter's entries: [node, incarnation, its top bit, its low bits, 0, 0]. */
+/* A count has the same format as an entry of pn-counter: [node, incarnation, top bit, low bits, 0, 0]. */
 constexpr int LOW_BITS = 62;
 constexpr json_int_t LOW_MAX = ((json_int_t)1 << LOW_BITS) - 1;
 
@@ -121,7 +125,7 @@ count_pack(const struct count *count)
 	return json_pack("[s, I, I, I, i, i]", count->node, count->incarnation, top, low, 0, 0);
 }
 
-/* Returns false if `json` is NULL, or no count of a node of this cluster. */
+/* Returns false if `json` is NULL, or is not the count of a node in this cluster. */
 static bool
 count_unpack(struct node *n, json_t *json, struct count *count)
 {
@@ -136,7 +140,7 @@ count_unpack(struct node *n, json_t *json, struct count *count)
 	return node_find(n, count->node) != -1 && count->incarnation > 0;
 }
 
-/* In an older store a record is one count, not an array of them. */
+/* Earlier releases stored one count per record, instead of an array of counts. */
 static json_t *
 load_old_record(struct node *, json_t *record)
 {
@@ -191,7 +195,7 @@ static const struct route routes[] = {{"add", handle_add}, {"read", handle_read}
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
-	.help = "least time between two messages with news to the same node: the longer, the fewer messages",
+	.help = "the minimum time between two updates to the same node; longer means fewer messages",
 	.type = OPTION_INT,
 	.offset = offsetof(struct g_counter, gossip_ms),
 	.initial = 350,

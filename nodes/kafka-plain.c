@@ -8,10 +8,10 @@
  *
  * Why it works: one node numbers all messages of a key, so no two get the same
  * offset. A node sends one batch at a time to each other node, and repeats it until
- * it is acknowledged. So new messages arrive in order, and the receiver knows a
- * repeated one by its offset. Every copy is therefore a prefix of the owner's log,
- * and a poll may be stale but never skips a message. Committed offsets merge by
- * their maximum, which does not depend on order or repetition.
+ * it is acknowledged. So new messages arrive in order, and the receiver recognises
+ * a repeat by its offset. Every copy is therefore a prefix of the owner's log, and
+ * a poll may be stale but never skips a message. Committed offsets merge by taking
+ * the maximum, which does not depend on order or repetition.
  *
  * Messages:
  *	send {key, msg}                client to node, and node to owner; send_ok {offset}
@@ -26,19 +26,19 @@
  *
  * Assumes:
  * - No node is killed. It would forget its logs, and give out their offsets again.
- * - The network does not double a forwarded send: it would be appended twice.
+ * - The network does not duplicate a forwarded send: it would be appended twice.
  * - All nodes have the same list of nodes.
- * - The reply to a poll fits into a message, and so does all that a node lacks.
+ * - The reply to a poll fits into one message, and so does everything that a node lacks.
  *
- * kafka.c has a disk, numbers its forwarded sends so that it can repeat them, and
- * can wait for a majority of copies. So it tolerates kills and doubled messages:
+ * kafka.c stores its logs on disk, numbers its forwarded sends so that it can repeat them,
+ * and can wait for a majority of copies. So it tolerates kills and duplicated messages:
  *
  *	eddy sim -w kafka --node NODE --rate 20 --time-limit 10 --nemesis duplicate \
  *	    --nemesis-interval 2 --seeds 1..20 --failures 20
  *	invalid runs: 19 for kafka-plain, 0 for kafka
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
- * Processing (NetDB 2011). Its logs have no copies, and its offsets count bytes.
+ * Processing (NetDB 2011). In the paper, logs have no copies and offsets count bytes.
  */
 #include <string.h>
 
@@ -56,8 +56,8 @@ struct peer {
 };
 
 struct kafka {
-	json_t *logs;       /* from each key to the array of its messages */
-	json_t *committed;  /* from each key to its committed offset */
+	json_t *logs;       /* maps each key to the array of its messages */
+	json_t *committed;  /* maps each key to its committed offset */
 	struct peer *peers; /* for each node, by its index */
 };
 
@@ -88,7 +88,7 @@ append(struct kafka *k, const char *key, json_t *msg)
 	json_array_append(json_object_get(k->logs, key), msg);
 }
 
-/* Both objects map keys to offsets. Each offset of `ours` becomes the greater of both; a missing one reads as 0. */
+/* Both objects map keys to offsets. For each key, `ours` gets the greater offset; a missing one reads as 0. */
 static void
 merge_offsets(json_t *ours, json_t *theirs)
 {
@@ -100,7 +100,7 @@ merge_offsets(json_t *ours, json_t *theirs)
 			json_object_set(ours, key, offset);
 }
 
-/* Returns the message's map from keys to offsets, or NULL if it has sent the sender an error. */
+/* Returns the message's map from keys to offsets. If that is malformed, replies with an error and returns NULL. */
 static json_t *
 unpack_offsets(struct node *n, const struct message *m)
 {
@@ -262,7 +262,7 @@ send_batches(struct node *n, void *)
 	}
 }
 
-/* If a batch comes a second time, its messages are in the logs already, and none has the next offset. */
+/* If a batch arrives again, its messages are already in the logs. None has the next offset, so all are skipped. */
 static void
 handle_replicate(struct node *n, const struct message *m)
 {
@@ -299,7 +299,7 @@ start(struct node *n)
 	node_every(n, BATCH_MS, send_batches, NULL, NULL);
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {

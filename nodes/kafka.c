@@ -1,55 +1,64 @@
 /*
- * Kafka's logs without a service: each key has one owner, which orders it. All
- * nodes know the owner without asking (rendezvous.h). It gives every message the
- * next offset, and all nodes keep a copy of its log. So any node answers polls.
+ * Kafka's logs without a storage service. Each key has one owner, which decides the
+ * order of its messages by giving each the next offset. All nodes know the owner
+ * without asking (rendezvous.h). They all keep a copy of the key's log, so any node
+ * can answer polls.
  *
  * Read kafka-plain.c first: it has owners and copies and nothing else.
  *
- * Clients ask send, poll, commit_offsets and list_committed_offsets. Between nodes
- * there is one message, log (replication.h): every node tells all others its own
- * replicated log, in order. That log has three kinds of entries:
+ * Clients make the requests send, poll, commit_offsets and list_committed_offsets.
+ * Between nodes there is only one type of message, log (replication.h). With it,
+ * every node sends its own replicated log to all the others, in order. A replicated
+ * log has three kinds of entries:
  *
  *	append	the owner has put a message at the end of a key's partition log
  *	forward	another node asks the owner to append a message
  *	commit	a client has committed offsets
  *
- * Why it works: all appends of a key stand in one replicated log, the owner's, and
- * every node applies each of them once and in that order. So all count the same
- * offsets, and no offset has to travel. For the same reason a forward needs no reply:
- * its sender sees the append come back, and then knows the offset. Commits merge by
- * their maximum, in any order.
+ * Why it works: all appends to a key are in one replicated log, the owner's, and
+ * every node applies each of them once, in that order. So all nodes count the same
+ * offsets, and no offset has to be sent. For the same reason a forward needs no
+ * reply: its sender sees the append come back, and then knows the offset. Commits
+ * merge by taking the maximum, so their order does not matter.
  *
- * Promises: an acknowledged message keeps its offset for ever. Every node shows it
- * after a hop and --lag-ms or --batch-ms, whichever is longer, or after the
- * partition; the node that was asked to send it, at once. No poll skips an offset.
- * A send is refused (error 11, never done) when the owner is silent; one that was
- * on its way then gets error 0, and may be done later, once. Committed offsets never
- * go back at a node. With --acks majority a majority has a message before it is
- * acknowledged. No other node takes over the keys of one that is gone: they are read
- * only until it returns. But the others pass on its log. So if one of them shows a
- * message or a committed offset, all that can talk to it do within about ten seconds.
+ * Promises: an acknowledged message keeps its offset for ever, and no poll skips an
+ * offset. The node that got the send shows the message at once. Every other node
+ * shows it after one hop plus the longer of --lag-ms and --batch-ms, or after the
+ * partition has healed. With --acks majority, a majority of the nodes has a message
+ * before it is acknowledged. A node's committed offsets never decrease.
  *
- * Costs: a message stays in its partition log, and the replicated logs forget an
- * entry once all nodes have it. While a node is gone, every other node keeps the
- * entries that it lacks, except for replaced commits. In kafka-plain.c only the owner
- * keeps them, which takes half the processor time, but nobody can pass them on. The
- * disk keeps all entries.
+ * While the owner is silent, a send is refused with error 11, and never takes effect.
+ * A send that was already in flight when the owner fell silent gets error 0, and may
+ * still take effect later, at most once. No node takes over the keys of an owner that
+ * is gone, so they are read-only until it returns. But the other nodes pass its log
+ * on to each other. So if one of them shows a message or a committed offset, every
+ * node that can talk to that node shows it within about ten seconds.
  *
- * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node forgets which offsets it has given out, and its peers may lack the last
- * ones. So a node that starts empty answers error 11 until more than half of its peers
- * have met it. An earlier incarnation needed as many, so one of them has met both. If
- * that peer still has its memory, the node is fenced: it refuses all requests, and
- * counts as gone. A node whose file has lost synced records is fenced, too. A new
- * cluster therefore starts only once most of its nodes have met: all of two or three,
- * and four of five. They meet before they answer init.
+ * Costs: a message stays in its partition log, but the replicated logs drop an entry
+ * once all nodes have it. While a node is gone, every other node keeps the entries
+ * that it is missing, except for commits that were replaced. In kafka-plain.c only
+ * the owner keeps them. That takes half the processor time, but no other node can
+ * pass them on. The disk keeps all entries.
  *
- * Assumes: all nodes have been told of the same nodes. Without --data-dir, a peer that
- * answers still has its memory. A node without peers, or nodes that were all killed,
- * take themselves for a new cluster, and give out old offsets again.
+ * Kills: with --data-dir, all of this holds whichever nodes are killed. Without it, a
+ * killed node forgets which offsets it has given out, and its peers may not have the
+ * last ones. So a node that starts empty answers with error 11 until more than half
+ * of its peers have met it. Any earlier incarnation also had to meet more than half,
+ * so at least one peer has met both. If that peer still has its memory, the new
+ * incarnation is fenced: it refuses all requests, and counts as gone. A node whose
+ * file has lost synced records is fenced, too.
+ *
+ * So a new cluster cannot start until most of its nodes have met: all of them in a
+ * cluster of two or three, and four in a cluster of five. The nodes meet before they
+ * answer init.
+ *
+ * Assumes: all nodes were given the same list of nodes. Without --data-dir, a peer
+ * that answers still has its memory. If a node has no peers, or if all nodes were
+ * killed, the restarted nodes believe that they are a new cluster, and give out old
+ * offsets again.
  *
  * Source: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for Log
- * Processing (NetDB 2011). Its logs have no copies, and its offsets count bytes.
+ * Processing (NetDB 2011). In the paper, logs have no copies and offsets count bytes.
  */
 #include <sys/queue.h>
 
@@ -64,18 +73,18 @@
 
 constexpr int ACK_MS = 500;
 constexpr int PROBE_MS = 500;
-constexpr int DEADLINE_MS = 3000; /* clients give up after 5 s, and their requests may have been late */
-constexpr int SENDS_MAX = 4096;   /* that wait for one owner */
+constexpr int DEADLINE_MS = 3000; /* clients give up after 5 s, and a request may have been delayed on its way */
+constexpr int SENDS_MAX = 4096;   /* the most sends that may wait for one owner */
 
-/* A client's send that is not answered yet. */
+/* A client's send that has not been answered yet. */
 struct send {
 	TAILQ_ENTRY(send) link;
 	struct request *request;
 	json_int_t number; /* see struct origin */
 	int owner;
-	bool appended;  /* this node has applied the owner's append, and knows the next two */
+	bool appended;  /* this node has applied the owner's append, so `place` and `offset` are set */
 	int64_t place;  /* the append's index in the owner's replicated log */
-	int64_t offset; /* of the message in its partition log */
+	int64_t offset; /* the message's offset in its partition log */
 };
 
 TAILQ_HEAD(sends, send);
@@ -87,19 +96,19 @@ struct waiting {
 };
 
 struct kafka {
-	struct replication replication; /* first */
+	struct replication replication; /* must come first */
 	int64_t batch_ms, lag_ms;       /* options */
 	const char *acks;               /* option */
 	struct partition_logs logs;
 	struct waiting *waiting; /* by owner */
 	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
-	json_int_t last_number;  /* of a send in this incarnation */
+	json_int_t last_number;  /* the number of this incarnation's latest send */
 	json_t *held;            /* entries that wait until this node has caught up (replication.h) */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
 
-/* Names a send, so that its node recognises the append. */
+/* Identifies a send, so that the node that got it from the client recognises its append. */
 struct origin {
 	json_t *json; /* [sender, incarnation, number] */
 	const char *sender;
@@ -113,7 +122,7 @@ enum entry_kind {
 	ENTRY_MALFORMED,
 };
 
-/* An entry of a replicated log. It borrows the members that its kind has. */
+/* An entry of a replicated log. Its kind determines which members are set. They are all borrowed. */
 struct entry {
 	enum entry_kind kind;
 	const char *key;
@@ -143,7 +152,7 @@ entry_unpack(json_t *json)
 	return e;
 }
 
-/* Adds the entries that have waited to this node's replicated log, if its peers have not objected. */
+/* Moves the held entries into this node's replicated log, once it has caught up without being fenced. */
 static void
 log_held_entries(struct node *n)
 {
@@ -168,7 +177,7 @@ log_entry(struct node *n, json_t *entry)
 		json_array_append_new(k->held, entry);
 }
 
-/* These two borrow the members of their entry. */
+/* These two borrow their arguments. */
 static void
 log_append(struct node *n, const char *key, json_t *message, json_t *origin)
 {
@@ -181,7 +190,7 @@ log_forward(struct node *n, const char *key, json_t *message, json_t *origin, in
 	log_entry(n, json_pack("[s, O, O, s]", key, message, origin, node_peer(n, owner)));
 }
 
-/* Adds those offsets to the log that are news. So each key has one commit in our log that is not outdated, at most. */
+/* Logs only the offsets that have grown. So our log has at most one commit per key that is not outdated. */
 static void
 log_commit(struct node *n, json_t *offsets)
 {
@@ -198,7 +207,7 @@ log_commit(struct node *n, json_t *offsets)
 
 /* ---- applying entries --------------------------------------------------------------- */
 
-/* Returns the send with this origin if it waits at this node, or NULL. */
+/* Returns the send with this origin if it is waiting at this node, or else NULL. */
 static struct send *
 find_send(struct node *n, int owner, const struct origin *origin)
 {
@@ -213,7 +222,7 @@ find_send(struct node *n, int owner, const struct origin *origin)
 	return NULL;
 }
 
-/* The append stands at `place` in the replicated log of the node `writer`. */
+/* `place` is the append's index in the replicated log of the node `writer`. */
 static enum replication_outcome
 apply_append(struct node *n, const struct entry *append, int writer, int64_t place)
 {
@@ -238,7 +247,7 @@ apply_forward(struct node *n, const struct entry *forward)
 {
 	const struct kafka *k = node_state(n);
 	int owner = rendezvous(n, forward->key);
-	bool from_disk = k->incarnation == 0; /* then its append is there, too, unless it was held and is lost */
+	bool from_disk = k->incarnation == 0; /* then its append is on disk too, unless it was held and got lost */
 
 	if (node_find(n, forward->owner) != owner)
 		return REPLICATION_INVALID;
@@ -273,7 +282,7 @@ apply(struct node *n, const struct replication_entry *logged)
 	}
 }
 
-/* Returns how long an entry may wait to be batched before a peer is told. What a client waits for does not wait. */
+/* Returns how long an entry may be delayed for batching before it goes to a peer: not at all if a client is waiting. */
 static int64_t
 wait_of(struct node *n, json_t *json, int peer)
 {
@@ -288,7 +297,7 @@ wait_of(struct node *n, json_t *json, int peer)
 	return k->replication.majority ? 0 : k->lag_ms;
 }
 
-/* A commit is outdated when all its keys have higher offsets. Appends and forwards never are. */
+/* A commit is outdated once all its keys have higher committed offsets. Appends and forwards are never outdated. */
 static bool
 is_outdated(struct node *n, json_t *json)
 {
@@ -303,7 +312,7 @@ is_outdated(struct node *n, json_t *json)
 	return entry.kind == ENTRY_COMMIT;
 }
 
-/* A peer that has missed outdated commits gets this one instead. */
+/* A peer that has missed outdated commits gets this summary instead. */
 static json_t *
 commit_of_all_keys(struct node *n)
 {
@@ -314,7 +323,7 @@ commit_of_all_keys(struct node *n)
 
 /* ---- sends -------------------------------------------------------------------------- */
 
-/* Keeps a client's send until answer_sends() finds it done. Returns its origin (a new reference). */
+/* Keeps a client's send until answer_sends() finds that it is done. Returns its origin (a new reference). */
 static json_t *
 send_begin(struct node *n, const struct message *m, int owner)
 {
@@ -365,7 +374,7 @@ answer_sends(struct node *n)
 		}
 }
 
-/* Takes the entry of a send out of those that wait. Returns false if it is in the log already. */
+/* Removes a send's entry from the held entries. Returns false if the entry is already in the log. */
 static bool
 withdraw(struct node *n, const struct send *send)
 {
@@ -381,7 +390,10 @@ withdraw(struct node *n, const struct send *send)
 	return false;
 }
 
-/* This node refuses requests. A send that it has appended or forwarded may have happened: its error is indefinite. */
+/*
+ * Fails all waiting sends, because this node now refuses requests. A send that was
+ * already appended or forwarded may have taken effect, so it gets an indefinite error.
+ */
 static void
 abandon_sends(struct node *n, const char *reason)
 {
@@ -396,7 +408,7 @@ abandon_sends(struct node *n, const char *reason)
 		}
 }
 
-/* Called whenever entries or acknowledgements have come, and when this node has caught up or refuses requests. */
+/* Called whenever entries or acknowledgements arrive, and when this node catches up or starts to refuse requests. */
 static void
 progress(struct node *n)
 {
@@ -406,7 +418,7 @@ progress(struct node *n)
 	answer_sends(n);
 }
 
-/* Forgets the oldest sends if their deadline has passed. The runtime has answered them already. */
+/* Forgets the oldest sends if their deadline has passed. The runtime has already answered them. */
 static void
 expire_sends(struct node *n)
 {
@@ -420,7 +432,7 @@ expire_sends(struct node *n)
 		}
 }
 
-/* Returns why this node takes no send for that owner now, or NULL if it does. */
+/* Returns the reason why this node cannot accept a send for that owner now, or NULL if it can. */
 static const char *
 reason_to_refuse(struct node *n, int owner)
 {
@@ -597,21 +609,21 @@ static const struct route routes[] = {
 
 static const struct option_spec options[] = {
     {.name = "batch-ms",
-	.help = "how long a node stays quiet after a message to another one: forwarded sends wait about so long",
+	.help = "the minimum time between two messages to the same node; forwarded sends wait about this long",
 	.type = OPTION_INT,
 	.offset = offsetof(struct kafka, batch_ms),
 	.initial = 2,
 	.min = 0,
 	.max = 1000},
     {.name = "lag-ms",
-	.help = "how long what no client waits for (replicas, commits) waits for a message to travel with",
+	.help = "how long to delay replication and commits, so that they can share a message",
 	.type = OPTION_INT,
 	.offset = offsetof(struct kafka, lag_ms),
 	.initial = 100,
 	.min = 0,
 	.max = 1000},
     {.name = "acks",
-	.help = "who has a message when it is acknowledged: its owner, or a majority",
+	.help = "who must have a message before it is acknowledged: its owner, or a majority",
 	.type = OPTION_TEXT,
 	.offset = offsetof(struct kafka, acks),
 	.text = "owner"},

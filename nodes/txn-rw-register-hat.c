@@ -1,39 +1,43 @@
 /*
- * Highly available transactions over registers: every node performs a
- * transaction on its own copy, at once, and tells the others afterwards. A
- * transaction gets a time from a hybrid clock (clocks.h): later than all that this
- * node has seen, and not before the wall clock. Its writes bear that time, and of
- * two versions of a key the later one wins on every node. Read
+ * Highly available transactions over registers: a node runs each transaction at
+ * once on its own copy, and tells the other nodes afterwards. A transaction gets
+ * its time from a hybrid clock (clocks.h). This time is later than every time that
+ * the node has seen, and not earlier than the wall clock. The transaction's writes
+ * carry that time, and on every node the later of two versions of a key wins. Read
  * txn-rw-register-plain.c first: it has this algorithm and nothing else.
  *
  * Why it works: all nodes order versions in the same way, so they converge. All
- * writes of a transaction have one time, so they win or lose against another
- * transaction together. They also travel in one message, behind all that their
- * node had seen before, so no node shows an effect without its causes.
+ * writes of a transaction have the same time, so they win or lose against another
+ * transaction together. They also travel in one message, after everything that
+ * their node had seen before, so no node shows an effect without its causes.
  *
  *	txn	from a client
  *	log	between nodes: new versions, and acknowledgements (replication.h)
  *
- * Promises: total availability; nothing is aborted, and nodes converge. A reader
- * that sees one write of a transaction sees all its writes or later ones (read
- * atomic), and all that this transaction had seen (causal). --consistency-models
- * causal-cerone and strong-session-read-committed hold, not cursor-stability,
- * update-atomic or repeatable-read: two transactions may replace the same
- * version (lost update) or read what the other writes (write skew).
+ * Promises: total availability; nothing is aborted, and the nodes converge. A
+ * reader that sees one write of a transaction sees all of its writes, or later
+ * ones (read atomic). It also sees everything that this transaction had seen
+ * (causal). In terms of --consistency-models, causal-cerone and
+ * strong-session-read-committed hold. cursor-stability, update-atomic and
+ * repeatable-read do not, because two transactions may replace the same version
+ * (lost update), or each read a key that the other writes (write skew).
  *
- * Kills: with --data-dir all this holds through kills of any nodes. Without, a
- * killed node forgets. A node that starts empty, or has cut off the end of its file,
- * lets its first transactions wait for what the others have, for two seconds at most.
- * If it is cut off, its clients may read older values. It stays read committed and
- * read atomic. Its writes then win against older ones only by its wall clock. That
- * fails if a clock is wrong or has been ahead, since the others' hybrid clocks keep a
- * jump forward until real time catches up.
+ * Kills: with --data-dir, all of this holds whichever nodes are killed. Without
+ * it, a killed node forgets its versions. If a node starts empty, or has had to
+ * truncate its file, it delays its first transactions for up to two seconds while
+ * it fetches the other nodes' versions. If it cannot reach them, its clients may
+ * read older values, but it is still read committed and read atomic. Only its wall
+ * clock then makes its writes win against older ones. That fails if a clock is
+ * wrong or has been ahead, because after a jump forward the other nodes' hybrid
+ * clocks stay ahead until real time catches up.
  *
- * Costs: a transaction takes about half as much processor time again as in the plain
- * node. That buys the log of versions, in whose order causes arrive before effects.
+ * Costs: a transaction takes about 50 % more processor time than in the plain
+ * node. That pays for the log of versions, whose order makes causes arrive before
+ * their effects.
  *
- * Assumes: what a peer lacks fits into one message of NODE_LINE_MAX. Only the wall
- * clocks order two writes if neither node has seen the other's.
+ * Assumes: everything that a peer lacks fits into one message of NODE_LINE_MAX
+ * bytes. If two nodes write without having seen each other's write, only their
+ * wall clocks decide the order.
  *
  * Sources: Bailis et al., Highly Available Transactions: Virtues and
  * Limitations (VLDB 2013); Kulkarni et al., Logical Physical Clocks (OPODIS 2014).
@@ -48,7 +52,7 @@ constexpr int PROBE_MS = 2000;
 constexpr int INCARNATIONS = 1000000; /* how many incarnations of a node get different origins */
 
 struct hat {
-	struct replication replication; /* first */
+	struct replication replication; /* must come first */
 	int64_t gossip_ms;              /* option */
 	json_t *values;                 /* by txn_key() */
 	struct hybrid clock;
@@ -61,10 +65,10 @@ struct version {
 	const char *key;
 	json_t *value;
 	json_int_t time;
-	json_int_t origin; /* stands for the node that wrote it, and for its incarnation */
+	json_int_t origin; /* identifies the node that wrote it, and that node's incarnation */
 };
 
-/* Returns false if `json` is no version. */
+/* Returns false if `json` is not a valid version. */
 static bool
 version_unpack(json_t *json, struct version *v)
 {
@@ -79,7 +83,7 @@ version_pack(const struct version *v)
 	return json_pack("[s, O, I, I]", v->key, v->value, v->time, v->origin);
 }
 
-/* No two transactions have the same time and the same origin. */
+/* No two transactions have both the same time and the same origin. */
 static bool
 is_later(const struct version *a, const struct version *b)
 {
@@ -108,14 +112,14 @@ apply(struct node *n, const struct replication_entry *entry)
 
 /* ---- clients ------------------------------------------------------------------------ */
 
-/* Returns a number that no other node has. It is short, since each version carries it. */
+/* Returns a number that no other node uses. It is kept short, because every version carries it. */
 static json_int_t
 own_origin(struct node *n)
 {
 	return replication_incarnation(n) % INCARNATIONS * node_count(n) + node_index(n) + 1;
 }
 
-/* Appends all writes of a transaction together. Returns NULL, or the refusal if there is no room. */
+/* Appends all writes of a transaction together. Returns NULL, or the body of an error reply if the store is full. */
 static json_t *
 commit(struct node *n, json_t *changes)
 {
@@ -139,7 +143,7 @@ perform(struct node *n, json_t *txn)
 	return refusal != NULL ? refusal : txn_ok(json_incref(results));
 }
 
-/* A node that has started empty first gets its peers' versions, so that its clients read them. */
+/* A node that started empty first fetches its peers' versions, so that its clients can read them. */
 static void
 handle_txn(struct node *n, const struct message *m)
 {
@@ -202,8 +206,7 @@ static const struct route routes[] = {{"txn", handle_txn}, REPLICATION_ROUTE, {}
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
-	.help = "least time between two messages with news to the same node: how far reads lag, and how few messages "
-		"there are",
+	.help = "the minimum time between two updates to the same node; longer means staler reads, fewer messages",
 	.type = OPTION_INT,
 	.offset = offsetof(struct hat, gossip_ms),
 	.initial = 150,

@@ -5,17 +5,17 @@
  * Every node has a copy of all registers. It runs a transaction on its own copy,
  * replies at once, and tells the other nodes afterwards. Each transaction gets a
  * timestamp: the time of a Lamport clock, with the node's index to break ties. A
- * version of a register is a value with the timestamp of its writer, and of two
- * versions the later one wins at every node.
+ * version of a register is a value with the timestamp of its writer. At every
+ * node, the later of two versions wins.
  *
- * Why it works: a handler runs a whole transaction, and a new version replaces the
- * old one before anybody else can look. So nobody reads an intermediate value, and
- * since nothing aborts, nobody reads an aborted one. The clock is never behind a
- * version that the node has seen, and ticks for each transaction. So a transaction
- * is later than all whose values it reads or overwrites, and these dependencies
- * cannot form a cycle. Together that is read committed. The writes of a transaction
- * also travel in one batch, so a reader sees all of them or none: read atomic. The
- * latest version wins in whatever order versions arrive, so all copies become equal.
+ * Why it works: a handler runs a whole transaction, and a new version replaces the old
+ * one before anybody else can look. So nobody reads an intermediate value, and since
+ * nothing aborts, nobody reads an aborted one. The clock is never behind a version that
+ * the node has seen, and ticks for each transaction. So a transaction is later than
+ * every transaction whose values it reads or overwrites, and these dependencies cannot
+ * form a cycle. Together, this gives read committed. The writes of a transaction also
+ * travel in one batch, so a reader sees all of them or none: read atomic. The latest
+ * version wins in whatever order versions arrive, so the copies converge.
  *
  * Messages:
  *	txn {txn}             client to node; the reply is txn_ok {txn}
@@ -26,12 +26,12 @@
  * two transactions may replace the same version (a lost update). No totally
  * available store can prevent that.
  *
- * Assumes: no node is killed, for the registers are only in memory; and what a
- * node lacks fits into a message.
+ * Assumes: no node is killed, because the registers are only in memory; and
+ * everything that a node lacks fits into one message.
  *
- * txn-rw-register-hat.c has a disk. It passes on the writes of other nodes, so that no
- * node sees an effect before its cause. It also waits longer between batches, and
- * sends its acknowledgements along with them:
+ * txn-rw-register-hat.c stores its data on disk. It passes on the writes of other
+ * nodes, so that no node sees an effect before its cause. It also waits longer
+ * between batches, and sends its acknowledgements along with them:
  *
  *	eddy sim -w txn-rw-register --node NODE --rate 100 --time-limit 20 --consistency-models read-committed
  *	messages per operation: 3.6 for txn-rw-register-plain, 0.5 for txn-rw-register-hat
@@ -46,7 +46,7 @@
 #include "node.h"
 
 constexpr int BATCH_MS = 100;
-constexpr int64_t TIME_MAX = INT64_MAX / 2; /* no clock gets there by counting */
+constexpr int64_t TIME_MAX = INT64_MAX / 2; /* no clock reaches this by counting */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 
@@ -61,7 +61,7 @@ struct peer {
 };
 
 struct store {
-	json_t *versions;   /* from the JSON text of each key to its latest version: {value, time, node} */
+	json_t *versions;   /* maps each key's JSON text to its latest version: {value, time, node} */
 	json_int_t clock;   /* the latest time that this node has seen */
 	struct peer *peers; /* for each node, by its index */
 };
@@ -170,7 +170,7 @@ on_acknowledged(struct node *, const struct message *, void *arg)
 	peer->waiting = false;
 }
 
-/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version for each key. */
+/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version per key. */
 static void
 send_batches(struct node *n, void *)
 {
@@ -235,7 +235,7 @@ describe_version(const struct node *n, json_t *version)
 	return row;
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {

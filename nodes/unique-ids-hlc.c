@@ -1,22 +1,24 @@
 /*
- * Unique ids in the order of time: a hybrid logical clock, and 64 random bits
- * drawn once per incarnation. Both have a fixed number of digits, so sorting the
- * ids as text puts them in the order in which they were given out.
+ * Unique ids that are ordered by time. An id consists of the time on a hybrid
+ * logical clock, and 64 random bits that are drawn once per incarnation. Both
+ * parts have a fixed number of digits, so sorting the ids as text puts them in
+ * the order in which they were given out.
  *
  *	generate	from a client: asks for an id
  *	time		between nodes: the sender's clock, soon after it has given out an id
  *
- * Promises: total availability, also under partitions, and no id twice. Within an
- * incarnation the clock never shows a time again. Two incarnations may show the
- * same time, for instance if a node is killed and its clock set back; then their
- * random bits differ, except with a chance of 2^-64 per pair.
+ * Promises: total availability, even under partitions, and no id is given out
+ * twice. Within one incarnation the clock never repeats a time. Two incarnations
+ * may use the same time, for instance if a node is killed and its clock is set
+ * back. Their random bits still differ, except with a chance of 2^-64 per pair.
  *
- * Order: an id is greater than another one that was given out earlier, if the wall
- * clocks were right at both times, to the millisecond, and no wrong time that a
- * clock showed earlier still lies ahead. Otherwise it is greater as soon as this
- * node has heard of that id's time: nodes tell each other the time within
- * --gossip-ms after each id. So one wrong clock takes the others with it, even after
- * its correction. A node that was killed has forgotten what it had heard.
+ * Order: a later id is greater than an earlier one under two conditions. The wall
+ * clocks were right, to the millisecond, when each id was given out; and real
+ * time has passed every wrong time that a clock showed before. Otherwise, a
+ * node's ids are greater once it has heard the time of the earlier id. A node
+ * tells the others its time within --gossip-ms after each id. So one wrong clock
+ * drags the others along, even after it has been corrected. A node that is killed
+ * forgets the times that it has heard.
  *
  * Source: Kulkarni, Demirbas, Madappa, Avva and Leone, Logical Physical Clocks
  * (OPODIS 2014).
@@ -32,7 +34,7 @@ struct unique_ids {
 	int64_t gossip_ms; /* option */
 	struct hybrid clock;
 	uint64_t incarnation;
-	bool telling; /* the others will soon be told the time */
+	bool telling; /* a timer is set to send the time to the other nodes */
 };
 
 static void
@@ -95,7 +97,7 @@ static const struct route routes[] = {{"generate", handle_generate}, {"time", ha
 
 static const struct option_spec options[] = {
     {.name = "gossip-ms",
-	.help = "how long after an id the others are told the time: the longer, the fewer messages",
+	.help = "how long after an id to send the time to the other nodes; longer means fewer messages",
 	.type = OPTION_INT,
 	.offset = offsetof(struct unique_ids, gossip_ms),
 	.initial = 100,

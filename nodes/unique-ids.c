@@ -18,7 +18,7 @@
  *
  * Assumes: each incarnation gets random bits that are independent of all others.
  *
- * unique-ids-hlc.c also puts the ids into the order of time.
+ * unique-ids-hlc.c also orders the ids by time.
  *
  * Source: Leach, Mealling and Salz, RFC 4122, section 4.4 (random UUIDs).
  */

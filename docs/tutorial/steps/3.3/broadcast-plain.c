@@ -7,7 +7,7 @@ static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 10
 
 struct broadcast {
 	json_t *values; /* an array of all values that this node has learned */
-	json_t *known;  /* a hash table with the JSON text of each of them */
+	json_t *known;  /* a hash table whose keys are the JSON texts of these values */
 };
 
 static void

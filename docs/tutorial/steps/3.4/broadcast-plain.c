@@ -4,7 +4,7 @@
 #include "node.h"
 
 constexpr int BATCH_MS = 100;
-constexpr int WINDOW = 4; /* batches that may wait for one neighbour's acknowledgement */
+constexpr int WINDOW = 4; /* the most unacknowledged batches per neighbour */
 
 static const struct retry until_acknowledged = {.initial_ms = 1000, .cap_ms = 1000};
 
@@ -15,7 +15,7 @@ struct peer {
 
 struct broadcast {
 	json_t *values;     /* an array of all values that this node has learned */
-	json_t *known;      /* a hash table with the JSON text of each of them */
+	json_t *known;      /* a hash table whose keys are the JSON texts of these values */
 	struct peer *peers; /* for each node, by its index */
 };
 

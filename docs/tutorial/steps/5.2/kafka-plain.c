@@ -4,8 +4,8 @@
 constexpr int FORWARD_TIMEOUT_MS = 3000; /* clients give up after 5 s */
 
 struct kafka {
-	json_t *logs;      /* from each key to the array of its messages */
-	json_t *committed; /* from each key to its committed offset */
+	json_t *logs;      /* maps each key to the array of its messages */
+	json_t *committed; /* maps each key to its committed offset */
 };
 
 /* Returns the index of the node that owns a key. Every node computes the same one. */
@@ -33,7 +33,7 @@ append(struct kafka *k, const char *key, json_t *msg)
 	json_array_append(json_object_get(k->logs, key), msg);
 }
 
-/* Both objects map keys to offsets. Each offset of `ours` becomes the greater of both; a missing one reads as 0. */
+/* Both objects map keys to offsets. For each key, `ours` gets the greater offset; a missing one reads as 0. */
 static void
 merge_offsets(json_t *ours, json_t *theirs)
 {
@@ -45,7 +45,7 @@ merge_offsets(json_t *ours, json_t *theirs)
 			json_object_set(ours, key, offset);
 }
 
-/* Returns the message's map from keys to offsets, or NULL if it has sent the sender an error. */
+/* Returns the message's map from keys to offsets. If that is malformed, replies with an error and returns NULL. */
 static json_t *
 unpack_offsets(struct node *n, const struct message *m)
 {

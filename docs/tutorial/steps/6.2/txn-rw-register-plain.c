@@ -98,7 +98,7 @@ on_acknowledged(struct node *, const struct message *, void *arg)
 	peer->waiting = false;
 }
 
-/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version for each key. */
+/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version per key. */
 static void
 send_batches(struct node *n, void *)
 {

@@ -19,7 +19,7 @@ struct peer {
 };
 
 struct store {
-	json_t *versions;   /* from the JSON text of each key to its latest version: {value, time, node} */
+	json_t *versions;   /* maps each key's JSON text to its latest version: {value, time, node} */
 	json_int_t clock;   /* the number of transactions at this node */
 	struct peer *peers; /* for each node, by its index */
 };
@@ -122,7 +122,7 @@ on_acknowledged(struct node *, const struct message *, void *arg)
 	peer->waiting = false;
 }
 
-/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version for each key. */
+/* A batch is repeated until it is acknowledged. Meanwhile the next one grows, by at most one version per key. */
 static void
 send_batches(struct node *n, void *)
 {

@@ -122,7 +122,7 @@ answer_list(struct node *n, json_t *keys)
 	return json_pack("{s:s, s:O}", "type", "list_committed_offsets_ok", "offsets", offsets);
 }
 
-/* Returns the message's map from keys to offsets, or NULL if it has sent the sender an error. */
+/* Returns the message's map from keys to offsets. If that is malformed, replies with an error and returns NULL. */
 static json_t *
 unpack_offsets(struct node *n, const struct message *m)
 {

@@ -331,7 +331,7 @@ start(struct node *n)
 	s->cache = node_keep(n, json_object());
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {
