@@ -1,21 +1,22 @@
 /*
  * A linearizable key-value store whose nodes need not trust each other: chained HotStuff (hotstuff.h). A leader
- * proposes blocks of requests, and each block carries the votes of a quorum for its parent. A block is executed once it
- * and the two blocks directly above it have such votes. Every request, also a read, goes through a block.
+ * proposes blocks of requests, and each block carries the votes of a quorum for its parent. A block is executed once
+ * it and the two blocks directly above it have such votes. Every request, even a read, goes through a block.
  *
- * Clients send read, write and cas. nodes/byzantine/hotstuff/hotstuff_internal.h says why it works, and lists the other
- * messages and the state.
+ * Clients send read, write and cas. nodes/byzantine/hotstuff/hotstuff_internal.h explains why it works, and lists the
+ * other messages and the state.
  *
- * Promises: linearizability for the clients of honest nodes, while f of 3f + 1 nodes lie and the network loses, delays
- * or repeats messages. Progress wherever more than (n + f) / 2 honest nodes can talk to each other: 3 of 4, but 4 of 5.
- * While a leader works, an operation takes O(n) messages, and up to 9 latencies.
+ * Promises: linearizability for the clients of honest nodes, even if f of 3f + 1 nodes lie and the network loses,
+ * delays or repeats messages. The store makes progress wherever more than (n + f) / 2 honest nodes can talk to each
+ * other: that is 3 of 4 nodes, but 4 of 5. With a working leader, an operation takes O(n) messages, and up to 9
+ * latencies.
  *
- * Assumes: that no node has another's key, and with --data-dir that disks keep what they have synced. A node that is
- * started again without one counts as a liar.
+ * Assumes: no node has another node's key. With --data-dir, disks keep what they have synced. A node that is restarted
+ * without a --data-dir counts as a liar.
  *
  * Differences from the paper: a certificate lists its signatures, so its size grows with n. A leader stays for 1000
- * heights, and it takes O(n^2) messages to replace one that fails. A client trusts its node, and needs no f + 1
- * replies. nodes/byzantine/hotstuff/README.md has the others.
+ * heights, and it takes O(n^2) messages to replace one that fails. A client trusts its node, so it does not need f + 1
+ * replies. nodes/byzantine/hotstuff/README.md lists the other differences.
  *
  * Source: Yin, Malkhi, Reiter, Golan Gueta and Abraham, HotStuff: BFT Consensus in the Lens of Blockchain, 2019
  * (arXiv:1803.05069), §5 and §6. Its short version is HotStuff: BFT Consensus with Linearity and Responsiveness, PODC

@@ -1,15 +1,16 @@
 /*
- * A linearizable key-value store whose nodes need not trust each other: PBFT (pbft.h). Every request, also a read, is
+ * A linearizable key-value store whose nodes need not trust each other: PBFT (pbft.h). Every request, even a read, is
  * ordered by three rounds of messages, and answered once f + 1 nodes report the same result.
  *
- * Clients send read, write and cas. nodes/byzantine/pbft/pbft_internal.h says why it works, and lists the other
+ * Clients send read, write and cas. nodes/byzantine/pbft/pbft_internal.h explains why it works, and lists the other
  * messages.
  *
- * Promises: linearizability for the clients of honest nodes, while f of 3f + 1 nodes lie and the network loses, delays
- * or repeats messages. Progress wherever more than (n + f) / 2 honest nodes can talk to each other: 3 of 4, but 4 of 5.
+ * Promises: linearizability for the clients of honest nodes, even if f of 3f + 1 nodes lie and the network loses,
+ * delays or repeats messages. The store makes progress wherever more than (n + f) / 2 honest nodes can talk to each
+ * other: that is 3 of 4 nodes, but 4 of 5.
  *
- * Assumes: that no node has another's key, and with --data-dir that disks keep what they have synced. A node that is
- * started again without one counts as a liar.
+ * Assumes: no node has another node's key. With --data-dir, disks keep what they have synced. A node that is restarted
+ * without a --data-dir counts as a liar.
  */
 #include "kv_machine.h"
 #include "pbft.h"

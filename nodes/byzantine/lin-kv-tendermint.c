@@ -1,19 +1,20 @@
 /*
- * A linearizable key-value store whose nodes need not trust each other: Tendermint (tendermint.h). The nodes take turns
- * to propose a block of requests, and all vote on it twice. Every request, also a read, goes through a block.
+ * A linearizable key-value store whose nodes need not trust each other: Tendermint (tendermint.h). The nodes take
+ * turns to propose a block of requests, and all vote on it twice. Every request, even a read, goes through a block.
  *
- * Clients send read, write and cas. nodes/byzantine/tendermint/tendermint_internal.h says why it works, and lists the
- * other messages.
+ * Clients send read, write and cas. nodes/byzantine/tendermint/tendermint_internal.h explains why it works, and lists
+ * the other messages.
  *
- * Promises: linearizability for the clients of honest nodes, while f of 3f + 1 nodes lie and the network loses, delays
- * or repeats messages. Progress wherever more than (n + f) / 2 honest nodes can talk to each other. A block takes
- * O(n^2) messages, and an operation 4 to 7 latencies. Each turn of a dead node adds two time-outs.
+ * Promises: linearizability for the clients of honest nodes, even if f of 3f + 1 nodes lie and the network loses,
+ * delays or repeats messages. The store makes progress wherever more than (n + f) / 2 honest nodes can talk to each
+ * other. A block takes O(n^2) messages, and an operation 4 to 7 latencies. Whenever it is a dead node's turn to
+ * propose, that adds two time-outs.
  *
- * Assumes: that no node has another's key, and with --data-dir that disks keep what they have synced. A node that is
- * started again without one counts as a liar.
+ * Assumes: no node has another node's key. With --data-dir, disks keep what they have synced. A node that is
+ * restarted without a --data-dir counts as a liar.
  *
  * Differences from the paper: certificates and repairs take the place of gossip, and all nodes have the same voting
- * power. nodes/byzantine/tendermint/README.md has the others.
+ * power. nodes/byzantine/tendermint/README.md lists the other differences.
  *
  * Source: Buchman, Kwon and Milosevic, The latest gossip on BFT consensus (arXiv:1807.04938).
  */

@@ -4,8 +4,8 @@
  * node u. A node's own row is its vector clock.
  *
  * Each node keeps a log of the posts that it may still have to pass on, whoever wrote them. Now and then
- * it sends another node its matrix, and all records that this node is not known to have. It discards a
- * record once every row says that its node has it. The post itself stays on the forum.
+ * it sends another node its matrix, and all records that the receiver is not known to have. It discards a
+ * record once the matrix shows that every node has it. The post itself stays on the forum.
  *
  * Why it works: the matrix may lag, but it never overstates. So a log that is sent has every post that its
  * sender has and its receiver lacks, in the sender's order. A post therefore never arrives without its
@@ -17,17 +17,18 @@
  *	read                  client to node; the reply is read_ok {posts}
  *	gossip {log, matrix}  node to node; a record of the log is {post, node, time}; no reply
  *
- * Promises: every node answers at any time, and shows each post behind all that its author can have seen.
- * Once the network works, every node has every post after at most twice GOSSIP_MS for each node, plus a
- * round trip. After twice that time without a new post, all logs are empty.
+ * Promises: every node answers at any time, and shows each post after everything that its author can have
+ * seen. Once the network works, every node has every post after at most twice GOSSIP_MS times the number
+ * of nodes, plus a round trip. After twice that time without a new post, all logs are empty.
  *
  * Assumes: no node is killed, because nobody could send it the discarded records again. All nodes have the
- * same list of nodes, and clients stay with their node. No node is silent for ever: the log must fit into a
- * message, so a node refuses posts with error 14 while its own fill its share of --state-bytes (32 MiB).
+ * same list of nodes, and clients stay with their node. No node is silent for ever: the log must fit into
+ * a message, so a node refuses posts with error 14 while its own posts in the log fill its share of
+ * --state-bytes (32 MiB).
  *
- * The lesson: what everyone is known to know can be discarded, and one silent node holds that back. The
- * first two posts leave the log of n0 within a second. Then n2 is paused, and the next three stay until
- * it is back, although n1 has long had them:
+ * The lesson: a record can be discarded once everyone is known to have it, so a single silent node keeps
+ * it in every log. The first two posts leave the log of n0 within a second. Then n2 is paused, and the
+ * next three stay until it is back, although n1 has long had them:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/causal/silent-node --trace 2>&1 | grep -o 'n0 shows.*'
  *	n0 shows 1, and has 1 in its log
@@ -40,8 +41,9 @@
  *	n0 shows 5, and has 0 in its log
  *
  * Differences from the paper: its log serves a dictionary with inserts and deletes, and it leaves open
- * when nodes send. Here a silent node gets only the matrix, so that a growing log is not sent in vain again
- * and again. A node therefore raises its own row record by record, and not by merging the sender's row.
+ * when nodes send. Here a silent node gets only the matrix, so that a growing log is not sent in vain
+ * again and again. A node therefore raises its own row record by record, instead of merging the sender's
+ * row.
  *
  * Source: Wuu and Bernstein, Efficient Solutions to the Replicated Log and Dictionary Problems (PODC 1984).
  */

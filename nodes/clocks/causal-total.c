@@ -1,36 +1,38 @@
 /*
- * A forum whose posts stand in one order on all nodes. Every post gets a time from
- * Lamport's clock, and posts are shown in the order of their times. A node must
- * know that no earlier one will come: it waits until it has heard a time as late
- * from every node. Nodes that have nothing to post say just the time.
+ * A forum whose posts appear in the same order on all nodes. Every post gets a
+ * time from Lamport's clock, and posts are shown in the order of their times.
+ * Before a node shows a post, it must know that no earlier post can still arrive.
+ * So it waits until every node has sent it a time that is at least as late. A
+ * node that has nothing to post just sends its time.
  *
- * Why it works: a node's times grow, and reach the others in their order. So once a
- * node has said T, all its posts up to T are here. An answer has a later time than
- * its question, because the clock of its node had heard of the question.
+ * Why it works: a node's times grow, and reach the other nodes in order. So once
+ * a node's time T has arrived, so have all its posts up to T. An answer has a
+ * later time than its question, because its node's clock had already seen the
+ * question's time.
  *
- * Nodes exchange only the logs of replication.h. The entries:
+ * Nodes exchange only the logs of replication.h. A log has two kinds of entries:
  *
  *	{"time": T, "post": P}	a post
  *	{"time": T}		I have nothing more to post up to T
  *
- * Promises: of any two reads one is the beginning of the other, and a post stands
- * behind all that its author can have seen. Posts and reads are always answered.
- * But while a node cannot be reached, nothing new is shown anywhere, except what
- * that node had allowed for before. Every acknowledged post is on all nodes within
- * a few seconds after all nodes can talk again.
+ * Promises: for any two reads, one is a prefix of the other, and a post appears
+ * after everything that its author can have seen. Posts and reads are always
+ * answered. But while a node cannot be reached, no node shows any post beyond the
+ * last time that it heard from the unreachable node. Every acknowledged post is
+ * on all nodes within a few seconds once all nodes can talk again.
  *
  * A post is acknowledged when its node shows it, so clients read their own posts.
- * Only if another node keeps it waiting, it is acknowledged before.
+ * It is acknowledged earlier only if another node keeps it waiting.
  *
- * Kills: with --data-dir all this holds through kills of any nodes. Without,
- * nodes must not be started again: their clocks would begin anew.
+ * Kills: with --data-dir, all of this holds whichever nodes are killed. Without
+ * it, nodes must not be restarted, because their clocks would start over.
  *
- * Assumes: all nodes have been told of the same nodes, in the same order; clients
- * stay with their node.
+ * Assumes: all nodes were given the same list of nodes, in the same order;
+ * clients stay with their node.
  *
  * Source: Lamport, Time, Clocks, and the Ordering of Events in a Distributed
  * System (CACM 1978): his queue of requests, without releases. replication.h
- * brings what each node says to all others, in its order.
+ * delivers each node's entries to all the others, in order.
  */
 #include <stdlib.h>
 #include <sys/param.h>

@@ -1,30 +1,31 @@
 /*
- * A forum on which nobody sees an answer before the question. Every node keeps
- * all posts. A new one carries a vector clock, which counts the posts that its
- * node shows by then: all that it can answer. Other nodes keep the post back until
- * they show all of those, too.
+ * A forum on which nobody sees an answer before the question. Every node keeps all
+ * posts. A new post carries a vector clock, which counts the posts that its node
+ * is showing at that time, and so covers every post that it can be an answer to.
+ * Other nodes hold the new post back until they show all of those posts, too.
  *
- * Why it works: each node's posts are shown in their order, so a count says exactly
+ * Why it works: each node's posts are shown in order, so a count says exactly
  * which of them are meant. A post's causes were shown at its node before it was
- * written, so posts never wait for each other in a circle.
+ * written, so posts never wait for each other in a cycle.
  *
  * Nodes exchange only the logs of replication.h. An entry is [post, its clock].
  *
- * Promises: total availability. Nodes show each post behind all that its author
- * can have seen. What a node shows stays, in the same order. Every acknowledged
- * post is on all nodes within a few seconds after the network lets it through.
- * If a node is dead or cut off, the others pass on the posts that they have of it.
- * Posts that know nothing of each other may stand in another order elsewhere.
+ * Promises: total availability. Nodes show each post after everything that its
+ * author can have seen. Once a node shows a post, it keeps showing it, in the same
+ * order. Every acknowledged post is on all nodes within a few seconds once the
+ * network lets it through. If a node is dead or cut off, the others pass on
+ * whichever of its posts they have. Concurrent posts may appear in different
+ * orders on different nodes.
  *
- * Kills: with --data-dir all this holds through kills of any nodes. Without,
- * nodes must not be started again: they would count anew.
+ * Kills: with --data-dir, all of this holds whichever nodes are killed. Without
+ * it, nodes must not be restarted, because their counts would start over.
  *
- * Assumes: all nodes have been told of the same nodes, in the same order; clients
+ * Assumes: all nodes were given the same list of nodes, in the same order; clients
  * stay with their node.
  *
  * Source: Birman, Schiper and Stephenson, Lightweight Causal and Atomic Group
- * Multicast (TOCS 1991), for CBCAST. replication.h brings each node's own posts to
- * all others, in their order.
+ * Multicast (TOCS 1991), for CBCAST. replication.h delivers each node's own posts
+ * to all the others, in order.
  */
 #include <stdlib.h>
 #include <string.h>

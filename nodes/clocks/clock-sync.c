@@ -1,18 +1,21 @@
 /*
  * Clock synchronisation: Cristian's method reads the other nodes' clocks, and Marzullo's algorithm
- * outvotes those that are wrong. The result is an interval that contains the true time.
+ * outvotes the wrong ones. The result is an interval that contains the true time.
  *
- * Each node has a wall clock, which stands for a radio receiver: it is right, or else it may show
- * anything. It also has a monotonic clock, which measures durations, but runs a little fast or slow.
+ * Each node has a wall clock, which stands for a radio receiver: either it is right, or it may show
+ * anything at all. It also has a monotonic clock, which measures durations, but runs a little fast or
+ * slow.
  *
- * Cristian's method: a node asks a peer for the time, and gets T. The peer has read its clock at some
+ * Cristian's method: a node asks a peer for the time, and gets T. The peer read its clock at some
  * moment between question and answer. So that clock now shows at least T plus the time since the
  * answer, and at most T plus the time since the question. This holds for any delays. The interval is
- * a round trip wide, and grows with its age, because both durations are measured with a drifting clock.
+ * a round trip wide, and grows with its age, because both durations are measured with a drifting
+ * clock.
  *
- * Marzullo's algorithm: if at most f of k intervals are wrong, the true time lies in k - f of them
- * at least. So the answer is the smallest interval around all such points. It would not do to take
- * only the points in the most intervals: a wrong one can overlap the right ones beside the true time.
+ * Marzullo's algorithm: if at most f of k intervals are wrong, the true time lies in at least k - f
+ * of them. So the answer is the smallest interval around all such points. It would not do to take
+ * only the points in the most intervals: a wrong interval can overlap the right ones somewhere other
+ * than at the true time.
  *
  * Messages:
  *	now   client to node; the reply is now_ok {earliest, latest}
@@ -35,8 +38,8 @@
  *	   5.518838  op      process 0 ok now [1577836805127 1577836805530]
  *	Valid: the checkers found no broken promise.
  *
- * Cristian also subtracts the least possible delay, which is 0 here, and repeats a reading that has
- * taken too long. No node here sets its clock, so errors do not pass from node to node.
+ * Cristian also subtracts the least possible delay, which is 0 here, and repeats a reading that took
+ * too long. No node here sets its clock, so errors do not pass from node to node.
  *
  * Sources: Cristian, Probabilistic clock synchronization (Distributed Computing, 1989); Marzullo,
  * Maintaining the time in a distributed system (thesis, Stanford, 1984).

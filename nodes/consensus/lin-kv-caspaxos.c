@@ -2,19 +2,19 @@
  * A linearizable key-value store without a leader: each key is a register that CASPaxos keeps the same on all nodes
  * (caspaxos.h).
  *
- * CASPaxos changes a register by a function of its value. A write ignores the old value, a cas compares it first, and a
- * read leaves it as it is.
+ * CASPaxos changes a register by applying a function to its value. A write ignores the old value, a cas compares it
+ * first, and a read leaves it as it is.
  *
- * Clients send read, write and cas. All messages between nodes are those of CASPaxos
- * (nodes/consensus/caspaxos/README.md).
+ * Clients send read, write and cas. All messages between nodes belong to CASPaxos (nodes/consensus/caspaxos/README.md).
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
- * nodes can talk to each other; nobody has to be elected first. Error 20: no such key; 22: cas has found another value;
- * 11: it has not happened and never will; 0: nobody can tell.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. The store makes progress wherever a
+ * majority of the nodes can talk to each other; nobody has to be elected first. Error 20 means that there is no such
+ * key, and error 22 that a cas found a different value. After error 11 the operation has not happened and never will.
+ * After error 0 its outcome is unknown.
  *
- * Assumes: with --data-dir, that disks keep what they have synced. A node may then be killed and started again. Without
- * it a node keeps everything in memory, and one that was killed is lost. If it is started again, it answers with error
- * 11 once a node that it had met before has told it so (caspaxos.h has the details).
+ * Assumes: with --data-dir, disks keep what they have synced. A node may then be killed and restarted. Without it, a
+ * node keeps everything in memory, so a killed node is lost for good. If it is restarted anyway, it answers with error
+ * 11 as soon as a peer that met its earlier incarnation tells it so (caspaxos.h has the details).
  */
 #include "caspaxos.h"
 #include "kv_register.h"

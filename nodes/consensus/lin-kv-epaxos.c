@@ -2,30 +2,30 @@
  * A linearizable key-value store on Egalitarian Paxos (epaxos.h). There is no leader and no common log: each node leads
  * the commands of its own clients, and only commands that interfere are ordered.
  *
- * Why it works. The nodes agree on each command together with its dependencies. These come from a majority, and any two
- * majorities share a node. So of two commands that interfere at least one depends on the other, and all nodes find the
+ * Why it works. The nodes agree on each command together with its dependencies. These come from a majority, and any
+ * two majorities share a node. So if two commands interfere, at least one depends on the other, and all nodes find the
  * same order in the same graph. If nearly all nodes report the dependencies that the command's leader proposed, one
  * round trip is enough; otherwise it takes two. nodes/consensus/epaxos/epaxos_internal.h has the whole argument, the
  * messages between nodes, and the state. Clients send read, write and cas.
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
- * nodes can talk to each other. An answer after one round trip at any node, if it does not lag, no interfering
- * command is under way, and all nodes but one answer in about the same time.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. The store makes progress wherever
+ * a majority of the nodes can talk to each other. Any node answers after one round trip, provided that it does not
+ * lag, no interfering command is in flight, and all nodes but one answer in about the same time.
  *
- * Assumes: that no node lies, and with --data-dir that disks keep what they have synced. A node that is started again
- * without one answers with error 11, once a node that it had met before has told it so.
+ * Assumes: no node lies. With --data-dir, disks keep what they have synced. A node that is restarted without a
+ * --data-dir answers with error 11, as soon as a peer that met its earlier incarnation tells it so.
  *
  * Differences from the paper:
  * - It is the basic protocol, whose fast quorum is all nodes but one. The optimized one has smaller fast quorums.
- * - A replica keeps the ballot in which it has accepted apart from the ballot that it has joined (Sutra).
- * - As in EPaxos* (Ryabinin et al.), the fast path needs the leader's own dependencies, and there is no `seq`. Recovery
- *   does not run phase 1 again: it commits a no-op, and the command's leader proposes the command anew.
+ * - A replica stores the ballot in which it accepted separately from the ballot that it has joined (Sutra).
+ * - As in EPaxos* (Ryabinin et al.), the fast path needs the leader's own dependencies, and there is no `seq`.
+ *   Recovery does not run phase 1 again: it commits a no-op, and the command's leader proposes the command again.
  * - Writes, too, are answered when they are executed, and not when they are committed.
- * - Executed instances are forgotten, and a node that lags merges another's state into its own.
+ * - Executed instances are forgotten, and a node that lags merges another node's state into its own.
  *
- * Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments, SOSP 2013.
- * Sutra, On the Correctness of Egalitarian Paxos, Information Processing Letters 156, 2020.
- * Ryabinin, Gotsman and Sutra, Making Democracy Work: Fixing and Simplifying Egalitarian Paxos, OPODIS 2025.
+ * Sources: Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments, SOSP 2013. Sutra, On the
+ * Correctness of Egalitarian Paxos, Information Processing Letters 156, 2020. Ryabinin, Gotsman and Sutra, Making
+ * Democracy Work: Fixing and Simplifying Egalitarian Paxos, OPODIS 2025.
  */
 #include "epaxos.h"
 #include "kv_register.h"

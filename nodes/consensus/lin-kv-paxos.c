@@ -1,18 +1,19 @@
 /*
- * A linearizable key-value store on Multi-Paxos (paxos.h). Every request, also a read, gets a slot in one sequence.
+ * A linearizable key-value store on Multi-Paxos (paxos.h). Every request, even a read, gets a slot in one sequence.
  *
- * Clients send read, write and cas. nodes/consensus/paxos/paxos_internal.h says why it works, and lists the other
+ * Clients send read, write and cas. nodes/consensus/paxos/paxos_internal.h explains why it works, and lists the other
  * messages.
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
- * nodes can talk to each other.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. The store makes progress wherever
+ * a majority of the nodes can talk to each other.
  *
  * With --quorums Q1,Q2 it is Flexible Paxos (Howard, Malkhi and Spiegelman 2016): Q1 nodes must promise before a node
- * leads, and Q2 must accept a value. It is linearizable if Q1 + Q2 exceeds the number of nodes. A leader goes on while
- * it reaches Q2 nodes, and a new one needs Q1, too. Unlike in the paper a quorum is only a count: there are no grids.
+ * leads, and Q2 must accept a value. It is linearizable if Q1 + Q2 exceeds the number of nodes. A leader can continue
+ * as long as it reaches Q2 nodes, but a new leader also needs Q1. Unlike in the paper, a quorum is only a count: there
+ * are no grids.
  *
- * Assumes: that no node lies, and with --data-dir that disks keep what they have synced. A node that is started again
- * without one answers with error 11, once a node that it had met before has told it so.
+ * Assumes: no node lies. With --data-dir, disks keep what they have synced. A node that is restarted without a
+ * --data-dir answers with error 11, as soon as a peer that met its earlier incarnation tells it so.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -35,17 +35,17 @@
  * answers, so match_index says how far that request reached.
  *
  * Promises: linearizability, whatever is lost or late. The store works where a
- * majority can talk and the other servers are down or cut off completely, if a
- * round trip takes less than half of ANSWER_TIMEOUT_MS. A server that is cut off
- * only in part can stop it: raft/README.md shows how, under "When a link fails".
+ * majority can talk and the other servers are down or cut off completely, if a round
+ * trip takes less than half of ANSWER_TIMEOUT_MS. A server that is cut off only in
+ * part can stop the store: raft/README.md shows how, under "When a link fails".
  *
  * Assumes:
- * - A server that is killed and started again has a --data-dir.
- * - The network does not double a forwarded command: it would be applied twice.
- *   Section 8 of the paper has the cure, a serial number for each command.
- * - The log fits into memory, for it is never compacted (section 7), and
+ * - A server that is killed and restarted has a --data-dir.
+ * - The network does not duplicate a forwarded command: it would be applied
+ *   twice. Section 8 of the paper has the cure, a serial number for each command.
+ * - The log fits into memory, because it is never compacted (section 7), and
  *   ENTRIES_MAX commands fit into a message.
- * lin-kv.c has these parts, faster reads, and quicker and calmer elections.
+ * lin-kv.c adds these parts, faster reads, and quicker, less disruptive elections.
  *
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus
  * Algorithm (extended version, 2014). Section numbers below are from there.

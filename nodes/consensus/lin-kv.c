@@ -3,22 +3,24 @@
  *
  * Any node takes any request. Writes and compare-and-sets are commands, which become entries of Raft's log; reads are
  * queries, which do not. All nodes apply the log in the same order, and a query waits until its node has applied every
- * entry that was committed when it came. So each request takes effect at one moment between its arrival and its reply.
+ * entry that was committed when the query arrived. So each request takes effect at one moment between its arrival and
+ * its reply.
  *
  * Clients send read, write and cas. All messages between nodes are Raft's (nodes/consensus/raft/README.md).
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. Progress wherever a majority of the
- * nodes can talk to each other; after a partition in the median within two election time-outs (RAFT_TIMEOUT_MIN_MS on a
- * fast network). Error 20: no such key; 22: cas has found another value; 11: it has not happened and never will; 0:
- * nobody can tell.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. The store makes progress wherever a
+ * majority of the nodes can talk to each other. After a partition, the median time to recover is within two election
+ * time-outs (RAFT_TIMEOUT_MIN_MS on a fast network). Error 20 means that there is no such key, and error 22 that a cas
+ * found a different value. After error 11 the operation has not happened and never will. After error 0 its outcome is
+ * unknown.
  *
- * With --reconfigure-every the leader keeps moving the votes to other nodes, by joint consensus (Raft §6). Answers
- * stay linearizable, and all nodes serve clients. Progress then takes a majority of the voters of the moment, who may
- * be as few as one, and during a change a majority of both the old and the new ones.
+ * With --reconfigure-every the leader keeps moving the right to vote to other nodes, by joint consensus (Raft §6).
+ * Answers stay linearizable, and all nodes serve clients. Progress then needs a majority of the current voters, of
+ * which there may be just one. During a change it needs a majority of both the old and the new voters.
  *
- * Assumes: with --data-dir, that disks keep what they have synced. A node may then be killed and started again. Without
- * it a node keeps everything in memory, and one that was killed is lost. If it is started again, it answers with error
- * 11 once a node that it had met before has told it so (raft.h has the details).
+ * Assumes: with --data-dir, disks keep what they have synced. A node may then be killed and restarted. Without it, a
+ * node keeps everything in memory, so a killed node is lost for good. If it is restarted anyway, it answers with error
+ * 11 as soon as a peer that met its earlier incarnation tells it so (raft.h has the details).
  */
 #include <stdlib.h>
 

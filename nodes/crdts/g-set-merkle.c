@@ -20,15 +20,15 @@
  *	                  Each vertex that differs is in `deeper`, or its elements are in `elements`
  *
  * Promises: every node answers at any time. Once the network works, every node has every element
- * after at most EXCHANGE_MS for each node, plus a round trip for each level of the tree.
+ * after at most EXCHANGE_MS times the number of nodes, plus a round trip for each level of the tree.
  *
- * Assumes: no node is killed, for the set is only in memory; and different sets have different hashes.
- * These hashes have 48 bits and are not cryptographic, so they only guard against chance. The tree
- * has a fixed depth. Beyond LEAVES * FEW elements its leaves grow, and so does the cost of a difference.
- * Round trips usually take less than TIMEOUT_MS.
+ * Assumes: no node is killed, because the set is only in memory; and different sets have different
+ * hashes. These hashes have 48 bits and are not cryptographic, so they only guard against accidental
+ * collisions. The tree has a fixed depth. Beyond LEAVES * FEW elements its leaves grow, and so does
+ * the cost of a difference. Round trips usually take less than TIMEOUT_MS.
  *
- * The lesson: the bytes follow the difference, not the set. Here n1 lacks the element 99. It goes one
- * level down, and gets 3 of the 25 elements:
+ * The lesson: the bytes sent depend on the size of the difference, not of the set. Here n1 lacks the
+ * element 99. It goes one level down, and gets 3 of the 25 elements:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/g-set/one-missing --trace \
  *	    | grep ' 3.2.*n0 -> n1' | grep -o '"deep.*]'

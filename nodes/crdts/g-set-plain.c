@@ -7,7 +7,7 @@
  *
  * Why it works: a node merges two copies by taking their union. A union does
  * not depend on the order of its sets, and merging a set twice changes nothing.
- * So messages may be late, doubled or out of order. They may be lost, too,
+ * So messages may be late, duplicated or out of order. They may be lost, too,
  * because the next one says everything again. That is why there are no
  * acknowledgements and no retries here.
  *
@@ -18,10 +18,10 @@
  *
  * Promises: every node answers at any time. A read may lack recent elements.
  * Once the network works, every node has every element after at most GOSSIP_MS
- * for each node, plus the latency.
+ * times the number of nodes, plus the latency.
  *
- * Assumes: no node is killed, for the set is only in memory; and the set fits
- * into a message. g-set.c has a disk, and sends only what a peer lacks.
+ * Assumes: no node is killed, because the set is only in memory; and the set
+ * fits into a message. g-set.c uses a disk, and sends only what a peer lacks.
  *
  * Source: Shapiro, Preguiça, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011): the
@@ -127,7 +127,7 @@ start(struct node *n)
 		node_every(n, GOSSIP_MS, send_gossip, NULL, NULL);
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {

@@ -1,30 +1,32 @@
 /*
  * A grow-only set as a delta-state CRDT: the state is a set, merged by union,
- * and nodes tell each other the elements that the other one lacks.
+ * and each node sends its peers the elements that they lack.
  *
- * Why it works: a union is the same in whatever order and however often its parts
- * arrive. So it is enough that every element reaches every node somehow. A node
- * appends each new element to its log, and replication.h repeats the log to the
- * peers until they have acknowledged it.
+ * Why it works: a union is the same however often its parts arrive, and in
+ * whatever order. So it is enough that every element reaches every node somehow.
+ * A node appends each new element to its log, and replication.h resends the log
+ * to the peers until they have acknowledged it.
  *
  *	add, read	from a client
  *	log		between nodes: new elements, and acknowledgements
  *
- * Read g-set-plain.c first: it shows the gossip in the same file. This node needs
- * fewer and shorter messages, only heartbeats when all agree, and survives kills.
+ * Read g-set-plain.c first: it shows the gossip in the same file. This node
+ * survives kills, and needs fewer and shorter messages. Once all nodes agree, it
+ * sends only heartbeats.
  *
- * Promises: total availability; strong eventual consistency: nodes that have
- * got the same elements, in whatever order and however often, read the same
- * set, and an acknowledged element reaches every node, over others if need be,
- * within a few seconds once the network lets it through. Elements are any JSON,
- * and equal ones are one.
+ * Promises: total availability, and strong eventual consistency. Nodes that have
+ * received the same elements read the same set, however often and in whatever
+ * order the elements arrived. An acknowledged element reaches every node,
+ * through other nodes if necessary, within a few seconds once the network lets
+ * it through. An element may be any JSON, and equal elements count as one.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes, all of
- * them included. Without, a killed node forgets, and gets back within seconds
- * of its return what others have. An acknowledged element is lost if its node is
- * killed before anybody else has it, or if all that have it are killed.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed, even all
+ * of them. Without it, a killed node forgets its set, but gets back what the
+ * others have within seconds of its restart. An acknowledged element is then
+ * lost if its node is killed before passing it on, or if all nodes that have it
+ * are killed.
  *
- * Assumes: all nodes have been told of the same nodes.
+ * Assumes: all nodes were given the same list of nodes.
  *
  * Source: Almeida, Shoker and Baquero, Delta State Replicated Data Types (JPDC
  * 2018), algorithm 2. replication.h has the logs and acknowledgements.

@@ -2,31 +2,35 @@
  * A set from which elements can be removed, as a state-based CRDT. Every add
  * gets a tag of its own: the node, and a number that the node has not used
  * before. An element is in the set while it has a tag. A remove takes away the
- * tags that its node knows, so an add that it did not know of wins.
+ * tags that its node knows of, so a concurrent add wins.
  *
- * Why it works: nodes tell each other which tags are left of a node, and the
- * highest number of that node that they have seen. If one side lacks a tag, that
- * number says why. If it has seen the tag's number, the tag was removed, and the
- * merge drops it. If not, the add is news to it, and the merge keeps it. So merges
- * give the same set in any order, and nobody has to remember removed tags.
+ * Why it works: nodes tell each other which of a node's tags are left, and the
+ * highest number that they have seen from that node. If one side lacks a tag,
+ * that number says why. If that side has seen the tag's number, the tag was
+ * removed, and the merge drops it. If not, it has not heard of the add yet, and
+ * the merge keeps it. So merges give the same set in any order, and nobody has
+ * to remember removed tags.
  *
  *	add, remove, read	from a client
  *	log			between nodes: the parts that have changed, and acknowledgements
  *
- * If a node told all its tags at each add, an add would cost as much as the set is
- * large. So it acts under several names, each with its own numbers and a few tags:
- * its parts. Only parts that have changed are told. A part that removes have
- * emptied is filled again, so there are no more than the largest set has needed.
+ * If a node sent all its tags with each add, the cost of an add would grow with
+ * the size of the set. So a node acts under several names, called its parts,
+ * each with its own numbers and a few tags. It sends only the parts that have
+ * changed. Once all tags of a part have been removed, the part is reused, so
+ * there are never more parts than the set needed at its largest.
  *
- * Promises: total availability; strong eventual consistency: messages lost,
- * repeated or reordered change nothing, and within a few seconds after the
- * network lets them through all nodes have the same set. Elements are any JSON.
+ * Promises: total availability, and strong eventual consistency. It makes no
+ * difference if messages are lost, repeated or reordered. All nodes have the
+ * same set within a few seconds once the network lets messages through. An
+ * element may be any JSON.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without,
- * a killed node forgets, and gets back within seconds what others have.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without
+ * it, a killed node forgets its set, but gets back what the others have within
+ * seconds.
  *
- * Assumes: all nodes have been told of the same nodes; what a peer lacks fits
- * into a message.
+ * Assumes: all nodes were given the same list of nodes; everything that a peer
+ * lacks fits into one message.
  *
  * Source: Bieniusa et al., An Optimized Conflict-free Replicated Set (arXiv
  * 1210.3368, 2012). replication.h has the logs and acknowledgements.

@@ -1,12 +1,13 @@
 /*
  * A counter as a state-based CRDT. Every node keeps two sums that nobody else
- * changes: of its own increments, and of its own decrements. Nodes tell each other
- * all the sums that they know. The value is all increments less all decrements.
+ * changes: the sum of its own increments, and the sum of its own decrements.
+ * Nodes tell each other all the sums that they know. The value is all increments
+ * minus all decrements.
  *
- * Why it works: a sum has one writer and only grows, so of two versions of it the
- * greater one is the newer one. To merge is to take the maximum, and a maximum is
- * the same in whatever order and however often the versions arrive. One sum for
- * both directions would not do: a decrement would look like an old version.
+ * Why it works: a sum has one writer and only grows, so the greater of two
+ * versions is the newer one. Merging just means taking the maximum, which is the
+ * same however often the versions arrive, and in whatever order. One sum for both
+ * directions would not do: a decrement would look like an old version.
  *
  *	add	from a client: raises one of this node's two sums
  *	read	from a client: the value, as far as this node knows
@@ -14,22 +15,22 @@
  *
  * Read g-counter.c first: it is this program with one sum. The paper's replicas
  * send their whole vectors. Here each element is an entry of a replicated log
- * (replication.h), so only the elements that have changed travel.
+ * (replication.h), so only the elements that have changed are sent.
  *
- * Promises: total availability; strong eventual consistency: messages lost,
- * repeated or reordered change nothing, and every node reads the exact sum of
- * the acknowledged adds within a few seconds once the network lets them
- * through. An add is refused, with error 22, if it would take the value
- * that this node knows out of 64 bits; should adds of several nodes do so
+ * Promises: total availability, and strong eventual consistency. It makes no
+ * difference if messages are lost, repeated or reordered. Every node reads the
+ * exact sum of the acknowledged adds within a few seconds once the network lets
+ * them through. An add is refused with error 22 if it would make the value that
+ * this node knows overflow 64 bits. If adds at several nodes overflow it
  * together, reads still return the exact sum.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without,
- * a killed node forgets. If it counted on from zero, its new adds would be hidden
- * under the sums that the others remember. So each incarnation has sums of its own,
- * and gets the earlier ones back from the others. An add is lost if no other node
- * had heard of it.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without
+ * it, a killed node forgets its sums. If it simply counted up from zero again,
+ * the old sums that the others remember would hide its new adds. So each
+ * incarnation has its own sums, and gets the sums of earlier incarnations back
+ * from the other nodes. An add is lost if it had not reached any other node.
  *
- * Assumes: all nodes have been told of the same nodes.
+ * Assumes: all nodes were given the same list of nodes.
  *
  * Source: Shapiro, Preguica, Baquero and Zawirski, A comprehensive study of
  * Convergent and Commutative Replicated Data Types (INRIA RR-7506, 2011),

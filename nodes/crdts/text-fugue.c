@@ -1,17 +1,17 @@
 /*
- * Documents that clients edit at all nodes at once, with the sequence CRDT Fugue (fugue.h). A node does each edit in
- * its own copy, and tells the others which character it has put beside which. replication.h delivers these changes in
- * causal order.
+ * Documents that clients edit at all nodes at once, with the sequence CRDT Fugue (fugue.h). A node applies each edit
+ * to its own copy, and tells the others which character it has put beside which. replication.h delivers these
+ * changes in causal order.
  *
  *	insert, delete, read	from a client
  *	log			between nodes: changes, and acknowledgements
  *
- * Promises: total availability; strong eventual consistency; no two characters ever change their order. Words that are
- * typed at one place, at nodes that do not hear of each other meanwhile, are not mixed. That holds whether they are
+ * Promises: total availability; strong eventual consistency; no two characters ever change their order. Words that
+ * are typed concurrently at the same place, at different nodes, are not interleaved. That holds whether they are
  * typed forwards or backwards.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without, a killed node forgets, and gets back
- * within seconds what others have.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without it, a killed node forgets its
+ * documents, but gets back what the others have within seconds.
  *
  * Differences from the paper: ids have Lamport times, so that --rga can share the code. There is no FugueMax.
  *

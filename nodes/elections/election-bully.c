@@ -1,13 +1,13 @@
 /*
- * The bully algorithm: the strongest node that is alive leads. Strength is the place in the list of nodes.
+ * The bully algorithm: the strongest living node leads. A node's strength is its position in the list of nodes.
  *
  *	a node that hears of no leader for a while	asks all stronger nodes whether they are alive
- *	a node that is asked				says so, and asks those that are stronger still
- *	a node that nobody has answered for a while	leads, and says so all the time
+ *	a node that is asked				says so, and asks the nodes that are stronger still
+ *	a node that nobody has answered for a while	leads, and keeps announcing that
  *	a node that hears of a weaker leader		takes its place in the same way
  *
- * Why it works: a node takes over only when no stronger one has answered. A stronger one that answers holds an election
- * of its own, so the task moves up until it reaches the strongest node that is alive.
+ * Why it works: a node takes over only when no stronger one has answered. A stronger one that answers holds an
+ * election of its own, so the election moves up until it reaches the strongest living node.
  *
  * Messages between nodes, each with the sender's "term":
  *
@@ -15,18 +15,18 @@
  *	alive	the answer to "elect"
  *	lead	to all: I lead in this term
  *
- * Nobody votes, so each side of a partition has a leader. To tell them apart, each leads in a term of its own: of n
- * nodes, number i only uses terms with the remainder i. Nodes follow whoever leads in the latest term. When the sides
- * meet again, all go over to one of the leaders, and then to the strongest node.
+ * Nobody votes, so each side of a partition has a leader. To tell them apart, each leads in a term of its own: with n
+ * nodes, node i uses only terms that equal i modulo n. Nodes follow whoever leads in the latest term. When the sides
+ * meet again, all nodes switch to one of the leaders, and then to the strongest node.
  *
- * Promises: a term has one leader. Within 10 s after faults have stopped, all nodes name the same one, and keep to it.
- * So do the nodes on one side of a lasting partition. A node names the last leader it has heard of, which may be out of
- * reach. While it knows none, it answers with error 11.
+ * Promises: a term has one leader. Within 10 s after faults have stopped, all nodes name the same leader, and stay
+ * with it. So do the nodes on one side of a lasting partition. A node names the last leader it has heard of, which may
+ * be out of reach. While it knows of no leader, it answers with error 11.
  *
- * Nodes must not be started again after a kill: they would use the same terms once more.
+ * Nodes must not be restarted after a kill, because they would reuse their terms.
  *
- * Source: Garcia-Molina, Elections in a Distributed Computing System (1982). There, nodes never take a slow one for a
- * dead one, and so need no terms.
+ * Source: Garcia-Molina, Elections in a Distributed Computing System (1982). In the paper, a slow node is never
+ * mistaken for a dead one, so there is no need for terms.
  */
 #include <assert.h>
 

@@ -4,7 +4,7 @@
  * After as many rounds as the network's diameter, that UID is the leader's.
  *
  * A node's UID is its index in the list of nodes. The network is a grid, which is filled row by row.
- * This one has the diameter 4:
+ * This one has a diameter of 4:
  *
  *	n0 - n1 - n2
  *	|    |    |
@@ -23,14 +23,14 @@
  *	leader            client to node; the reply is leader_ok {node, term}, or error 11 until the end
  *	{round, max_uid}  node to neighbour, on a reliable channel (channel.h); 2 x edges x diameter in all
  *
- * Promises: all nodes name the last node as the leader of term 1, even if messages are lost, doubled
- * or slow.
+ * Promises: all nodes name the last node as the leader of term 1, even if messages are lost,
+ * duplicated or slow.
  *
  * Assumes: every node knows the diameter, or a greater number. No node or link fails for long: the
  * rounds wait for it, and there is no second election to replace a leader that is dead or cut off.
  *
- * The lesson: it needs the diameter, because no message tells a node that it has heard of everybody.
- * The UID of n8 reaches n0 in round 4. With one round less, n0 settles for n7:
+ * The lesson: the algorithm needs the diameter, because no message tells a node that it has heard of
+ * everybody. The UID of n8 reaches n0 in round 4. With one round fewer, n0 settles for n7:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/election/far-corner --trace 2>&1 | grep -o 'n0 knows.*\|^Valid'
  *	n0 knows of n3 after round 1

@@ -1,13 +1,14 @@
 /*
  * Raft's leader election, by itself. Time is divided into terms, which are numbered. In each term a node has one vote,
- * which it gives to the first that asks. Who has the votes of a majority leads in that term, and says so all the time.
- * Two majorities have a node in common, so no term has two leaders.
+ * which it gives to the first node that asks. The node that gets the votes of a majority leads in that term, and keeps
+ * announcing that. Two majorities have a node in common, so no term has two leaders.
  *
  *	a node that hears of no leader for a while	begins the next term, votes for itself, and asks for votes
- *	a node that hears of a later term		goes over to that term, where it has a vote again
+ *	a node that hears of a later term		switches to that term, where it has a vote again
  *	a node that hears of an earlier term		ignores it
  *
- * How long a node waits is random. So one of them is nearly always the first, and has its votes before another asks.
+ * Each node waits for a random time. So one of them is nearly always first, and has its votes before another node
+ * asks.
  *
  * Messages between nodes, each with the sender's "term":
  *
@@ -15,10 +16,10 @@
  *	vote		the answer, if the vote is granted; a refusal is silent
  *	lead		to all: I lead; the paper's heartbeat, an empty AppendEntries
  *
- * Promises: a term has one leader. Where a majority of the nodes can talk to each other, and the others are down or cut
- * off completely, they soon have one. A node that is heard but hears nobody keeps deposing it. A node names the leader
- * of the last term it has heard of, or answers with error 11 while it knows none. With --data-dir this holds through
- * kills. Without, nodes must not be started again: they could vote twice in a term.
+ * Promises: a term has one leader. Where a majority of the nodes can talk to each other, and the others are down or
+ * cut off completely, they soon elect one. But a node that can send and not receive keeps deposing the leader. A node
+ * names the leader of the last term it has heard of, or answers with error 11 while it knows of none. With --data-dir
+ * this holds through kills. Without it, nodes must not be restarted, because they could vote twice in a term.
  *
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, extended version (2014), §5.2.
  * Nodes have no log here, so any node may lead. nodes/consensus/raft/raft.h is the whole algorithm.

@@ -1,6 +1,6 @@
 /*
- * An election in a ring. Each node sends only to the next one in the list of nodes, and the last one to the first.
- * Strength is the place in that list.
+ * An election in a ring. Each node sends only to the next one in the list of nodes, and the last one to the first. A
+ * node's strength is its position in that list.
  *
  *	a node that hears of no leader for a while	calls an election: it sends its name round the ring
  *	a node that gets the name of a stronger one	passes it on
@@ -8,7 +8,8 @@
  *	a node that gets its own name			leads, as nobody has stopped it, and says so round the ring
  *	a node that hears of a weaker leader, or of two	calls an election
  *
- * Why it works: a name comes home only if it has passed every other node, and only the strongest name is never stopped.
+ * Why it works: a name returns to its node only if it has passed every other node, and only the strongest name is
+ * never stopped.
  *
  * Messages, always to the next node in the ring:
  *
@@ -17,14 +18,14 @@
  *	ok	{}				the reply to both
  *
  * Elections are numbered, and nodes follow the winner of the last one. A node that does not acknowledge a message is
- * skipped: the one behind it gets the message, too. So each side of a partition closes its own ring, and has a leader.
- * Both may have the same number. That is why a term, as clients get it, consists of the number and the leader.
+ * skipped: the node after it gets the message, too. So each side of a partition closes its own ring, and has a leader.
+ * Both may have the same number. That is why a term, as clients see it, consists of the number and the leader.
  *
- * A round takes as many latencies as there are nodes. So nodes measure their acknowledgements, and wait accordingly.
+ * A round takes as many latencies as there are nodes. So nodes measure how long acknowledgements take, and wait
+ * accordingly.
  *
- * Promises: a term has one leader. Within 10 s and four rounds after faults have stopped, all nodes name the same one,
- * and keep to it.
- * Nodes must not be started again after a kill: they would use the same numbers once more.
+ * Promises: a term has one leader. Within 10 s and four rounds after faults have stopped, all nodes name the same
+ * leader, and stay with it. Nodes must not be restarted after a kill, because they would reuse their numbers.
  *
  * Source: Chang and Roberts, An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations of
  * Processes (1979). Its ring never breaks, and so it needs neither acknowledgements nor numbers.

@@ -1,31 +1,31 @@
 /*
- * A lock that ends by itself, and a resource that refuses clients whose time is up.
+ * A lock that expires by itself, and a resource that refuses clients whose time is up.
  *
- * Raft keeps the number of the last claim, its token, the same on all nodes. A node whose client wants the lock waits
- * until that claim is over, and then proposes the next one: "after 7, my client". Only the first such command gets the
- * lock; for the others 7 is no longer the last token. A claim is over when its client has released it, or when its time
- * to live has passed. Each node judges the latter by its own clock, from the moment when it learned of the claim. The
- * client had asked before that, so no clock is ever compared with another one. A claim that comes too late for its
- * client ends in the same way.
+ * Claims of the lock are numbered, and a claim's number is its token. Raft keeps the last token the same on all nodes.
+ * A node whose client wants the lock waits until the last claim is over, and then proposes the next one: "after 7, my
+ * client". Only the first such command gets the lock; for the others 7 is no longer the last token. A claim is over
+ * when its client has released it, or when its time to live has passed. Each node measures that time on its own clock,
+ * from the moment when it learned of the claim. The client asked before that, so no clock is ever compared with
+ * another one. A claim that comes too late for its client ends in the same way.
  *
- * The leader's own commands would always be first. So nodes that have lost such a race get a head start in the next
- * ones, until each of them has won, or none of them makes use of it.
+ * The leader's own commands would always win the race. So nodes that have lost a race get a head start in the
+ * following races, until each of them has won or none of them uses its head start.
  *
- * A client may believe for too long that it has the lock, for instance because it stood still. So the resource
+ * A client may believe for too long that it has the lock, for instance because it was paused. So the resource
  * remembers the greatest token that has written, and refuses smaller ones. This is called fencing; in the lock service
- * Chubby such tokens are sequencers.
+ * Chubby such tokens are called sequencers.
  *
- * Nodes exchange only Raft's messages. The commands in its log:
+ * Nodes exchange only Raft's messages. Raft's log has these commands:
  *
  *	{"after": token, "ttl": ms, "node": index}	claims the lock, if `after` is still the last token
  *	{"release": token}				ends that claim, if it is the last one
  *	{"write": token}				writes to the resource, unless a greater token has
  *
- * Promises: claims never overlap; tokens grow; after a write, smaller tokens are refused. Progress where a majority of
- * the nodes can talk to each other. Error 11: not granted in time, or another client was faster. Error 22: the token is
- * too old to write.
+ * Promises: claims never overlap; tokens grow; after a write, smaller tokens are refused. The lock makes progress
+ * wherever a majority of the nodes can talk to each other. Error 11 means that the lock was not granted in time, or
+ * that another client was faster. Error 22 means that the token is too old to write.
  *
- * Assumes: monotonic clocks are at most 5 % fast (clocks.h). For kills, what raft.h says.
+ * Assumes: monotonic clocks are at most 5 % fast (clocks.h). For kills, the assumptions of raft.h apply.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -6,27 +6,30 @@
  * majority did so before that time is over, the client has the lock. Otherwise the node deletes the
  * keys with its value, and tries again after a random delay.
  *
- * Why it works: any two majorities share an instance, and that has one key at a time. The keys were
- * set after the attempt began, so they outlast the lock's validity, which counts from then.
+ * Why it works: any two majorities share an instance, and an instance holds only one value for the
+ * key at a time. The keys were set after the attempt began, so they outlast the lock's validity,
+ * which is counted from the start of the attempt.
  *
  * The lock guards a file in the service lin-kv, as in Kleppmann's example. For a write, the node
  * checks that the lock is still valid, reads the file, and writes its next version.
  *
- * Messages, beside the workload's acquire, write and release:
+ * Messages, besides the workload's acquire, write and release:
  *	set {value, px}  Redis's SET NX PX, for px milliseconds; the reply is set_ok or error 21
  *	delete {value}   deletes the key if it has this value; no reply
  *
  * Promises: claims never overlap, tokens grow, and no update of the file is lost. A free lock is
- * granted in a connected majority, if its time to live outlasts the TIMEOUT_MS for silent instances.
- * Nobody queues, so an unlucky client may lose again and again.
- * Error 11: not granted. Error 22: the claim is over, or with --fence another write came between.
+ * granted in a connected majority, if its time to live outlasts the TIMEOUT_MS for silent
+ * instances. Nobody queues, so an unlucky client may lose again and again. Error 11 means that the
+ * lock was not granted. Error 22 means that the claim is over or, with --fence, that another write
+ * came in between.
  *
  * Assumes: wall clocks do not jump. A round trip takes less than TIMEOUT_MS, and a write reaches
  * the file within WRITE_MS, so nothing pauses or is slow. No node is restarted, because it would
  * forget its key. Clients use a token at the node that gave it to them.
  *
- * The first lesson: keys expire by the wall clock, as in Redis. If that jumps at the instance that
- * two majorities share, two clients have the lock. lock-lease.c uses monotonic clocks only.
+ * The first lesson: keys expire by the wall clock, as in Redis. If that clock jumps at the
+ * instance that two majorities share, two clients have the lock. lock-lease.c uses monotonic
+ * clocks only.
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/lock/clock-jump
  *	...

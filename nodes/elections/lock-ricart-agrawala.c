@@ -2,9 +2,9 @@
  * A lock without a leader: a node may take it when all others have agreed.
  *
  * A node whose client wants the lock asks all others, with the time of its Lamport clock. They agree at once, unless
- * they have asked earlier themselves. Then they agree when they are done: when their claim is over, or none of their
- * clients waits any more. Of two requests with the same time, that of the node with the lower index is the earlier one.
- * So of any two nodes that ask, exactly one waits for the other, and nobody waits in a circle.
+ * they asked earlier themselves. In that case they agree when they are done: when their claim is over, or none of
+ * their clients waits any more. If two requests have the same time, the request of the node with the lower index
+ * counts as earlier. So whenever two nodes ask, exactly one waits for the other, and the waits never form a cycle.
  *
  * Messages between nodes:
  *
@@ -12,14 +12,15 @@
  *	agree	{"request", "time"}	yes, to your request of that time; the paper's REPLY
  *
  * A claim's token is the Lamport time at which it begins. Whoever has the lock next has heard from this node since, so
- * the next token is greater. Its node also guards the resource: a write is refused if its claim is over, and before
- * that nobody else can have the lock.
+ * the next token is greater. The claim's node also guards the resource: it refuses a write once the claim is over, and
+ * until then nobody else can have the lock.
  *
- * Promises: claims never overlap; tokens grow; nobody writes after a greater token has. Progress only while every node
- * can be reached. Error 11: not granted in time. Error 22: the claim is over.
+ * Promises: claims never overlap; tokens grow; nobody writes after a greater token has. The lock makes progress only
+ * while every node can be reached. Error 11 means that it was not granted in time, and error 22 that the claim is
+ * over.
  *
  * Assumes: monotonic clocks are at most 5 % fast (clocks.h); clients use a token at the node that gave it to them; no
- * node is started again, because it would have forgotten to whom it has given the lock.
+ * node is restarted, because it would forget to whom it gave the lock.
  *
  * Source: Ricart and Agrawala, An Optimal Algorithm for Mutual Exclusion in Computer Networks (CACM 1981).
  */

@@ -1,28 +1,29 @@
 /*
- * Who is alive? Each node asks another one all the time, and learns from the answer whom that one has heard of, and how
+ * Who is alive? Each node keeps asking other nodes, and each answer says which nodes its sender has heard of, and how
  * long ago. So news of all nodes spreads like gossip, and no node has to ask all others.
  *
  *	five times a second	ask one node that seems to be alive, and one that seems to be dead
- *	asked			answer how long ago each node was alive, of those that seem to be
- *	answered		note: the sender was alive when it was asked, and the others as long before as it says
+ *	asked			for each node that seems to be alive, say how long ago it last was
+ *	answered		note that the sender was alive when asked, and the others that much earlier
  *	a client asks		name all nodes that were alive within the last DEAD_MS
  *
  * Messages between nodes:
  *
  *	ask	{}				whom have you heard of?
- *	alive	{"silence": {id: ms, ...}}	the reply: each of these nodes was alive so long ago
+ *	alive	{"silence": {id: ms, ...}}	the reply: each of these nodes was alive this long ago
  *
- * The dead are asked because they may be merely out of reach. Otherwise, the two sides of a partition would take each
- * other for dead for ever.
+ * Nodes that seem dead are still asked, because they may be merely out of reach. Otherwise, the two sides of a
+ * partition would consider each other dead for ever.
  *
  * It matters that a node passes on how long ago the others were alive. If it only named them, two nodes could tell each
  * other for ever that a third one is alive. The ages add up instead, so that news grows old wherever it travels.
  *
- * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
- * 500 ms. Each node sends about ten messages a second, however many nodes there are. But they grow with the cluster.
+ * Promises: from 10 s after the last fault on, every node names exactly the living nodes, if messages take up to
+ * 500 ms. Each node sends about ten messages a second, however many nodes there are. But the messages grow with the
+ * cluster.
  *
- * Source: van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service (Middleware 1998). There, nodes pass
- * on counters of heartbeats. Those need no answers, but a node that was started again must not begin at 0.
+ * Source: van Renesse, Minsky and Hayden, A Gossip-Style Failure Detection Service (Middleware 1998). In the paper,
+ * nodes pass on heartbeat counters. These need no answers, but a restarted node must not count from 0 again.
  */
 #include "detector.h"
 

@@ -1,9 +1,9 @@
 /*
  * Who is alive? A fixed time-out is too short for one network, and too long for another. This node learns how long its
- * peers usually keep silent, and suspects those that are silent for longer than that.
+ * peers usually keep silent, and suspects any peer that is silent for longer than that.
  *
  *	once a second	ask every peer
- *	answered	note how long the silence was that ends now
+ *	answered	note the length of the silence that has just ended
  *	a client asks	name all nodes whose phi is below PHI_MAX
  *
  * Messages between nodes:
@@ -11,18 +11,18 @@
  *	ask	{}	are you alive?
  *	alive	{}	the reply
  *
- * Phi tells how rare it is that a living node keeps silent for so long: with phi 1 one silence of 10 lasts longer, with
- * phi 2 one of 100, with phi 8 one of 100 million. It is near 0 after each answer, and rises until the next one.
- * Silences are taken for normally distributed, so their mean and variance are all that is kept.
+ * Phi tells how rarely a living node stays silent for this long. At phi 1, one silence in 10 lasts longer; at phi 2,
+ * one in 100; and at phi 8, one in 100 million. Phi is near 0 after each answer, and rises until the next one.
+ * Silences are assumed to be normally distributed, so their mean and variance are all that is kept.
  *
  * Two limits apply. A very regular peer is not suspected as soon as one message is late. And long outages do not teach
- * the node to wait for minutes: at worst, it names a dead node for about 6 s.
+ * the node to wait for minutes: at worst, it keeps naming a dead node for about 6 s.
  *
- * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
+ * Promises: from 10 s after the last fault on, every node names exactly the living nodes, if messages take up to
  * 500 ms, or 100 ms on average if their times vary. In a cluster of n nodes each one sends 2(n - 1) messages a second.
  *
- * Source: Hayashibara, Defago, Yared and Katayama, The phi Accrual Failure Detector (SRDS 2004). There, nodes send
- * heartbeats that nobody asks for, and the last so many silences are kept. Here old ones fade away.
+ * Source: Hayashibara, Defago, Yared and Katayama, The phi Accrual Failure Detector (SRDS 2004). In the paper, nodes
+ * send heartbeats that nobody asks for, and a fixed number of recent silences are kept. Here old ones fade away.
  */
 #include <math.h>
 #include <stdlib.h>

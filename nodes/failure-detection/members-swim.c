@@ -1,10 +1,11 @@
 /*
- * Who is alive? SWIM finds out, and this node tells its clients. swim.h says how it works, and lists its messages.
+ * Who is alive? SWIM finds out, and this node tells its clients. swim.h explains how it works, and lists its
+ * messages.
  *
- * Promises: from 10 s after the last fault on, every node names exactly those that are alive, if messages take up to
- * 500 ms. A node that is the only survivor keeps this time in clusters of up to 50. Each node sends about twenty short
- * messages a second, however many nodes there are. One cut link makes no suspect if messages take up to 200 ms, since
- * a probe through a helper takes four of them.
+ * Promises: from 10 s after the last fault on, every node names exactly the living nodes, if messages take up to
+ * 500 ms. A node that is the only survivor meets this deadline in clusters of up to 50. Each node sends about twenty
+ * short messages a second, however many nodes there are. A single cut link causes no suspicion if messages take up to
+ * 200 ms, since a probe through a helper takes four messages.
  *
  * Source: Das, Gupta and Motivala, SWIM (DSN 2002).
  */

@@ -9,7 +9,7 @@
  * Why it works: when phase k begins, the tree has exactly the nodes that are less than k hops from the
  * root. So whoever joins in this phase is k hops away, however slow some messages are.
  *
- * Messages, beside those of the workload, on reliable channels between neighbours (channel.h):
+ * Messages, besides the workload's, on reliable channels between neighbours (channel.h):
  *	newphase        to a child: add a layer
  *	search {depth}  from a node of this depth to all neighbours but its parent: be my child
  *	ack {found}     the answer: whether the search has found a child
@@ -17,10 +17,10 @@
  *	{value}         a client's value, which tree_broadcast.h passes on
  *
  * Promises: each node gets the depth that a sequential breadth-first search gives it. Among several
- * possible parents, the fastest wins. With N nodes, E edges and a tree of depth D, that takes at most
- * 4E + 2ND messages, and (D + 1)(D + 2) latencies. Each value then takes N - 1 messages. The channels add
+ * possible parents, the fastest wins. With N nodes, E edges and a tree of depth D, that takes at most 4E
+ * + 2ND messages, and (D + 1)(D + 2) latencies. Each value then takes N - 1 messages. The channels add
  * acknowledgements and repeats. Every node answers at any time, and every value reaches every node once
- * the network works. A node takes values up to its share of --state-bytes (32 MiB).
+ * the network works. A node accepts values up to its share of --state-bytes (32 MiB).
  *
  * Assumes: the graph is connected and undirected, all nodes have the same list of nodes, and no node is
  * killed. The tree is never repaired, so values wait at a cut edge even if there is a way round it.
@@ -48,8 +48,9 @@
  *	   16     24       180    288
  *	   25     40       344    560
  *
- * Differences from the book: a search carries its depth, only to show and check it. Values do not wait for
- * the tree, which takes a minute in a line of 25 nodes at 100 ms. They also cross the undecided edges.
+ * Differences from the book: a search carries its depth, only to show and check it. Values do not wait
+ * for the tree, which takes a minute in a line of 25 nodes at 100 ms. Instead, they also cross the edges
+ * that are still undecided.
  *
  * Source: Lynch, Distributed Algorithms (1996), section 15.4.
  */

@@ -7,11 +7,12 @@
  * none. If the pushing node dies before the hub has the value, the nodes that got
  * the push put it into their own logs a few seconds later.
  *
- *	push	between nodes: one value. The other messages are those of broadcast.c
+ *	push	between nodes: one value. The other messages are as in broadcast.c
  *
- * Promises and assumptions are those of broadcast.c; but without faults a value
- * is everywhere after one hop. It costs a message to every node for each value.
- * A value that survives only as a push takes four seconds longer to spread.
+ * Promises and assumptions are the same as for broadcast.c, except that without
+ * faults a value is everywhere after one hop. Each value costs one message to
+ * every node. A value that survives only as a push takes four seconds longer to
+ * spread.
  *
  * Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance
  * (PODC 1987), call this direct mail, with anti-entropy to repair it.

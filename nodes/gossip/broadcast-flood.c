@@ -1,11 +1,12 @@
 /*
  * Broadcast by flooding: a node that learns a new value passes it on to every
- * neighbour but the one it came from, and repeats that until the neighbour has
+ * neighbour except the one it came from, and resends it until the neighbour has
  * acknowledged it.
  *
- * Why it works: if a node has a value, each of its neighbours gets it in the end,
- * and so does every node along every path. The flood stops, because a node passes
- * a value on only when it is new to it: apply() below decides that.
+ * Why it works: if a node has a value, each of its neighbours eventually gets
+ * it, and so does every node along every path. The flood stops, because a node
+ * passes a value on only the first time that it sees it, as decided by apply()
+ * below.
  *
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
@@ -13,18 +14,20 @@
  *	log		between neighbours: new values, and acknowledgements
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value
- * reaches every node that a path of neighbours leads to, though messages are
+ * reaches every node that a path of neighbours leads to, even if messages are
  * lost, repeated or reordered and partitions come and go. A value lost on a link
- * is sent again within four seconds of the link's return. Values are any JSON,
- * and equal values are one. Each value crosses each link once or twice.
+ * is sent again within four seconds of the link's return. A value may be any
+ * JSON, and equal values count as one. Each value crosses each link once or
+ * twice.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without,
- * a killed node forgets, and its neighbours tell it again what they have. An
- * acknowledged value is lost if its node is killed before it has told a neighbour,
- * or if all nodes that have it are killed.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without
+ * it, a killed node forgets its values, and its neighbours resend what they
+ * have. An acknowledged value is then lost if its node is killed before passing
+ * it to a neighbour, or if all nodes that have it are killed.
  *
- * Assumes: the neighbours in the topology message make a connected graph. Before
- * it comes, and after a start without memory, all peers are neighbours.
+ * Assumes: the neighbours in the topology message form a connected graph. Before
+ * that message arrives, and after a restart without stored data, all peers are
+ * neighbours.
  *
  * Source: Lynch, Distributed Algorithms (1996), section 4.1. replication.h has
  * the acknowledgements.

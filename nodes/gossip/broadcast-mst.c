@@ -13,28 +13,29 @@
  *	n3 --134-- n4 --745-- n5
  *
  * Each node begins as a fragment of level 0. A fragment finds its lightest outgoing edge, and connects
- * over it. If the other fragment has a higher level, that one absorbs it. If both have the same level and
- * choose the same edge, they merge into a fragment of the next level. That edge is its core, and the core's
- * weight is its name. Otherwise the fragment waits until one of these two cases holds.
+ * over it. If the other fragment has a higher level, it absorbs this one. If both have the same level and
+ * choose the same edge, they merge into a fragment of the next level. That edge is its core, and the
+ * core's weight is its name. Otherwise the fragment waits until one of these two cases holds.
  *
- * Why it works: the lightest edge out of any set of nodes is in the minimum spanning tree. A node may
- * not know its fragment's new name yet, but then its level is out of date too. So it delays its answer to a
- * test from a higher level. Tests of the lowest level never wait, so some fragment can always go on.
+ * Why it works: the lightest edge out of any set of nodes is in the minimum spanning tree. A node may not
+ * know its fragment's new name yet, but then its level is out of date too. So it delays its answer to a
+ * test from a higher level. Tests of the lowest level never wait, so some fragment can always make
+ * progress.
  *
- * Messages, beside those of the workload, on reliable FIFO channels between neighbours (channel.h):
+ * Messages, besides the workload's, on reliable FIFO channels between neighbours (channel.h):
  *	connect {level}                   this is the lightest edge out of my fragment
  *	initiate {level, fragment, find}  from the core outwards: the new name, and whether to search
  *	test {level, fragment}            does this edge leave my fragment?
  *	accept, reject                    it does, or it does not
- *	report {weight}                   towards the core: the lightest outgoing edge behind me, if any
+ *	report {weight}                   towards the core: the lightest outgoing edge in my subtree, if any
  *	change_root                       from the core to the node that has the lightest of all
  *	{value}                           a client's value, which tree_broadcast.h passes on
  *
  * Promises: the tree is the one that Kruskal's algorithm finds. With N nodes and E edges it takes at most
- * 2E + 5N log2 N messages: two reject an edge, a node accounts for five in each level, and a fragment of
- * level L has at least 2^L nodes. Each value then takes N - 1 messages. The channels add acknowledgements
- * and repeats. Every node answers at any time, and every value reaches every node once the network works.
- * A node takes values up to its share of --state-bytes (32 MiB).
+ * 2E + 5N log2 N messages: it takes two to reject an edge, each node accounts for five per level, and a
+ * fragment of level L has at least 2^L nodes. Each value then takes N - 1 messages. The channels add
+ * acknowledgements and repeats. Every node answers at any time, and every value reaches every node once
+ * the network works. A node accepts values up to its share of --state-bytes (32 MiB).
  *
  * Assumes: the graph is connected and undirected, all nodes have the same list of nodes, and no node is
  * killed. The tree is never repaired, so values wait at a cut edge even if there is a way round it.
@@ -50,7 +51,7 @@
  *	edge 312 is the core of a fragment of level 2
  *
  * tests/unit/test_spanning_trees.c compares the tree with Kruskal's in many graphs, and counts the
- * messages. Their number depends on the timing. In square grids with a constant latency it finds:
+ * messages. Their number depends on the timing. In square grids with a constant latency they are:
  *
  *	nodes  edges  messages  bound
  *	    4      4        32     48
@@ -58,11 +59,11 @@
  *	   16     24       141    368
  *	   25     40       338    660
  *
- * Differences from the paper: the topology wakes every node, so no message finds one asleep. Values do not
- * wait for the tree. They also cross the edges that are still Basic.
+ * Differences from the paper: the topology wakes every node, so no message finds one asleep. Values do
+ * not wait for the tree. Instead, they also cross the edges that are still Basic.
  *
  * Source: Gallager, Humblet and Spira, A Distributed Algorithm for Minimum-Weight Spanning Trees (TOPLAS
- * 1983). The numbers in the comments below are those of its procedures.
+ * 1983). The numbers in the comments below refer to the paper's procedures.
  */
 #include <stdlib.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /*
  * Broadcast along spanning trees that gossip repairs. A sender's first value floods the topology. Each node keeps the
- * link on which it came first, and prunes the others. What is left is a tree, so each later value costs n - 1 messages,
- * and no node is a hub. The other links only carry announcements, in batches. A node that hears of a value and does not
- * get it in time grafts that link into the tree.
+ * link on which that value arrived first, and prunes the others. What is left is a tree, so each later value costs
+ * n - 1 messages, and no node is a hub. The other links only carry announcements, in batches. A node that hears of a
+ * value and does not get it in time grafts that link into the tree.
  *
  * Why it works: a node announces its values to each neighbour until the neighbour says that it has them, and the
- * neighbour asks for them until it has. So each value crosses every link that it must, whatever has become of the
- * trees. They only decide how soon, and at what cost.
+ * neighbour asks for them until it really has them. So each value crosses every link that it must, whatever has
+ * become of the trees. The trees only decide how soon, and at what cost.
  *
  *	broadcast	from a client: a value for all nodes
  *	read		from a client: all values that this node has
@@ -16,19 +16,21 @@
  * and the state.
  *
  * Promises: a broadcast is acknowledged at once, and every acknowledged value reaches every node that a path of
- * neighbours leads to, though messages are lost, repeated or reordered and partitions come and go. Values are any JSON,
- * and equal values are one. Once everybody has everything, nothing is sent.
+ * neighbours leads to, even if messages are lost, repeated or reordered and partitions come and go. A value may be
+ * any JSON, and equal values count as one. Once everybody has everything, nothing is sent.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes. Without, a killed node forgets, and gets back
- * what its neighbours have. A value is lost if only killed nodes had it, and so are its sender's later ones.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed. Without it, a killed node forgets its values,
+ * but gets back what its neighbours have. A value is then lost if only killed nodes had it, and so are its sender's
+ * later values.
  *
- * Assumes: the neighbours in the topology message make a connected graph. They take the place of the paper's peer
- * sampling service. Before that message, and after a start without memory, all peers are neighbours.
+ * Assumes: the neighbours in the topology message form a connected graph. They take the place of the paper's peer
+ * sampling service. Before that message, and after a restart without stored data, all peers are neighbours.
  *
- * Differences from the paper: of its two choices, a shared tree or one for each sender, this is the second. A node
- * prunes all peers but one parent, not whoever sends a duplicate. Announcements are counts, go to eager peers too, and
- * are answered and repeated. A sender's values are delivered in order. One time-out, which follows the round trips,
- * stands for the paper's two. Values are stored, and kept for ever, since a read returns them all.
+ * Differences from the paper: it offers a shared tree or one tree per sender, and this node uses one per sender. A
+ * node prunes all peers but one parent, instead of pruning whoever sends a duplicate. Announcements are counts, go to
+ * eager peers too, and are answered and repeated. A sender's values are delivered in order. One time-out, which
+ * follows the round trips, replaces the paper's two. Values are stored, and kept for ever, since a read returns them
+ * all.
  *
  * Source: Leitão, Pereira and Rodrigues, Epidemic Broadcast Trees (SRDS 2007).
  */

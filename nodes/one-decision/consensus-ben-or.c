@@ -8,8 +8,8 @@
  * If it gets only "?", it tosses a coin.
  *
  * Why it works: two majorities overlap, so at most one value is proposed in a round. If a node decides
- * it, every n - f proposals include it. So all nodes begin the next round with that value, and decide
- * it. And in every round there is a chance that the coins give all nodes the same estimate.
+ * it, any set of n - f proposals includes it. So all nodes begin the next round with that value, and
+ * decide it. And in every round there is a chance that the coins give all nodes the same estimate.
  *
  * Messages:
  *	propose {instance, value}             client to node; the reply is propose_ok {value}
@@ -24,10 +24,10 @@
  * Assumes: a node that crashes never comes back. It stores nothing, so it could report both values
  * in one round.
  *
- * The lesson: coins get out of a schedule that never ends, like the duel in consensus-paxos.c. Two of
- * four nodes begin with each value, and they run in step. If a node keeps its estimate instead of
- * tossing a coin, each round ends as it began. Another fixed rule might pass this scenario, but
- * Fischer, Lynch and Paterson have shown that some schedule defeats it.
+ * The lesson: coins break out of an endless schedule, like the duel in consensus-paxos.c. Two of four
+ * nodes begin with each value, and they run in step. If a node keeps its estimate instead of tossing a
+ * coin, each round ends as it began. Another fixed rule might pass this scenario, but Fischer, Lynch
+ * and Paterson have shown that some schedule defeats it.
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/consensus/tie -- --no-coin
  *	...

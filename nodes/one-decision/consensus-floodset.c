@@ -10,16 +10,17 @@
  *
  * Messages:
  *	propose {instance, value}   client to node; the reply is propose_ok {value}
- *	flood {instance, began, w}  node to node; w is 1 for {}, 2 for {1} and 3 for {0, 1}
+ *	flood {instance, began, w}  node to node; w is 1 for {0}, 2 for {1} and 3 for {0, 1}
  *
  * Promises: agreement and validity. Every living node decides f + 1 rounds after the round in which
- * it was asked, or earlier. It needs no majority: f (--crashes) may be all nodes but one. But
- * a client waits for only 4 s, so many rounds must be short ones.
+ * it was asked, or earlier. It needs no majority: f (--crashes) may be all nodes but one. But a
+ * client waits for only 4 s, so if there are many rounds, they must be short.
  *
  * Assumes: the wall clocks agree, and every message arrives within the round in which it was sent.
  * At most f nodes crash, and they never come back. None crashes in the first 2 s, in which the
- * runtime may hold messages back (NODE_STARTUP_MS). Of eddy's random faults, only duplicates keep to
- * all that. So tests/scripts/more/nodes/floodset.sh goes through the ways in which two of four nodes can crash.
+ * runtime may hold messages back (NODE_STARTUP_MS). Duplicates are the only random fault of eddy
+ * that respects all these assumptions. So tests/scripts/more/nodes/floodset.sh goes through the
+ * ways in which two of four nodes can crash.
  *
  * The lesson: f rounds are too few for f crashes. In each round, the only node that knows of the 0
  * passes it to one more node and dies. A third round spreads it to all:
@@ -33,9 +34,10 @@
  *	...
  *
  * Differences from the book: there, all nodes begin together, and each has a value. Here a node
- * begins in the round after a client has asked it, or joins when it hears of the instance. So messages
- * say in which round the instance began. The earliest beginning wins, and the values of later ones
- * are dropped, since too few rounds are left for them. The news of it spreads just as a value does.
+ * begins in the round after a client has asked it, or joins when it hears of the instance. So
+ * messages say in which round the instance began. The earliest start wins, and the values from
+ * later starts are dropped, since too few rounds are left for them. News of an earlier start
+ * spreads just as a value does.
  *
  * Source: Lynch, Distributed Algorithms (1996), section 6.2; section 6.7 has the lower bound.
  */

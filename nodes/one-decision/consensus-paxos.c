@@ -1,8 +1,8 @@
 /*
  * Consensus by single-decree Paxos. Every node is a proposer, an acceptor and a learner.
  *
- * In phase 1, a proposer picks a ballot that nobody has used. It asks the acceptors to promise that
- * they accept no lower one, and to say what they have accepted. In phase 2, it asks them to accept
+ * In phase 1, a proposer picks a ballot that nobody has used. It asks the acceptors to promise not
+ * to accept any lower ballot, and to say what they have accepted. In phase 2, it asks them to accept
  * the value of the highest ballot that a majority has told it of, or else its own. A value is chosen
  * once a majority has accepted it in one ballot.
  *
@@ -19,13 +19,13 @@
  *	rejected {instance, ballot}           the acceptor has promised this higher ballot
  *	chosen {instance, value}              proposer to all learners
  *
- * Promises: agreement and validity, whatever the timing. A proposer decides once it reaches a majority
- * and no other one disturbs it for two round trips.
+ * Promises: agreement and validity, whatever the timing. A proposer decides once it reaches a
+ * majority and no other proposer disturbs it for two round trips.
  *
  * Assumes: a node that is restarted has a --data-dir. For termination, two round trips usually take
  * no longer than RETRY_MS.
  *
- * The first lesson is on safety: a proposer must take over the value that an acceptor reports. With
+ * The first lesson is about safety: a proposer must adopt the value that an acceptor reports. With
  * --ignore-accepted it keeps its own, and replaces a value that was chosen:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/consensus/two-values -- --ignore-accepted
@@ -36,7 +36,7 @@
  * The second lesson: no deterministic algorithm that tolerates a crash always decides (Fischer,
  * Lynch and Paterson). --fixed-retry makes this node deterministic. Two proposers then take turns to
  * complete phase 1, each just in time to spoil the other's phase 2. No node fails, and every message
- * arrives. Proposers that give way for a random time get through:
+ * arrives. Proposers that back off for a random time get through:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/consensus/duel -- --fixed-retry 250
  *	...

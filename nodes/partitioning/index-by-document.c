@@ -4,8 +4,8 @@
  * A hash of the key says which node owns a record, and other nodes forward a put
  * or a get to it. The owner also keeps a local index, from each attribute to the
  * keys of its own records. So a put touches one node. But records with the same
- * attribute lie anywhere, so a find asks all nodes and joins their answers. This
- * is called scatter/gather.
+ * attribute may be on any node, so a find asks all nodes and joins their answers.
+ * This is called scatter/gather.
  *
  * Why it works: the owner changes a record and its entry in one step, so a local
  * index is never stale. Each record has exactly one owner, so the answers of all
@@ -18,14 +18,17 @@
  *	find {attribute}      client to node; find_ok {keys}
  *	search {attribute}    node to all others; search_ok {keys}
  *
- * Promises: each record is linearizable, also as finds show it. A find is no
- * snapshot, since the nodes answer at different moments. A put or a get needs the
- * key's owner. A find needs every node, and is as slow as the slowest.
+ * Promises: each record is linearizable, even as seen through finds. A find is
+ * not a snapshot, since the nodes answer at different moments. A put or a get
+ * needs the key's owner. A find needs every node, and is as slow as the slowest
+ * node.
  *
  * Assumes:
- * - No node is killed, for the records are only in memory.
- * - The network does not double a forwarded put: the copy might undo a later put.
- * - All nodes have the same list of nodes, and the keys of a find fit into a message.
+ * - No node is killed, because the records are only in memory.
+ * - The network does not duplicate a forwarded put: the copy might undo a later
+ *   one.
+ * - All nodes have the same list of nodes, and the keys that a find returns fit
+ *   into one message.
  *
  * The lesson: n0 cannot reach n2. There is no red record at n2, but n0 cannot know
  * that. So its finds fail until the partition has healed.

@@ -8,11 +8,12 @@
  * transaction. Instead the record's owner answers at once, and leaves updates for
  * the two others in outboxes, which it empties in the background, batch by batch.
  *
- * Why it works: a batch is repeated until it is acknowledged, so it arrives in the
- * end. A copy of it may arrive after a newer batch. So the record's owner numbers its
- * puts, and an entry takes only an update with a higher version than its own. A
- * removed entry stays as a tombstone with its version, or else a late update would
- * bring it back. Each entry thus ends as its newest update says, in any order.
+ * Why it works: a batch is repeated until it is acknowledged, so it eventually
+ * arrives. A copy of it may arrive after a newer batch. So the record's owner
+ * numbers its puts, and an entry accepts only an update with a higher version than
+ * its own. A removed entry stays as a tombstone with its version, or else a late
+ * update would bring it back. So each entry ends up with its newest update, in
+ * whatever order the updates arrive.
  *
  * Messages:
  *	put {key, attribute}  client to node, and on to the key's owner; put_ok
@@ -25,10 +26,11 @@
  * updates have arrived. Each request needs only one owner.
  *
  * Assumes:
- * - No node is killed, for records, entries and updates are only in memory.
- * - The network does not double a forwarded put: the copy might undo a later put.
+ * - No node is killed, because records, entries and updates are only in memory.
+ * - The network does not duplicate a forwarded put: the copy might undo a later
+ *   put.
  * - All nodes have the same list of nodes, and the keys of a find or a batch fit into a message.
- * - Memory suffices for the tombstones, which are never deleted.
+ * - There is enough memory for the tombstones, which are never deleted.
  *
  * The lesson: k1 turns from red to blue while its owner cannot reach the owner of
  * "red". A find of "red" lists k1 until the partition has healed.

@@ -2,10 +2,11 @@
  * A linearizable key-value store in shards that move between Raft groups (raft.h).
  *
  * A ring maps keys to shards, and a second one with bounded load maps shards to groups (ring.h). One more group keeps
- * the configuration: which group owns which shard. Its leader moves the shards in turn. Move number k is four commands:
+ * the configuration: which group owns which shard. Its leader moves the shards in turn. Move number k consists of four
+ * commands:
  *
  *	plan		configuration	step k		the shard goes from this group to that one
- *	freeze		old owner	step 2k		serve it no more; the reply has its values
+ *	freeze		old owner	step 2k		stop serving it; the reply has its values
  *	install		new owner	step 2k		take these values, and serve it
  *	drop		old owner	step 2k + 1	forget the values
  *
@@ -16,7 +17,8 @@
  *
  * Clients send read, write and cas to any node. All messages between nodes are Raft's.
  *
- * Promises and assumes what lin-kv does. Each shard has a limit of its own. workloads/lin-kv/README.md has the details.
+ * Promises and assumptions are the same as for lin-kv. Each shard has its own size limit. workloads/lin-kv/README.md
+ * has the details.
  */
 #include <assert.h>
 #include <stdlib.h>

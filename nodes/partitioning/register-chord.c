@@ -3,37 +3,37 @@
  * successor, the first node at or after it, and the two nodes after that one hold copies. A node keeps track of three
  * successors, three predecessors and about log n fingers, and finds any key in O(log n) hops.
  *
- * Why the ring holds: each node keeps asking its successor for that node's predecessor and successors (stabilize), and
- * tells it of itself (rectify). Zave proves that this leads to the ideal ring, as long as every member has a live
- * successor in its list, and r + 1 members are skipped by no list. Partitions and mass kills break both conditions. So
- * a node also asks the nodes that its successor pointer skips, which merges the rings again.
+ * Why the ring holds: each node keeps asking its successor for that node's predecessor and successors (stabilize),
+ * and announces itself to it (rectify). Zave proves that this leads to the ideal ring, as long as every member has a
+ * live successor in its list, and there are r + 1 members that no list skips. Partitions and mass kills break both
+ * conditions. So a node also asks the nodes that its successor pointer skips, which merges the rings again.
  *
- * Why the registers converge: a write gets a time from its node's hybrid clock, later than all that this node has
- * returned or written. The latest version of a key wins everywhere. No node forgets it before a node nearer to the key
- * has it, and in the ideal ring it reaches the key's successor and the copies.
+ * Why the registers converge: a write gets a time from its node's hybrid clock, later than everything that this node
+ * has returned or written. The latest version of a key wins everywhere. No node drops that version before a node
+ * nearer to the key has it, and in the ideal ring it reaches the key's successor and the copies.
  *
  *	read, write	from a client
  *
  * nodes/partitioning/chord/chord_internal.h lists the messages between nodes, and the state.
  *
- * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
- * until then. Each side of a partition goes on as a ring of its own, even a single node. In a repaired ring, whatever
- * a node has acknowledged or returned outlasts the death of any one other node.
+ * Promises: eventually all nodes read the same value, and it is not one that a client has read and then overwritten.
+ * Reads may be stale until then. Each side of a partition continues as a ring of its own, even a single node. In a
+ * repaired ring, whatever a node has acknowledged or returned survives the death of any one other node.
  *
- * Kills: with --data-dir the promises hold. A node that is started again joins, and gives its clients error 11 for up
- * to 4 s until it has. Without, it takes its place in the initial ring, and its neighbours send it its keys again. A
- * write is then lost if all nodes that have it are killed. And where wall clocks disagree, a write may lose to a value
- * that its client read before the kill.
+ * Kills: with --data-dir the promises hold. A restarted node joins the ring again, and until it has, it gives its
+ * clients error 11 for up to 4 s. Without --data-dir, it takes its place in the initial ring, and its neighbours send
+ * it its keys again. A write is then lost if all nodes that have it are killed. And where wall clocks disagree, a
+ * write may lose to a value that its client read before the kill.
  *
- * Assumes: the same list of nodes everywhere; no two names have the same hash; clients stay with their node.
+ * Assumes: all nodes have the same list of nodes; no two names have the same hash; clients stay with their node.
  *
  * The list of nodes from init turns names into addresses, and has three more uses: the initial ring, a contact for
- * joining, and the candidates for merging. No lookup of a member is routed by it.
+ * joining, and the candidates for merging. A member never uses it to route a lookup.
  *
- * Differences from the papers: merging; time-outs, which can take a live node for dead; a node that has lost all its
- * successors, or finds nobody to join, makes a ring of its own; a list of predecessors, which tells a node its keys;
- * a get or put goes straight to any node of the successor list that the key belongs to; identifiers of 52 bits instead
- * of SHA-1's 160; no virtual nodes.
+ * Differences from the papers: rings merge. Time-outs can mistake a live node for a dead one. A node that has lost
+ * all its successors, or finds nobody to join, forms a ring of its own. A node keeps a list of predecessors, which
+ * tells it which keys it holds. A get or put goes straight to the key's node if that is anywhere in the successor
+ * list. Identifiers have 52 bits instead of SHA-1's 160, and there are no virtual nodes.
  *
  * Sources: Stoica, Morris, Karger, Kaashoek and Balakrishnan, Chord: A Scalable Peer-to-peer Lookup Service for
  * Internet Applications (SIGCOMM 2001); Zave, Reasoning about Identifier Spaces: How to Make Chord Correct (IEEE

@@ -1,20 +1,20 @@
 /*
  * Registers in the distributed hash table Kademlia (kademlia.h). A read or a write first finds the k nodes whose
- * identifiers are closest to the key's, by XOR. A write stores its value there, and a read takes the latest that they
- * have.
+ * identifiers are closest to the key's, by XOR. A write stores its value there, and a read takes the latest version
+ * that they have.
  *
- * Promises: in the end all nodes read one value, which no client has read and then overwritten. Reads may be stale
- * until then. Every node answers, even if it is cut off. A write is acknowledged when one node has stored it. A key's
- * value is gone for as long as all k nodes with a copy are.
+ * Promises: eventually all nodes read the same value, and it is not one that a client has read and then overwritten.
+ * Reads may be stale until then. Every node answers, even if it is cut off. A write is acknowledged when one node has
+ * stored it. A key's value is unavailable while all k nodes with a copy are gone.
  *
- * Kills: with --data-dir the promises hold. Without, a write may be lost if the nodes closest to its key are all
+ * Kills: with --data-dir the promises hold. Without it, a write may be lost if the nodes closest to its key are all
  * killed before the next read of it. And where wall clocks disagree, a write may then lose to a value that its client
  * read before the kill.
  *
- * Assumes: the same list of nodes everywhere; no two names have the same hash; clients stay with their node.
+ * Assumes: all nodes have the same list of nodes; no two names have the same hash; clients stay with their node.
  *
- * Differences from the paper: keys have versions, and never expire. The buckets begin filled from the list of nodes.
- * nodes/partitioning/kademlia/README.md has the others.
+ * Differences from the paper: keys have versions, and never expire. The buckets are initially filled from the list of
+ * nodes. nodes/partitioning/kademlia/README.md lists the other differences.
  *
  * Source: Maymounkov and Mazières, Kademlia: A Peer-to-peer Information System Based on the XOR Metric (IPTPS 2002).
  */

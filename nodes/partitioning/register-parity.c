@@ -1,10 +1,11 @@
 /*
  * Registers that are striped with parity, as blocks are over the disks of a RAID 5.
  *
- * The first node is the controller. The others are disks, and pass their clients' requests on to it.
- * With d disks, d - 1 consecutive keys form a stripe. Each is a block on another disk, and the remaining
- * disk has their XOR, the parity. That role rotates, so that no disk takes part in all writes, as it
- * would in RAID 4. Two disks are a mirror, one has no parity, and a single node is its own disk.
+ * The first node is the controller. The others are disks, and pass their clients' requests on to it. With
+ * d disks, d - 1 consecutive keys form a stripe. Each key is a block on a different disk, and the
+ * remaining disk has their XOR, the parity. That role rotates, so that no disk takes part in all writes,
+ * as it would in RAID 4. Two disks form a mirror, a single disk has no parity, and a single node is its
+ * own disk.
  *
  * Why it works: the operations of a stripe take turns, and each leaves the XOR of its blocks at zero.
  * So any block is the XOR of the others. A disk has failed if it is silent, or if its serial number
@@ -13,10 +14,11 @@
  *
  * Messages, to a disk: read_block {stripe} and write_block {stripe, bits}. Both return {serial, bits}.
  *
- * Promises: linearizable reads and writes, which go on without any one disk once its time-out has passed.
- * An operation that needs a second lost disk keeps its lock until that disk is back with its data, so
- * clients get errors and no wrong values. Nothing scrubs the disks: an idle array notices no loss, and may
- * suffer a second one. Keys are from 0 to KEY_MAX. Values are positive, since a block of zeros is unwritten.
+ * Promises: linearizable reads and writes, which continue after the loss of any one disk, once its
+ * time-out has passed. An operation that needs a second lost disk keeps its lock until that disk is back
+ * with its data, so clients get errors rather than wrong values. Nothing scrubs the disks: an idle array
+ * does not notice a loss, and may suffer a second one. Keys are from 0 to KEY_MAX. Values are positive,
+ * since a block of zeros means that nothing was written.
  *
  * Assumes: a message arrives at most once, and within TIMEOUT_MS or never. The controller does not die
  * during a write, and restarts only with --data-dir. Nothing is served while it is away. All clients may
@@ -28,9 +30,9 @@
  *	Valid: the checkers found no broken promise.
  *	...
  *
- * The second is the write hole. Keys 0 and 1 hold 12 and 10, so their parity is 6. The controller writes
- * 9 to key 0, and dies before it writes the parity. Later the disk of key 1 is lost, and that key becomes
- * 9 XOR 6, although nobody was writing it. If the controller dies after both writes, all is well:
+ * The second lesson is the write hole. Keys 0 and 1 hold 12 and 10, so their parity is 6. The controller
+ * writes 9 to key 0, and dies before it writes the parity. Later the disk of key 1 is lost, and that key
+ * becomes 9 XOR 6, although nobody was writing it. If the controller dies after both writes, all is well:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/register/write-hole
  *	...
@@ -41,7 +43,7 @@
  *	...
  *
  * Differences from the paper: every write is a small one, and there is no spare disk. Real arrays narrow
- * the hole by computing all parities anew after a crash, or close it with a journal.
+ * the hole by computing all parities again after a crash, or close it with a journal.
  *
  * Source: Patterson, Gibson and Katz, A Case for Redundant Arrays of Inexpensive Disks (SIGMOD 1988).
  * For the write hole: Linux, Documentation/driver-api/md/raid5-ppl.rst.

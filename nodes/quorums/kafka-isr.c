@@ -2,33 +2,33 @@
  * Kafka's logs as Kafka replicates them (isr.h), so that they outlive their leader. Read kafka-plain.c first.
  *
  * Keys hash to partitions. A partition is one log with a few replicas. One of them leads and appends, and the others
- * fetch from it. Those that keep up are the in-sync replicas, the ISR. An entry is committed when the whole ISR has
- * stored it, and the high watermark is the end of the committed entries. Only these are acknowledged, or shown to a
- * poll. The service lin-kv has each partition's leader, leader epoch and ISR, as ZooKeeper had. It is asked only when a
- * node starts, or when one is silent or slow.
+ * fetch from it. The replicas that keep up are the in-sync replicas, the ISR. An entry is committed when the whole
+ * ISR has stored it, and the high watermark is the end of the committed entries. Only committed entries are
+ * acknowledged, or shown to a poll. The service lin-kv stores each partition's leader, leader epoch and ISR, as
+ * ZooKeeper did for Kafka. It is asked only when a node starts, or when a node is silent or slow.
  *
  * Why it works: every member of the ISR has every committed entry, and only a member is elected.
  * - The leader stops waiting for a follower only after the service has removed it from the ISR. It starts waiting for
- *   one before it asks the service to add it, and asks only if that follower has all committed entries.
+ *   a follower before it asks the service to add it, and asks only if that follower has all committed entries.
  * - An election begins a new epoch. The old leader can commit nothing that the new one lacks: it needs the fetches of
- *   the whole ISR, and its compare-and-set for a smaller one fails.
- * - Each entry has the epoch of the leader that wrote it. From that a leader can tell a follower where their logs part.
- *   The follower truncates only there, so it drops no committed entry.
+ *   the whole ISR, and its compare-and-set for a smaller ISR fails.
+ * - Each entry has the epoch of the leader that wrote it. From that a leader can tell a follower where their logs
+ *   diverge. The follower truncates only there, so it drops no committed entry.
  * - The node that forwards a send numbers it, and the number is in the entry. So it can repeat the send to the next
  *   leader, which appends it only if its log lacks it.
- * - A restarted member's file may have lost its end. So it leads only after it has compared its log with that of
- *   another member.
+ * - A restarted member's file may have lost its end. So it leads only after it has compared its log with another
+ *   member's log.
  *
  * No majorities are needed, because the service orders all changes. The data outlives all but one member of the ISR.
  *
- * Promises: an acknowledged message keeps its offset, no message is there twice, and no poll skips one. Committed
- * offsets never go back at a node. A send succeeds while its node reaches the leader, and that has
- * --min-insync-replicas. If one of three or more nodes dies for good, the others take all sends again within seconds.
- * But a member that restarts waits for a second member of its ISR. One shortened or removed file loses nothing, unless
- * its node was the whole ISR.
+ * Promises: an acknowledged message keeps its offset, no message appears twice, and no poll skips one. A node's
+ * committed offsets never decrease. A send succeeds while its node reaches the leader, and the leader's ISR has at
+ * least --min-insync-replicas members. If one of three or more nodes dies for good, the others accept all sends again
+ * within seconds. But a member that restarts waits for a second member of its ISR. Nothing is lost if one node's file
+ * is shortened or removed, unless that node was the whole ISR.
  *
- * Assumes: that the service keeps its state, and without --data-dir, that one member of each ISR survives. Time-outs
- * matter only for progress. --acks 1 and --unclean-leader-election give up the first promise for speed or availability.
+ * Assumes: the service keeps its state. Without --data-dir, one member of each ISR survives. Time-outs matter only
+ * for progress. --acks 1 and --unclean-leader-election give up the first promise for speed or availability.
  *
  * The first lesson: the leader dies before it can acknowledge message 2, and no client notices more than a delay.
  *
@@ -36,8 +36,8 @@
  *	Valid: the checkers found no broken promise.
  *	...
  *
- * The others are planted bugs, each with a comment in its scenario. With --node kafka-isr the same runs are valid.
- * A follower truncates its log to its high watermark, and is elected (KIP-101):
+ * The other lessons are planted bugs, each with a comment in its scenario. With --node kafka-isr the same runs are
+ * valid. In the first, a follower truncates its log to its high watermark, and is elected (KIP-101):
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/kafka/truncates
  *	...

@@ -1,17 +1,18 @@
 /*
  * A linearizable key-value store on a chain of nodes (chain.h). A write or cas passes through all members, from the
- * head to the tail. Any member answers a read, most often without a message: every committed write has passed it.
+ * head to the tail. Any member answers a read, usually without sending a message, because every committed write has
+ * passed through it.
  *
- * Clients send read, write and cas. nodes/quorums/chain/chain_internal.h says why it works, and lists the other
+ * Clients send read, write and cas. nodes/quorums/chain/chain_internal.h explains why it works, and lists the other
  * messages.
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. Progress at the members of the
- * chain while the service lin-kv answers; one living member is enough. For a write or cas, a member must also reach the
- * head. Error 20: no such key; 22: cas has found another value; 11: it has not happened and never will; 0: nobody can
- * tell.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. The members of the chain make
+ * progress while the service lin-kv answers; one living member is enough. For a write or cas, a member must also
+ * reach the head. Error 20 means that there is no such key, and error 22 that a cas found a different value. After
+ * error 11 the operation has not happened and never will. After error 0 its outcome is unknown.
  *
- * Assumes: that the service keeps the order of the members, and that the nodes' clocks run at nearly the same rate.
- * Without --data-dir, that the last member is not killed.
+ * Assumes: the service keeps the order of the members, and the nodes' clocks run at nearly the same rate. Without
+ * --data-dir, the last remaining member is not killed.
  */
 #include "capacity.h"
 #include "chain.h"

@@ -3,10 +3,10 @@
  * version of each key: a value and its stamp. An operation has two rounds:
  *
  *	query	ask a majority for their versions, and take the newest
- *	update	tell a majority a version; each keeps it unless it has a newer one
+ *	update	send a version to a majority; each keeps it unless it has a newer one
  *
- * A write updates with its value and a later stamp. A read updates with what it has
- * found, and then returns it.
+ * A write sends its own value in the update, with a later stamp. A read sends the
+ * version that it found, and then returns it.
  *
  * Why it works: an operation ends only when a majority has its version or a newer
  * one. Any two majorities share a node, so the query of each later operation finds
@@ -26,10 +26,10 @@
  * Promises: linearizable reads and writes at every node that reaches a majority.
  * Keys and values are any JSON. There is no compare-and-set: that takes consensus.
  *
- * Kills: with --data-dir the promises hold through kills of any nodes, since each
- * syncs before it answers. Without, nodes must not be started again.
+ * Kills: with --data-dir, the promises hold whichever nodes are killed, since each
+ * node syncs before it answers. Without it, nodes must not be restarted.
  *
- * Assumes: all nodes have been told of the same nodes, in the same order.
+ * Assumes: all nodes were given the same list of nodes, in the same order.
  *
  * Source: Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing
  * Systems (JACM 1995); for several writers Lynch and Shvartsman (FTCS 1997).

@@ -5,31 +5,34 @@
  * may miss a write. Dynamo pays that price, and repairs the replicas afterwards.
  *
  * Why it converges: a node keeps a set of versions for each key, the siblings. A write
- * replaces only the versions that its client knew of, its context, and a version vector
- * records these. So sets merge to the same result in any order (siblings.h). The writer's
- * node and each stand-in keep a hint, and repeat the write until all homes have it. A
- * read repairs the replicas that it finds behind, even if they answer after its quorum.
- * In the end all homes have the same siblings, and a read returns the latest one.
+ * replaces only the versions that its client knew of, its context, and a version
+ * vector records these. So sets merge to the same result in any order (siblings.h).
+ * The writer's node and each stand-in keep a hint, and repeat the write until all
+ * homes have it. A read repairs the replicas that it finds out of date, even if they
+ * answer after its quorum. In the end all homes have the same siblings, and a read
+ * returns the latest one.
  *
  *	read, write	from a client
- *	merge		a key, and for a write or a repair its versions; the answer has the receiver's
+ *	merge		a key, with its versions for a write or repair; the reply has the receiver's
  *	hand_off	versions of several keys, for one of their homes
  *
- * The paper's clients keep their contexts. Maelstrom's do not, so their node does it,
- * for the most recent ones. A write is also later than all that its node has returned,
- * whatever the wall clock says. So a forgotten context only leaves one more sibling.
+ * The paper's clients keep their contexts. Maelstrom's do not, so their node keeps the
+ * most recent contexts for them. A write is also later than everything that its node
+ * has returned, whatever the wall clock says. So a forgotten context only leaves one
+ * more sibling.
  *
- * Promises: any two nodes that reach each other go on. In the end all nodes read one
- * value, which no client has read and then overwritten. Reads may be stale until then.
- * While a fault lasts, that holds for the nodes that reach a common home of the key.
- * Homes never change, so a key's value is gone for as long as all three are.
+ * Promises: any two nodes that reach each other keep working. Eventually all nodes
+ * read the same value, and it is not one that a client has read and then overwritten.
+ * Reads may be stale until then. While a fault lasts, that holds for the nodes that
+ * reach a common home of the key. Homes never change, so a key's value is unavailable
+ * while all three of its homes are gone.
  *
- * Kills: with --data-dir the promises hold. Without, nodes must not be started again.
+ * Kills: with --data-dir the promises hold. Without it, nodes must not be restarted.
  *
- * Assumes: the same list of nodes everywhere; clients stay with their node.
+ * Assumes: all nodes have the same list of nodes; clients stay with their node.
  *
  * Source: DeCandia et al., Dynamo (SOSP 2007), sections 4.2 to 4.6, and 5. Its vectors
- * have an entry for each node, ours for each context (siblings.h says why).
+ * have an entry per node, and ours have one per context (siblings.h says why).
  */
 #include <assert.h>
 #include <stdlib.h>

@@ -2,24 +2,27 @@
  * A grow-only counter on Maelstrom's seq-kv service. Every node keeps the sum
  * of its own adds under a key of its own; the value is the sum over all keys.
  *
- * seq-kv answers from the past, but never from before the last change of the
- * node that asks. So a read first writes something new, and only then asks for
- * the counts. After a long silence the service may show a later count first and
- * an earlier one afterwards: counts only grow, so the greatest one is the best.
+ * seq-kv may answer from a past state, but never from before the last change of
+ * the node that asks. So a read first writes something new, and only then asks
+ * for the counts. After a long silence the service may show a later count first
+ * and an earlier one afterwards. Counts only grow, so the node keeps the
+ * greatest one.
  *
  *	add	from a client: costs a compare-and-set of this node's key
  *	read	from a client: costs a write, and a read of every node's key
  *
  * Requests that arrive during such a conversation share the next one (work_queue.h).
  *
- * Promises: an add is acknowledged once it is in the service, and survives the
- * node. A read sees every add that was acknowledged, and every one that another
- * read has seen, before it was asked, on whatever node. That is more than
- * sequential consistency, and less than linearizability: of two adds under way
- * two reads may see one each. Nodes never talk to each other, so partitions
- * between them do not matter. Nobody is answered while the service is silent.
+ * Promises: an add is acknowledged once it is in the service, and survives a
+ * kill of its node. A read at any node sees every add that was acknowledged, or
+ * seen by another read, before this read began. That is stronger than
+ * sequential consistency, but weaker than linearizability: if two adds are in
+ * flight, two reads may each see a different one. Nodes never talk to each
+ * other, so partitions between them do not matter. No request is answered while
+ * the service is silent.
  *
- * Assumes: a node is the only one of its id. It may be killed and started again.
+ * Assumes: no two running nodes have the same id. A node may be killed and
+ * restarted.
  *
  * Sources: Lamport, How to Make a Multiprocessor Computer That Correctly
  * Executes Multiprocess Programs (1979); Maelstrom, src/maelstrom/service.clj.

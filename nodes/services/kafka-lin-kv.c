@@ -1,29 +1,32 @@
 /*
- * Kafka's logs on Maelstrom's lin-kv service. Each log has a root there:
- * [start, [messages from offset `start` on]]. A node appends by replacing the
- * root with compare-and-set. When the root holds CHUNK messages, they are first
- * written under a key of their own, and the new root begins behind them. A chunk
- * never changes, so any node may write it, and more than once. The committed
- * offsets of all keys are one value, so a commit takes one question, but its bytes
- * grow with the number of keys.
+ * Kafka's logs on Maelstrom's lin-kv service. Each log has a root there: [start,
+ * [messages from offset `start` on]]. A node appends by replacing the root with
+ * compare-and-set. When the root holds CHUNK messages, they are first written
+ * under a key of their own, and the new root begins after them. A chunk never
+ * changes, so any node may write it, even more than once. The committed offsets of
+ * all keys are one value, so a commit takes one request, but that request grows
+ * with the number of keys.
  *
  * Why it works: the service puts all changes of a root in one order, and a node's
- * compare-and-set succeeds only if it knew the whole log. So no two messages get one
- * offset. A chunk is written before any root points behind it, so whoever has a root
- * finds all earlier messages. Nodes never talk to each other: clients ask send, poll,
- * commit_offsets and list_committed_offsets, and the service gets read, write and cas.
+ * compare-and-set succeeds only if it knew the whole log. So no two messages get
+ * the same offset. A chunk is written before any root points past it, so whoever
+ * has a root finds all earlier messages. Nodes never talk to each other: clients
+ * request send, poll, commit_offsets and list_committed_offsets, and the service
+ * gets read, write and cas.
  *
  * Every node has a copy of the logs that it is asked about. Requests that it
  * cannot answer from the copy wait in queues, one for each log and one for the
- * committed offsets. All that wait together cost one question to the service.
+ * committed offsets. All requests that wait together share one call to the
+ * service.
  *
- * Promises: linearizability for each key. An acknowledged message keeps its
- * offset for ever. A poll has no gaps, and if it finds nothing at an offset,
- * nothing was acknowledged there before it was asked. Committed offsets never
- * go back. While the service is silent, nodes answer only polls for messages
- * that they know.
+ * Promises: linearizability for each key. An acknowledged message keeps its offset
+ * for ever. A poll has no gaps, and if it finds nothing at an offset, nothing was
+ * acknowledged there before the poll began. Committed offsets never decrease.
+ * While the service is silent, nodes answer only polls for messages that they
+ * know.
  *
- * Assumes: a node is the only one of its id. It may be killed and started again.
+ * Assumes: no two running nodes have the same id. A node may be killed and
+ * restarted.
  *
  * Sources: Kreps, Narkhede and Rao, Kafka: a Distributed Messaging System for
  * Log Processing (NetDB 2011); Maelstrom, doc/05-datomic, for the root.

@@ -1,12 +1,12 @@
 /*
  * A linearizable key-value store that keeps nothing itself. It passes each read, write and cas on to Maelstrom's
- * service lin-kv, and passes the answer back. The service performs the request between the two, so while the client
- * waits. That is all that linearizability asks.
+ * service lin-kv, and passes the answer back. The service performs the request between these two steps, while the
+ * client is waiting. That is all that linearizability requires.
  *
  * Promises: linearizability, and availability wherever the service can be reached. If no answer comes, the client gets
  * error 0: the operation may have happened, or may still happen. A kill loses only the answers that were on their way.
  *
- * Assumes: that the service is linearizable (Maelstrom, doc/services.md, "lin-kv").
+ * Assumes: the service is linearizable (Maelstrom, doc/services.md, "lin-kv").
  */
 #include "kv.h"
 #include "node.h"

@@ -6,16 +6,16 @@
  *	put	the owner admits the key to its filter; then the node that the client asked writes to the service
  *
  * A value's age counts from when it was asked for, since an answer may be late. The filter is kept in the service and
- * learns a key before its first value is written. Only the owner changes it, so one read after the start is enough.
- * A put is not passed on to the owner: the network could repeat it, and bring an old value back.
+ * learns a key before its first value is written. Only the owner changes it, so the owner needs to read it only once
+ * after it starts. A put is not passed on to the owner: the network could repeat it, and bring an old value back.
  *
  * Messages between nodes, always to the key's owner:
  *
  *	get	{"key"}		as from a client; "get_ok" has the "value"
  *	admit	{"key"}		add this key to your filter; "admit_ok" comes once the service has stored that
  *
- * Promises: a get returns a value that was current within the last --max-age, if clocks are within 5 % and all writes
- * go through the cache. A circuit breaker leaves a silent service alone.
+ * Promises: a get returns a value that was current within the last --max-age, if clock rates are within 5 % and all
+ * writes go through the cache. A circuit breaker stops requests to a silent service.
  */
 #include <assert.h>
 #include <stdlib.h>

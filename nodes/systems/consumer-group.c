@@ -3,8 +3,8 @@
  *
  * Clients produce records to the topic "input". The owner of a partition fetches
  * them, and appends each in capitals to the same partition of "output". It also
- * commits its offset, so that the next owner knows where to go on. A member may die
- * between any two steps, so --semantics chooses their order:
+ * commits its offset, so that the next owner knows where to continue. A member may
+ * die between any two steps, so --semantics chooses their order:
  *
  *	at-most-once    commit the offset, then write the results: a death loses them
  *	at-least-once   write the results, then commit the offset: a death repeats them
@@ -15,17 +15,18 @@
  * a higher number, whose members take the partitions in turn.
  *
  * Why it works: nobody can tell a dead member from a paused one, so an old owner may
- * wake up and go on. Asking whether it still owns the partition would not help, for
- * it may pause right after the answer. So the log itself refuses such a zombie. A new
- * owner first fences the output log with its generation, and learns the committed
- * offset in the same step. From then on the log takes commits only from that
- * generation. A zombie's transaction thus comes before the fence, and the new owner
- * goes on behind it, or it fails as a whole. Heartbeats and leaders matter only for
- * progress: even two leaders do no harm.
+ * wake up and continue. Asking whether it still owns the partition would not help,
+ * because it may pause right after the answer. So the log itself refuses such a
+ * zombie. A new owner first fences the output log with its generation, and learns the
+ * committed offset in the same step. From then on the log accepts commits only from
+ * that generation. A zombie's transaction therefore either fails as a whole, or comes
+ * before the fence, in which case the new owner continues after it. Heartbeats and
+ * leaders matter only for progress: even two leaders do no harm.
  *
  * A member that was restarted, or got no answer, does not know whether its last
  * commit has happened or still will. So a generation can fence a log only once, and
- * after any failure the member asks for a new one, which shuts out its late requests.
+ * after any failure the member asks for a new generation, which shuts out its late
+ * requests.
  *
  * Messages:
  *	produce {partition, record}              client to node; produce_ok
@@ -39,8 +40,8 @@
  * Assumes:
  * - The services lose nothing. lin-kv has the logs (kv_log/), and lin-tso numbers the
  *   generations, so a member needs no disk.
- * - A result is all that comes of a record. A zombie still does its work, so any other
- *   effect, such as an e-mail, would happen twice.
+ * - Processing a record has no effect other than its result. A zombie still does its
+ *   work, so any other effect, such as an e-mail, would happen twice.
  *
  * The lesson: n0 has fetched a record when it is paused. n1 takes over, and writes the
  * result. Then n0 wakes up, and is fenced. Without that check it writes the result again.

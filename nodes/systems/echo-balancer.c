@@ -1,16 +1,18 @@
 /*
  * A load balancer with two random choices, hedged requests, and a bulkhead for each tenant.
  *
- * Each node is a proxy for its clients, and a backend for all proxies. A backend serves one request
- * at a time, which takes --work-ms. A request passes three techniques at its proxy:
+ * Each node is a proxy for its clients, and a backend for all proxies. A backend serves one
+ * request at a time, which takes --work-ms. The proxy applies three techniques to each request:
  *
- * - The bulkhead. Each tenant has its own pool of --slots requests that may be under way, and its
- *   other requests wait at the proxy. So a flood fills the tenant's own queue, and not those of the
- *   backends. A value {"tenant": NAME, ...} names its tenant; otherwise each client is one.
+ * - The bulkhead. Each tenant has its own pool of --slots requests that may be in flight, and its
+ *   other requests wait at the proxy. So a flood fills the tenant's own queue, and not the
+ *   backends' queues. A value {"tenant": NAME, ...} names its tenant; otherwise each client is
+ *   its own tenant.
  * - Two choices. The proxy draws two backends, and takes the one that owes it fewer answers.
  *   Requests pile up at a slow backend, so it loses most comparisons, and its queue stays short.
  * - Hedging. If no answer has come after --hedge-ms, another backend gets a copy, and the first
- *   answer counts. Both are rarely slow. If the delay is above the usual latency, copies are few.
+ *   answer counts. It is rare for both to be slow. If the delay is above the usual latency, few
+ *   copies are sent.
  *
  * Both copies may be lost in a partition. After FALLBACK_MS the proxy therefore uses the backend of
  * its own node, which it reaches without the network.
@@ -19,8 +21,8 @@
  *	echo {echo}  client to proxy; the reply is echo_ok {echo}
  *	work {echo}  proxy to backend; the reply is work_ok {echo}, or error 11 if its queue is full
  *
- * Promises: a value comes back unchanged. Every running node answers, unless a tenant or a backend
- * is overloaded. By default work takes no time, so no backend is.
+ * Promises: a value comes back unchanged. Every running node answers, unless a tenant or a
+ * backend is overloaded. By default work takes no time, so no backend is overloaded.
  *
  * Assumes: requests are idempotent, since up to three backends execute them. Backends are slow
  * independently of each other. If all are overloaded, hedging only adds to their load.
@@ -28,7 +30,7 @@
  * The first lesson: four backends need 2 ms for a request, and one needs 40 ms. The median hides
  * it. Two choices shorten its queue, but only hedging helps a request that is already there. This
  * script runs `eddy sim` with and without each technique, and prints the latencies in ms and the
- * messages for 100 requests:
+ * messages per 100 requests:
  *
  *	$ tests/scripts/more/nodes/balancer.sh --table
  *	technique    median   p99  messages
@@ -37,8 +39,9 @@
  *	hedging           2    12       193
  *	both              2    12       192
  *
- * The second lesson: a noisy tenant sends more than the backend can do before clients give up. A
- * quiet tenant's request comes just after that. It is served, but starves if both share a pool.
+ * The second lesson: a noisy tenant sends more than the backend can handle before clients give
+ * up. A quiet tenant's request comes just after that. It is served, but it starves if both
+ * tenants share a pool.
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/echo/noisy-tenant --transcript | grep quiet
  *	  11   0.100 s  c12 -> n0  echo {echo: {tenant: "quiet"}}  echo_ok ...
@@ -47,8 +50,9 @@
  *	  11   0.100 s  c12 -> n0  echo {echo: {tenant: "quiet"}}  error {code: 0, ...
  *
  * Differences from the papers: Mitzenmacher's customers see the true queues, but a proxy counts
- * only its own requests. Dean and Barroso suggest the 95th percentile of the latency as the delay,
- * and cancel the copy that loses. Here you choose the delay, and all copies run to their end.
+ * only its own requests. Dean and Barroso suggest the 95th percentile of the latency as the
+ * delay, and cancel the copy that loses. Here you choose the delay, and all copies run to
+ * completion.
  *
  * Sources: Mitzenmacher, The Power of Two Choices in Randomized Load Balancing (IEEE TPDS 12(10),
  * 2001); Dean and Barroso, The Tail at Scale (CACM 56(2), 2013); Nygard, Release It! (2007).

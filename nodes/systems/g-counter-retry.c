@@ -11,8 +11,8 @@
  *	exactly-once    yes                      yes      (the default)
  *
  * Why it works: a caller numbers its calls, and begins one only when the one before has ended. So
- * the server needs just one number for each caller, that of the last call that it has executed.
- * Any call without a greater number is a duplicate. The server still answers it, because the first
+ * the server needs just one number per caller: the number of the last call that it executed. Any
+ * call without a greater number is a duplicate. The server still answers it, because the first
  * result may have been lost. The procedure `get` needs none of this, since it is idempotent.
  *
  * Messages:
@@ -25,8 +25,8 @@
  * node. With exactly-once, every node has the exact sum soon after the network works again.
  *
  * Assumes: no node is killed. The server would forget the counter and its numbers. A caller would
- * number its calls from 1 again, and the server would take them for duplicates. Round trips usually
- * take less than TIMEOUT_MS.
+ * number its calls from 1 again, and the server would mistake them for duplicates. Round trips
+ * usually take less than TIMEOUT_MS.
  *
  * The lesson: a client adds 1, and the call is lost. It adds 10, and the result is lost.
  *

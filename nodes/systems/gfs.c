@@ -1,16 +1,16 @@
 /*
  * Files to which many clients append records, as in the Google File System: a master, leases, and chunks with versions.
- * gfs.h has the parts, and nodes/systems/gfs/gfs_internal.h says why it works.
+ * gfs.h describes the parts, and nodes/systems/gfs/gfs_internal.h explains why it works.
  *
- * Promises: an acknowledged record is whole, at its offset, in every replica that a later read is given. A file may
- * also have padding, and copies of records, and its replicas may differ in those. Appends and reads work while the
- * master and an up-to-date replica are alive and connected. For an append, the client's node and the primary must also
- * reach every replica that the master hears.
+ * Promises: an acknowledged record is whole, at its offset, in every replica that a later read is directed to. A file
+ * may also contain padding and duplicate records, and its replicas may differ in those. Appends and reads work while
+ * the master and an up-to-date replica are alive and connected. For an append, the client's node and the primary must
+ * also reach every replica that the master can hear.
  *
- * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
+ * Assumes: with --data-dir, disks keep what they have synced. Without it, no node is restarted.
  *
  * Differences from the paper: the master is not replicated. There are no directories, snapshots or writes at an offset.
- * nodes/systems/gfs/README.md has the others.
+ * nodes/systems/gfs/README.md lists the other differences.
  *
  * Source: Ghemawat, Gobioff and Leung, The Google File System (SOSP 2003).
  */

@@ -2,20 +2,23 @@
  * A rate limit for a whole cluster. Each limit has a home on the ring. The home lends shares of the rate to the nodes
  * where clients ask, and each node fills a token bucket from the shares that it has.
  *
- *	a client takes	use the own bucket; if that is short, let the home decide; under high demand, borrow
+ *	a client takes	use this node's bucket; if it has too few, ask the home; under high demand, borrow
  *	asked to lend	renew the borrower's shares and add free ones, but only with tokens for 0.9 s in reserve
  *
- * A loan ends by itself, first for the borrower and then for the home. So no share counts twice, and lost shares come
- * back. A home that starts knows nothing of its loans: it has no share until they must have ended.
+ * A loan expires by itself, first for the borrower and then for the home. So no share counts twice, and lost shares
+ * come back. A home that has just started knows nothing of its earlier loans, so it has no shares until those must
+ * have expired.
  *
  * Messages between nodes, always to the limit's home:
  *
- *	borrow	{"limit": [key, rate, burst], "shares"}	lend me so many; "borrow_ok" has how many "shares" I now have
- *	take	a client's request			my bucket is short, so take the tokens from yours
+ *	borrow	{"limit": [key, rate, burst], "shares"}	lend me this many; "borrow_ok" has how many "shares" I now have
+ *	take	a client's request			my bucket has too few tokens, so take them from yours
  *
- * Promises: the limit holds if clocks are within 5 %. workloads/limit/README.md shows why steady demand is served.
- * Source: Raghavan and others, Cloud Control with Distributed Rate Limiting (SIGCOMM 2007). There, nodes gossip
- * about demand and may exceed the limit. Here loans are leases (Gray and Cheriton, SOSP 1989).
+ * Promises: the limit holds if clock rates are within 5 %. workloads/limit/README.md shows why steady demand is
+ * served.
+ *
+ * Source: Raghavan and others, Cloud Control with Distributed Rate Limiting (SIGCOMM 2007). In that paper, nodes
+ * gossip about demand and may exceed the limit. Here loans are leases (Gray and Cheriton, SOSP 1989).
  */
 #include <stdlib.h>
 #include <sys/param.h>

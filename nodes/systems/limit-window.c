@@ -1,12 +1,13 @@
 /*
  * A rate limit by windows: at most `burst` tokens in a window of burst / rate seconds.
  *
- * Each limit has a home node, and the other nodes pass its takes on. The home keeps a log of its
- * grants, and removes each one when it is a window old. It grants a take if that fits into the
- * burst together with the log. This is the sliding window.
+ * Each limit has a home node, and the other nodes forward takes to it. The home keeps a log of its
+ * grants, and removes each one when it is a window old. It grants a take if the take and the
+ * grants in the log together fit into the burst. This is the sliding window.
  *
  * Why it works: no span of one window's length has more than a burst. A longer span consists of
- * whole windows, whose bursts are just what the rate allows, and of a rest with one more burst.
+ * whole windows, whose bursts are just what the rate allows, plus a remainder with at most one
+ * more burst.
  *
  * With --fixed, windows follow each other like the minutes of a clock, and a grant counts as made
  * when its window began. The log then shrinks to one counter, which makes fixed windows popular.
@@ -15,10 +16,11 @@
  * Messages:
  *	take {key, tokens, rate, burst}  client to node, and node to home; the reply is take_ok or error 11
  *
- * Promises: all nodes together stay within the rate and the burst. A take that fits into the window
- * is granted if the home can be reached. The exception is a home's first window after its start, in
- * which it refuses all takes: an earlier incarnation may have granted a burst. It is as cautious
- * with any limit that it may have forgotten, once they no longer all fit into LIMITS_BYTES.
+ * Promises: all nodes together stay within the rate and the burst. A take that fits into the
+ * window is granted if the home can be reached. The exception is a home's first window after its
+ * start, in which it refuses all takes: an earlier incarnation may have granted a burst. The home
+ * is just as cautious with any limit that it may have forgotten, once its limits no longer all fit
+ * into LIMITS_BYTES.
  *
  * Assumes: monotonic clocks are less than 5 % fast, and a window is much longer than their tick of
  * 1 ms. The network makes no duplicates, which would use up tokens that no client gets;

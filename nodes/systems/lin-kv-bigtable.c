@@ -4,12 +4,12 @@
  * The service lin-kv stands in for GFS, which stores those files, and for Chubby, which has the servers' locks.
  *
  * nodes/systems/bigtable/README.md has the lessons and the differences from the paper.
- * nodes/systems/bigtable/bigtable_internal.h has the messages, and says why it works.
+ * nodes/systems/bigtable/bigtable_internal.h has the messages, and explains why it works.
  *
  * Promises: linearizability, even if all nodes are killed; they need no disk. A key is available at the nodes that
  * reach its tablet's server, while the service answers.
  *
- * Assumes: no clock runs a quarter faster than another, and the network does not duplicate messages.
+ * Assumes: no clock runs 25 % faster than another, and the network does not duplicate messages.
  *
  * Source: Chang et al., Bigtable: A Distributed Storage System for Structured Data (OSDI 2006), sections 5 and 6.
  */

@@ -13,14 +13,15 @@
  *
  * The node that a client asks is the job's driver. It and the next few nodes are the
  * workers. They keep each task's output in memory, where the next stage fetches it.
- * If a worker is silent or lacks an output, the driver goes on without that worker.
- * It follows the lineage back, and runs the tasks whose output is lost and still needed.
+ * If a worker is silent or lacks an output, the driver continues without that
+ * worker. It follows the lineage back, and runs the tasks whose output is lost and
+ * still needed.
  *
  * Why it works: the functions are deterministic, so all attempts of a task have the
  * same output, wherever and whenever they run. A second output replaces the first,
  * and a task reads each partition of its parent exactly once. So it does no harm to
- * give up a worker that was only slow. Each failed round costs the job a worker, and
- * the driver alone needs no network, so the job ends.
+ * give up on a worker that was only slow. Each failed round costs the job a worker,
+ * and the driver alone needs no network, so the job ends.
  *
  * Messages:
  *	job {ms, splits}       client to driver; job_ok {counts}
@@ -29,14 +30,17 @@
  *	                       or fetch_failed {parent}
  *	fetch {output, share}  worker to the holder of an output; fetch_ok {pairs}
  *
- * Promises: a job's result is that of counting the words one after another, whatever
- * happens to nodes and messages. No disk is needed. A job ends with its driver.
+ * Promises: a job's result is the same as if the words were counted one after
+ * another, whatever happens to nodes and messages. No disk is needed. A job ends
+ * with its driver.
  *
- * Assumes: the functions are deterministic, which --random-salt violates. A job fits
- * into the 4 s of a request, of which each silent worker may cost one.
+ * Assumes: the functions are deterministic, which --random-salt violates. A job
+ * finishes within a request's deadline of 4 s. Each silent worker may cost one of
+ * these seconds.
  *
  * The lesson: a job has four splits, and n1 is killed after it has done one of them.
- * Of stage 0 only that task runs again, at n3. The driver does partition 0 itself.
+ * The task for that split is the only one of stage 0 that runs again, at n3. The
+ * driver does partition 0 itself.
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/mapreduce/lineage --transcript \
  *	      | grep -o 'n. *run .stage: 0, partition: .'

@@ -1,10 +1,10 @@
 /*
- * Counts words with MapReduce. This file has the two functions of the paper's section 2.1, and the client's request.
- * mapreduce.h says how they are run on the cluster.
+ * Counts words with MapReduce. This file has the two functions of the paper's section 2.1, and handles the client's
+ * request. mapreduce.h says how they are run on the cluster.
  *
- * Promises: a job's result is that of counting the words one after another, whatever happens to nodes and messages.
- * Every running node finishes its jobs, even if it has to do all tasks itself, as long as that fits into the 4 s of a
- * request's deadline. A job ends with its coordinator. No disk is needed.
+ * Promises: a job's result is the same as if the words were counted one after another, whatever happens to nodes and
+ * messages. Every running node finishes its jobs, even if it has to do all tasks itself, as long as that fits into
+ * the 4 s of a request's deadline. A job ends with its coordinator. No disk is needed.
  *
  * Source: Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters (OSDI 2004).
  */

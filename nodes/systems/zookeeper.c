@@ -1,16 +1,16 @@
 /*
- * A coordination service after ZooKeeper: a tree of small znodes, with sessions, ephemeral and sequential znodes, and
- * watches. zookeeper.h is the server, and zab.h the protocol that keeps the servers equal.
+ * A coordination service modelled on ZooKeeper: a tree of small znodes, with sessions, ephemeral and sequential
+ * znodes, and watches. zookeeper.h is the server, and zab.h the protocol that keeps the servers in sync.
  *
- * Promises: writes are linearizable. Reads are answered by one node and may be stale, unless a sync comes before them.
- * But a session never goes back, and a watch fires before its client sees the change. An ephemeral znode lasts as long
- * as its session. A node serves while it is part of a connected majority, if the other nodes are down or cut off
- * completely.
+ * Promises: writes are linearizable. Reads are answered by one node and may be stale, unless a sync comes before
+ * them. But a session never sees an older state than it has seen before, and a watch fires before its client sees the
+ * change. An ephemeral znode lasts as long as its session. A node serves while it is part of a connected majority, if
+ * the other nodes are down or cut off completely.
  *
- * Assumes: with --data-dir, that disks keep what they have synced. Without it, no node is started again.
+ * Assumes: with --data-dir, disks keep what they have synced. Without it, no node is restarted.
  *
  * Differences from the paper: clients send one request at a time, and get events with replies. There is no `exists`.
- * nodes/systems/zookeeper/README.md has the others.
+ * nodes/systems/zookeeper/README.md lists the other differences.
  *
  * Source: Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems (USENIX ATC
  * 2010).

@@ -8,9 +8,9 @@
  * transaction holds all its locks at the moment of its decision, so the order of the
  * decisions is a serial order.
  *
- * A participant that has voted yes cannot know the decision, so it keeps its locks for
- * as long as the coordinator is away. A coordinator that starts again aborts what it
- * had not decided. Channels store votes and decisions, and bring them in order.
+ * A participant that has voted yes cannot know the decision, so it keeps its locks
+ * for as long as the coordinator is away. A restarted coordinator aborts whatever it
+ * had not decided. Channels store votes and decisions, and deliver them in order.
  *
  * Messages on the channels, each with the "id" of its transaction:
  *
@@ -22,8 +22,10 @@
  * Promises: strictly serializable transfers and reads, and no negative balance, while
  * all nodes concerned answer. There is no deadlock (account_locks.h).
  *
- * Kills: with --data-dir the promises hold. Without, nodes must not be started again.
- * Assumes: all nodes have been told of the same nodes, in the same order.
+ * Kills: with --data-dir the promises hold. Without it, nodes must not be restarted.
+ *
+ * Assumes: all nodes were given the same list of nodes, in the same order.
+ *
  * Source: Gray, Notes on Data Base Operating Systems (1978).
  */
 #include <stdlib.h>

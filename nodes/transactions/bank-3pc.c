@@ -1,6 +1,6 @@
 /*
- * A bank with three-phase commit (three_phase.h). Accounts, locks and votes are those of bank-2pc, but participants
- * finish a transaction without its coordinator.
+ * A bank with three-phase commit (three_phase.h). Accounts, locks and votes are the same as in bank-2pc, but
+ * participants can finish a transaction without its coordinator.
  *
  * Why it works: between the votes and the commit the coordinator tells everybody that all have voted yes. So nobody
  * commits while a living participant is uncertain, and the survivors can decide from their own states.
@@ -10,16 +10,16 @@
  * every node that stays alive, however many others die.
  *
  * Assumes: a synchronous network. Every message between living nodes arrives and is handled within --delay-ms, so a
- * silent node is dead. A partition, a lost or late message or a paused node can make one node commit and another abort.
- * All nodes have been told of the same nodes, in the same order, and have the same --delay-ms.
+ * silent node is dead. A partition, a lost or late message or a paused node can make one node commit and another
+ * abort. All nodes were given the same list of nodes, in the same order, and have the same --delay-ms.
  *
- * Kills: with --data-dir the promises hold, also if all nodes die. Without it a node that is started again takes no
- * part once a peer has recognised it, and its accounts are lost.
+ * Kills: with --data-dir the promises hold, even if all nodes die. Without it, a restarted node takes no part once
+ * a peer has recognised it, and its accounts are lost.
  *
  * Differences from the sources:
  * - Aborts are presumed, and commits are passed on, so that every node can forget a transaction.
  * - The Committable state is stored. After a total failure the stored states decide, without another election.
- * - A read changes nothing, so it ends after the votes. A snapshot is a read: no money is ever under way.
+ * - A read changes nothing, so it ends after the votes. A snapshot is a read: no money is ever in flight.
  *
  * Sources: Skeen, Nonblocking Commit Protocols (SIGMOD 1981); Skeen, Determining the Last Process to Fail (TOCS 1985);
  * Bernstein, Hadzilacos and Goodman, Concurrency Control and Recovery in Database Systems (1987), chapter 7, whose

@@ -1,24 +1,28 @@
 /*
  * A bank that works in memory, and survives kills by coordinated checkpoints and rollback recovery.
  *
- * Account a lives at node a mod n, its branch. The payer's branch debits the payer, and sends a credit
- * to the payee's branch until it gets a receipt. A killed branch goes back to its last checkpoint, and
- * so undoes the messages that it has sent since. If their receiver remembers one, that is an orphan.
- * An orphan credit makes money. An orphan receipt loses money, because nobody repeats the credit.
+ * Account a lives at node a mod n, its branch. The payer's branch debits the payer, and sends a
+ * credit to the payee's branch until it gets a receipt. A killed branch goes back to its last
+ * checkpoint, and so undoes the messages that it has sent since. If the receiver still remembers such
+ * a message, the message is an orphan. An orphan credit creates money. An orphan receipt loses money,
+ * because nobody repeats the credit.
  *
- * So credits and receipts carry rising labels, and there are two kinds of round, each in two phases:
+ * So credits and receipts carry increasing labels, and there are two kinds of round, each in two
+ * phases:
  *
- * - A branch takes a tentative checkpoint, and tells its cohorts, from which it has received since its
- *   last one, their last label. A cohort whose own checkpoint lacks that message joins the round, and
- *   does the same. If all are willing, the checkpoints become permanent. Otherwise they are undone.
+ * - A branch takes a tentative checkpoint. Its cohorts are the branches from which it has received
+ *   messages since its previous checkpoint, and it tells each cohort the last label that it received
+ *   from it. A cohort whose own checkpoint lacks that message joins the round, and does the same. If
+ *   all are willing, the checkpoints become permanent. Otherwise they are undone.
  * - A restarted branch tells the others the last labels that it has sent according to its checkpoint.
  *   A branch that has received a later one joins the round, and does the same. If all are willing,
- *   those that have joined roll back.
+ *   the branches that have joined roll back.
  *
  * Why it works: a member of a round sends no labelled message until the decision. So if a permanent
- * checkpoint has received a message, the sender's permanent checkpoint has sent it. These checkpoints
- * are thus a state without orphans, and no rollback goes further: there is no domino effect.
- * Clients cannot roll back, so they hear only of what is in a permanent checkpoint (output commit).
+ * checkpoint records that a message was received, the sender's permanent checkpoint records that it
+ * was sent. These checkpoints thus form a state without orphans, and no rollback goes further: there
+ * is no domino effect. Clients cannot roll back, so they hear only of what is in a permanent
+ * checkpoint (output commit).
  *
  * Messages:
  *	credit, receipt {round, label, account, total}  total: all that the branch has ever paid there
@@ -36,7 +40,8 @@
  * vote comes within TIMEOUT_MS, even along a chain of cohorts.
  *
  * The lesson: with --uncoordinated a checkpoint has no cohorts. If the payer's branch is killed in a
- * transfer, the bank makes money, and if the payee's is, it loses money. With cohorts both runs pass:
+ * transfer, the bank creates money, and if the payee's is, it loses money. With cohorts both runs
+ * pass:
  *
  *	$ build/bin/eddy sim --replay tests/scenarios/bank/orphan-credit -- --data-dir disk --uncoordinated
  *	...
@@ -60,10 +65,10 @@
  *	transfer_ok
  *	error {code: 14, text: "rolled back"}
  *
- * Differences from the paper: there any process initiates, and decisions travel from cohort to cohort.
- * Here the first node runs one round at a time, for all branches that need one, and tells everybody
- * the decision. The paper's channels are reliable and FIFO. Here credits are repeated, and a branch
- * drops all credits and receipts that were sent before the last rollback.
+ * Differences from the paper: there, any process may start a round, and decisions travel from cohort
+ * to cohort. Here the first node runs one round at a time, for all branches that need one, and tells
+ * everybody the decision. The paper's channels are reliable and FIFO. Here credits are repeated, and
+ * a branch drops all credits and receipts that were sent before the last rollback.
  *
  * Source: Koo and Toueg, Checkpointing and Rollback-Recovery for Distributed Systems (IEEE TSE 1987).
  */

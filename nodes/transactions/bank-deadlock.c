@@ -1,32 +1,32 @@
 /*
  * A bank with strict two-phase locking, which lets deadlocks happen and finds them with probes.
  *
- * Account a lives at node a mod n. A client's request is a transaction, and the client's node is its
- * home. A transaction asks all nodes with its accounts for their locks at once, and releases none
- * before it has them all. A lock waits for the conflicting locks that came to its node earlier, and
- * never times out. Requests reach different nodes in different orders, so transactions can wait for
- * each other in a cycle, of which each node sees only a part. bank-2pc.c prevents that: it refuses a
- * lock whenever waiting might close a cycle.
+ * Account a lives at node a mod n. A client's request is a transaction, and the client's node is
+ * its home. A transaction asks all nodes with its accounts for their locks at once, and releases
+ * none before it has them all. A lock waits for the conflicting locks that came to its node
+ * earlier, and never times out. Requests reach different nodes in different orders, so transactions
+ * can wait for each other in a cycle, and each node sees only a part of that cycle. bank-2pc.c
+ * prevents that: it refuses a lock whenever waiting might close a cycle.
  *
  * Here a transaction i that has to wait sends a probe along the edges of the wait-for graph.
  * probe(i, j, k) says that i depends on j, which waits for k. If k waits too, it notes dependent_k(i),
  * and passes the probe on, once. If the probe comes back to i, then i is deadlocked, and aborts.
  *
  * Why it works: a probe follows only edges, so it returns only along a cycle. It misses no edge,
- * either. A lock gets all its edges when it arrives, and a probe travels behind the request for that
- * lock, on the same channel. Probes do not pass transactions that are younger than their initiator.
- * So only the youngest member of a cycle finds it, and the oldest transaction never aborts.
+ * either. A lock gets all its edges when it arrives, and a probe follows the request for that lock,
+ * on the same channel. Probes do not pass transactions that are younger than their initiator. So
+ * only the youngest member of a cycle finds it, and the oldest transaction never aborts.
  *
  * Messages, on the channels of channel.h. A transaction is named by [Lamport time, home]:
  *	lock {txn, accounts, exclusive}  from the home; accounts has a bit for each account
  *	grant {txn, money}               to the home, with the node's balances
  *	release {txn, money}             from the home, with what a commit adds to the balances
  *	probe {i, j, k}                  from the node where j waits for k, to the home of k
- *	chase {i, k}                     the probe's way on, to each node where k still waits
+ *	chase {i, k}                     passes the probe on to each node where k still waits
  *
  * Promises: strict serializability, and no negative balance. Once the network works, every deadlock
- * ends, and its victim gets error 30. So does a request whose turn comes after STALE_MS. A
- * snapshot is a read.
+ * ends, and its victim gets error 30. A request that has waited longer than STALE_MS for its turn
+ * also gets error 30. A snapshot is a read.
  *
  * Assumes: no node is killed. Balances and locks are only in memory, even with --data-dir.
  *

@@ -3,9 +3,9 @@
  * lin-kv, one for each transfer that has happened. Each node folds them into its own projection, the balances.
  *
  * Why it works: a node decides a transfer from the balances at some version of the log, and appends the event as the
- * next version. That fails if another node has appended meanwhile, and the node then decides anew. So every event was
- * decided on exactly the events before it, and the log is a serial order. A read waits until the projection has reached
- * the end of the log. nodes/transactions/event_store/event_store_internal.h has the keys and the state.
+ * next version. That fails if another node has appended meanwhile, and the node then decides again. So every event was
+ * decided on exactly the events before it, and the log is a serial order. A read waits until the projection has
+ * reached the end of the log. nodes/transactions/event_store/event_store_internal.h has the keys and the state.
  *
  * Nodes talk only to the service. The one kind of event is {"type": "transferred", "from", "to", "amount"}.
  *
@@ -14,13 +14,14 @@
  * was acknowledged.
  *
  * Assumes: lin-kv is linearizable and loses nothing, and nobody else writes these keys.
- * Kills: all promises hold without --data-dir. A node rebuilds its projection from a snapshot and the events behind it.
+ *
+ * Kills: all promises hold without --data-dir. A node rebuilds its projection from a snapshot and the events after it.
  *
  * Differences from the sources:
  * - The whole bank is one aggregate, so that a transfer is one event. One projection serves commands and queries.
  * - A version counts commits, each with all events that one node has appended at once.
- * - Whoever appends takes the snapshots; there is no process of its own for that.
- * - The workload's "snapshot" is a read that is never stale. No money is ever under way.
+ * - Whoever appends takes the snapshots; there is no separate process for that.
+ * - The workload's "snapshot" is a read that is never stale. No money is ever in flight.
  *
  * Sources: Fowler, Event Sourcing (2005); Young, CQRS Documents (2010), "Building an Event Storage".
  */

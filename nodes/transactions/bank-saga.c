@@ -1,6 +1,7 @@
 /*
- * A bank without locks. A transfer is a saga: a chain of steps, each of which one node
- * commits by itself. If a step is refused, another one makes up for those before it.
+ * A bank without locks. A transfer is a saga: a chain of steps, each of which one
+ * node commits by itself. If a step is refused, a compensating step undoes the
+ * earlier ones.
  *
  *	debit -> credit -> done
  *	  |        `-> refund -> undone    the receiver would have more than --ceiling
@@ -8,7 +9,7 @@
  *
  * The saga travels from node to node as a message. Channels store it together with
  * each step, so every step is done exactly once. Money is therefore always in one
- * place: in an account, or in a credit or a refund that is under way.
+ * place: in an account, or in a credit or a refund that is in flight.
  *
  * Messages on the channels, each with the "id" of its transfer and its "saga":
  *
@@ -19,12 +20,14 @@
  *
  * A read asks every node for its "balances", outside of the channels.
  *
- * Promises: every transfer is done or undone in the end, and then the total is right.
+ * Promises: every transfer is eventually done or undone, and then the total is right.
  * A dead node holds up only the transfers that need it. Reads are not isolated: they
- * miss money that is under way, or count it twice. Snapshots have the right total.
+ * miss money that is in flight, or count it twice. Snapshots have the right total.
  *
- * Kills: with --data-dir the promises hold. Without, nodes must not be started again.
- * Assumes: all nodes have been told of the same nodes, in the same order.
+ * Kills: with --data-dir the promises hold. Without it, nodes must not be restarted.
+ *
+ * Assumes: all nodes were given the same list of nodes, in the same order.
+ *
  * Source: Garcia-Molina and Salem, Sagas (SIGMOD 1987).
  */
 #include "branch.h"

@@ -1,31 +1,32 @@
 /*
  * Transactions over partitioned lists, with Calvin (calvin.h): agree on the order first, and execute afterwards.
  *
- * Why it works. All transactions go into one replicated log before any of them runs. Each node stores one partition of
- * the keys, and locks its keys for the transactions in the order of that log. So every key sees its transactions in the
- * log's order, and the outcome is that of running them one at a time. No cycle of waits can form, since a transaction
- * only waits for earlier ones. The outcome follows from the log alone, so a node has nothing to vote on: if it fails,
- * another replica of its partition computes the same, and so does the node itself when it is back. That is why there is
- * no commit protocol. nodes/transactions/calvin/calvin_internal.h lists the messages and the state.
+ * Why it works. All transactions go into one replicated log before any of them runs. Each node stores one partition
+ * of the keys, and locks its keys for the transactions in the order of that log. So every key sees its transactions
+ * in the log's order, and the outcome is the same as running them one at a time. No cycle of waits can form, since a
+ * transaction only waits for earlier ones. The outcome follows from the log alone, so a node has nothing to vote on:
+ * if it fails, another replica of its partition computes the same result, and so does the node itself when it is
+ * back. That is why there is no commit protocol. nodes/transactions/calvin/calvin_internal.h lists the messages and
+ * the state.
  *
  * Promises: strict serializability, even if the network loses, delays or repeats messages. No transaction is aborted
- * because of another. A transaction is answered if its node can reach a majority, and an up-to-date replica of each of
- * its partitions, and if the same holds for the earlier transactions that it waits for. But a node holds at most 1024
- * unfinished transactions, including those that timed out. Once so many wait for a dead partition, it refuses all
- * others. Errors 11, 12 and 14: it has not happened and never will. Error 0: it may be in the log, and then it will
- * happen.
+ * because of another. A transaction is answered if its node can reach a majority, and an up-to-date replica of each
+ * of its partitions, and if the same holds for the earlier transactions that it waits for. But a node holds at most
+ * 1024 unfinished transactions, including those that timed out. Once that many wait for a dead partition, it refuses
+ * all others. After error 11, 12 or 14 the transaction has not happened and never will. After error 0 it may be in
+ * the log, and if so it will happen.
  *
- * Assumes: that no node lies, that all nodes have the same --replicas, and with --data-dir that disks keep what they
- * have synced. A node that is started again without one answers with error 11, as in raft.h. A partition is lost if
- * that happens to all of its up-to-date replicas.
+ * Assumes: no node lies, and all nodes have the same --replicas. With --data-dir, disks keep what they have synced. A
+ * node that is restarted without a --data-dir answers with error 11, as in raft.h. A partition is lost if that
+ * happens to all of its up-to-date replicas.
  *
  * Differences from the paper:
  * - One Raft log over all nodes orders the batches, and every node gets all input. In the paper each sequencer's
  *   batch is replicated by itself, and schedulers interleave the batches of an epoch round-robin.
  * - Reads go to all replicas of a partition, not only to the one in the sender's replica. So a node that is down does
  *   not stop the rest of its replica. They also go to the client's node, which computes the reply.
- * - An append does not depend on other keys, so here only that reply really needs remote reads. Active participants
- *   wait for them all the same, as they must for the paper's arbitrary transaction logic.
+ * - An append does not depend on other keys, so here only the client's reply really needs remote reads. Active
+ *   participants still wait for them, as they must for the paper's arbitrary transaction logic.
  * - A checkpoint is a partition's state as it is, with its unfinished transactions, not Zig-Zag's consistent copy.
  * - Requests name their keys and data is in memory, so there are no reconnaissance queries (OLLP) and no prefetching.
  *

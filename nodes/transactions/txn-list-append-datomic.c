@@ -1,10 +1,10 @@
 /*
- * Transactions over lists as Datomic has them: a database is a value that never
- * changes, and one place, the root, says which value is the current one. Both
- * are in Maelstrom's lin-kv service.
+ * Transactions over lists as in Datomic: a database is a value that never changes,
+ * and one place, the root, says which value is the current one. Both are in
+ * Maelstrom's lin-kv service.
  *
- * A node performs all transactions that wait on the database as it knows it, and
- * replaces the root by compare-and-set. If another node was faster, it performs them
+ * A node runs all waiting transactions on the latest database that it knows, and then
+ * replaces the root by compare-and-set. If another node was faster, it runs them
  * again on the new root. Transactions that only read need no new root, but must read
  * the current one.
  *
@@ -12,21 +12,23 @@
  * the transactions have read. So the roots form one chain, and that is the serial order.
  * An attempt that loses leaves no trace, because no root names what it has written.
  *
- * Writing the whole database each time would cost too much. So the root holds the recent
- * appends, and names a segment with all earlier ones. With more than --recent appends
- * a node first writes a new segment. Keys are hashed to buckets, and a segment has only
- * the buckets that have changed; for the others it names an older segment. Segments
- * never change, so a node may keep them in memory for as long as it likes.
+ * Writing the whole database each time would cost too much. So the root holds the
+ * recent appends, and names a segment with all earlier ones. Once the root has more
+ * than --recent appends, a node first writes a new segment. Keys are hashed to
+ * buckets, and a segment has only the buckets that have changed; for the others it
+ * names an older segment. Segments never change, so a node may keep them in memory
+ * for as long as it likes.
  *
  *	txn			from a client
  *	read, write, cas	to the service
  *
- * Promises: strict serializability: transactions take effect one after the
- * other, when the root is replaced or read. Nodes never talk to each other, so
- * partitions between them do not matter. Nobody is answered while the service is
- * silent. Error 11: nothing has happened and nothing will; 0: nobody knows.
+ * Promises: strict serializability: transactions take effect one after the other,
+ * when the root is replaced or read. Nodes never talk to each other, so partitions
+ * between them do not matter. No request is answered while the service is silent.
+ * After error 11 the transaction has not happened and never will. After error 0 its
+ * outcome is unknown.
  *
- * Assumes: a node is the only one of its id. It may be killed and started again.
+ * Assumes: no two running nodes have the same id. A node may be killed and restarted.
  *
  * Sources: Hickey, The Architecture of Datomic (InfoQ 2012); Maelstrom's guide,
  * chapter 5; Kung and Robinson, On Optimistic Methods for Concurrency Control.

@@ -1,7 +1,8 @@
 /*
- * Snapshot isolation over lists: txn-rw-register-mvcc.c, in which an append replaces
- * a list by a longer one. Algorithm, promises and assumptions are the same. Lists
- * show which version came after which, so write skew does not stay hidden in them.
+ * Snapshot isolation over lists. This is txn-rw-register-mvcc.c, except that an
+ * append replaces a list with a longer one. The algorithm, promises and assumptions
+ * are the same. Lists show which version came after which, so write skew does not
+ * stay hidden in them.
  */
 #include "percolator.h"
 

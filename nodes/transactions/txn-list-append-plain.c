@@ -21,16 +21,16 @@
  *	read, cas    node to lin-kv, for the root
  *	read, write  node to seq-kv, for a segment
  *
- * Promises: strict serializability, also if nodes are killed. Nodes never talk to each
+ * Promises: strict serializability, even if nodes are killed. Nodes never talk to each
  * other, so partitions between them do not matter. After error 11 the transaction has
  * not happened and never will. After error 0 it may have happened, or may still happen.
  *
  * Assumes: the services answer within TIMEOUT_MS, and get no request twice; a segment
  * fits into a message. No segment is ever deleted, so seq-kv grows with each attempt.
  *
- * All transactions that append compete for the root, also those of one node, so at most
- * one of them commits in two round trips. txn-list-append-datomic.c commits all waiting
- * transactions of a node together, and keeps recent appends in the root itself.
+ * All transactions that append compete for the root, even at the same node, so at most
+ * one of them commits every two round trips. txn-list-append-datomic.c commits all
+ * waiting transactions of a node together, and keeps recent appends in the root itself.
  *
  * Sources: Kung and Robinson, On Optimistic Methods for Concurrency Control (TODS 1981);
  * Hickey, The Architecture of Datomic (InfoQ 2012).
@@ -387,7 +387,7 @@ start(struct node *n)
 	s->cache = node_keep(n, json_object());
 }
 
-/* The state as the report of a simulated run shows it. */
+/* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {

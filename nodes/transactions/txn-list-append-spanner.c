@@ -4,26 +4,30 @@
  *
  * Why it works. A transaction that writes locks its keys in each of its groups, and commits by two-phase commit. The
  * participants and the coordinator are Raft groups, so any majority can finish what a dead node has begun. The commit
- * timestamp s is above all that these groups gave out before the locks were granted, and below all that they give out
- * after their release. A transaction that only reads takes no locks: it reads old versions at one timestamp, once no
- * write at or below it can come any more. So the order of timestamps is a serial order, whatever clocks say.
+ * timestamp s is above all timestamps that these groups gave out before the locks were granted, and below all that
+ * they give out after the locks are released. A transaction that only reads takes no locks: it reads old versions at
+ * one timestamp, once no write at or below it can still arrive. So the order of timestamps is a serial order,
+ * whatever clocks say.
  *
- * Clocks make it the order of real time, too. TrueTime gives an interval that contains the true time. A transaction's
- * timestamp is at least the interval's end when it starts, and nobody sees its writes until an interval begins after s:
- * commit wait. So s lies between request and reply, and whatever starts later gets a higher timestamp.
+ * Clocks also make that order agree with real time. TrueTime gives an interval that contains the true time. A
+ * transaction's timestamp is at least the interval's end when it starts, and nobody sees its writes until an interval
+ * begins after s. This is called commit wait. So s lies between request and reply, and whatever starts later gets a
+ * higher timestamp.
  *
  * Clients send txn to any node. nodes/transactions/spanner/spanner_internal.h lists the other messages, and the state.
  *
- * Promises: strict serializability, whatever the network loses, delays or repeats. Serializability even if clocks are
- * wrong. Progress wherever a majority of nodes can talk, but a transaction may be aborted because of others (error 30).
+ * Promises: strict serializability, whatever the network loses, delays or repeats. Even if clocks are wrong,
+ * transactions are still serializable. They make progress wherever a majority of nodes can talk, but a transaction
+ * may be aborted because of others (error 30).
  *
- * Assumes: for strictness, that every wall clock is within --clock-error of the true time, and that none has left
- * timestamps behind that are still in the future. Of disks and kills, what txn-list-append assumes.
+ * Assumes: for strictness, every wall clock is within --clock-error of the true time, and no clock has left
+ * timestamps behind that are still in the future. The assumptions about disks and kills are the same as for
+ * txn-list-append.
  *
  * Differences from the paper:
  * - Groups run Raft without leases, have all nodes as members, and never split or move.
- * - A transaction names all its keys at once. So one command locks, reads and prepares, also at the coordinator and
- *   if there is only one group. The lock table is replicated, not the leader's own.
+ * - A transaction names all its keys at once. So one command locks, reads and prepares, even at the coordinator, and
+ *   even if there is only one group. The lock table is replicated, instead of being kept by the leader alone.
  * - Timestamps rise because the log assigns them, not because leases are disjoint. The client's node reads TrueTime and
  *   collects the votes, in place of the coordinator's leader. There are no keepalives.
  * - Reads always use TT.now().latest, never LastTS(). Safe time advances on demand, by an entry in the log.

@@ -1,20 +1,21 @@
 /*
- * Transactions over lists, strict serializable: a map from keys to lists that
- * Raft keeps the same on all nodes (nodes/consensus/raft/txn_replica.h). A transaction
- * is one command of the log, so every node performs all of them in the same
- * order, each in one step.
+ * Strict serializable transactions over lists: a map from keys to lists that
+ * Raft keeps the same on all nodes (nodes/consensus/raft/txn_replica.h). A
+ * transaction is one command of the log, so every node performs all of them in
+ * the same order, each in one step.
  *
  * Promises: strict serializability: transactions behave as if they were
  * performed one at a time, each at some moment between request and reply,
- * whatever the network loses, delays or repeats. Progress wherever a majority
- * of nodes can talk. No transaction is ever aborted because of another. Error
- * 11: it has not happened and never will; 0: nobody knows; 12: it is no
- * transaction, and nothing of it has happened.
+ * whatever the network loses, delays or repeats. They make progress wherever a
+ * majority of nodes can talk. No transaction is ever aborted because of
+ * another. After error 11 the transaction has not happened and never will.
+ * After error 0 its outcome is unknown. Error 12 means that the request is not
+ * a valid transaction, and no part of it has happened.
  *
- * Assumes: with --data-dir, that disks keep what they have synced; a node may
- * then be killed and started again. Without it, a node that was killed has lost
- * its memory: started again, it answers with error 11 once it has met a node
- * that it had met before (raft.h says what is promised then).
+ * Assumes: with --data-dir, disks keep what they have synced. A node may then
+ * be killed and restarted. Without it, a killed node has lost its memory. If it
+ * is restarted anyway, it answers with error 11 as soon as it meets a peer that
+ * met its earlier incarnation (raft.h says what is promised then).
  *
  * Sources: Schneider, Implementing Fault-Tolerant Services Using the State
  * Machine Approach (ACM Computing Surveys 22(4), 1990); Ongaro, Consensus:

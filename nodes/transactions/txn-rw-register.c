@@ -1,7 +1,7 @@
 /*
- * Transactions over registers, strict serializable: txn-list-append.c, in
- * which a write replaces the value under a key. Algorithm, promises and
- * assumptions are those of txn-list-append.c.
+ * Strict serializable transactions over registers. This is txn-list-append.c,
+ * except that a write replaces the value under a key. The algorithm, promises
+ * and assumptions are the same.
  */
 #include "txn_replica.h"
 
