@@ -96,6 +96,18 @@ read_shared(struct reader *r)
 	return read_flags(r, "", &r->shared);
 }
 
+/* Every built-in lab of release 0.4 names gossip.h, and so do the copies that teachers have handed out. */
+static void
+drop_removed_library(char **words)
+{
+	char **kept = words;
+
+	for (; *words != NULL; words++)
+		if (strcmp(*words, "gossip.h") != 0)
+			*kept++ = *words;
+	*kept = NULL;
+}
+
 static bool
 read_without(struct reader *r)
 {
@@ -104,9 +116,12 @@ read_without(struct reader *r)
 	if (r->lab->without_line != 0 || r->lab->stage_count > 0)
 		return mistake(r, "a lab has one line 'without', before its first stage");
 	r->lab->without_line = r->line;
-	return read_text(r, &text) &&
-	       (shell_words_split(r->arena, text, strlen(text), r->lab->without, LAB_WORDS_MAX) >= 0 ||
-		   mistake(r, arena_printf(r->arena, "an unclosed quote, or more than %d words", LAB_WORDS_MAX)));
+	if (!read_text(r, &text))
+		return false;
+	if (shell_words_split(r->arena, text, strlen(text), r->lab->without, LAB_WORDS_MAX) < 0)
+		return mistake(r, arena_printf(r->arena, "an unclosed quote, or more than %d words", LAB_WORDS_MAX));
+	drop_removed_library(r->lab->without);
+	return true;
 }
 
 static bool
