@@ -210,7 +210,7 @@ handle_flood(struct node *n, const struct message *m)
 static json_t *
 describe_instance(const struct instance *in)
 {
-	static const char *const sets[] = {"{}", "{}", "{1}", "{0, 1}"};
+	static const char *const sets[] = {"{}", "{0}", "{1}", "{0, 1}"};
 
 	return json_pack("{s:i, s:I, s:s, s:o}", "instance", in->number, "round", (json_int_t)in->round, "W",
 	    sets[in->w], "decision", decision_describe(&in->decision));

@@ -54,6 +54,15 @@ survivors_agree() {
 
 two_rounds_disagree() { survivors_agree "$@" --rounds 2 | grep_sentences -E '<<consensus-two-decisions>>' -; }
 
+# A run with both proposals takes W through each of its values.
+shows_sets() {
+	"$build/bin/eddy" sim consensus-floodset --seed 1 --store "$scratch/store" || return 1
+	for set in '{0}' '{1}' '{0, 1}'; do
+		grep -qF "\"W\":\"$set\"" "$scratch"/store/latest/states.jsonl || return 1
+	done
+}
+
+check 'the described state shows each set of values' shows_sets
 check 'all nodes begin together' survivors_agree 0 2.8
 check 'one node begins a round earlier' survivors_agree 1 3.1
 check 'two rounds are too few if all begin together' two_rounds_disagree 0 2.8
