@@ -219,6 +219,7 @@ trail_of_silence(const struct following *f)
 	    .has_value = rows,
 	    .words = arena_printf(f->arena,
 		"From row %zu to the reply in row %zu, %s sent no message to a node or a service.", row,
+		/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the caller has found the request */
 		transcript_entry(f->t, f->answer)->row, trace_name(f->trace, f->request->dest))};
 }
 

@@ -76,6 +76,7 @@ record(struct trial trials[2])
 	return has_recorded(&trials[1]) && first;
 }
 
+/* NOLINTBEGIN(clang-analyzer-unix.Malloc): the trials own their lines, which the analyzer loses in getline(3) */
 static const char *
 next_line(struct trial *trial)
 {
@@ -117,6 +118,7 @@ compare(struct trial trials[2], const struct test_options *test)
 		      "That takes a processor with the flag cpuid_fault in /proc/cpuinfo.\n",
 		    stderr);
 }
+/* NOLINTEND(clang-analyzer-unix.Malloc) */
 
 void
 twice_warn(const struct options *options)

@@ -303,6 +303,7 @@ read_invalid(
 	if (wrong == NULL)
 		wrong = read_name(arena, "\"kind\"", value_get(answer, "kind"), &judgement->kind);
 	/* Sweeps overlook this finding of Elle's: see results_lack_transactions(). */
+	/* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): read_name() has set it if nothing is wrong */
 	if (wrong == NULL && strcmp(judgement->kind, "empty-transaction-graph") == 0)
 		wrong = "eddy's own checkers use this \"kind\" for a history with too little to judge";
 	if (wrong == NULL)

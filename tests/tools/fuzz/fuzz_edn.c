@@ -1,4 +1,5 @@
 /* Any bytes as EDN: whatever is read must come back equal from both forms of printing, and order and hash must hold. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,7 +17,7 @@ has_nan(const struct value *value)
 	size_t i;
 
 	if (value->type == VALUE_REAL)
-		return value->real != value->real;
+		return isnan(value->real);
 	if (value->type < VALUE_LIST)
 		return false;
 	for (i = 0; i < value->count; i++)

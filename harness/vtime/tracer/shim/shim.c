@@ -113,7 +113,7 @@ look(struct shim_call *call, struct shim_memory *memory)
 IN_SHIM static bool
 ask_for_room(struct shim_call *call, struct shim_memory *memory)
 {
-	struct pollfd one;
+	struct pollfd one = {};
 
 	if ((uint32_t)call->args[1] != 1 || (call->number == SYS_ppoll && call->args[3] != 0) || memory->spins > 0 ||
 	    !shim_copy(address_of(&one), call->args[0], sizeof(one)) || one.events != POLLOUT || (unsigned)one.fd > 2 ||
