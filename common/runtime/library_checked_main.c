@@ -2,11 +2,11 @@
  * The main() of a node that is built with `pkg-config eddy-node-checked`. It says what eddy would otherwise find out
  * about the sources (harness/cluster/compile/checked_build.c). Only an installation has it, as a library of its own.
  */
-constexpr int MEMORY_WATCHED = 1; /* those flags have the sanitizers, but this file does not need them */
+#define MEMORY_WATCHED   1 /* those flags have the sanitizers, but this file does not need them */
 #define CHECKED_FILES    NULL
 #define CHECKED_PROGRAM  library_main_find()
 #define CHECKED_SEES_ALL false
-constexpr int CHECKED_UNSEEDED = 0;
+#define CHECKED_UNSEEDED 0
 
 #include "library_main.h"
 
