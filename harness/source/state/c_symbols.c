@@ -159,7 +159,8 @@ add_members(struct image *image, struct c_type *type, char *answer)
 			    (unsigned)number(fields[2]), 0};
 		if (member.type != NULL && (member.type->kind == C_POINTER || member.type->kind == C_ARRAY))
 			member.subscripts = subscripts_of(image, member.name);
-		if (*member.name == '\0' && type->kind == C_STRUCT && member.type->kind == C_UNION)
+		if (*member.name == '\0' && type->kind == C_STRUCT && member.type != NULL &&
+		    member.type->kind == C_UNION)
 			member.name = union_name(&image->execution->arena, member.type);
 		ARRAY_GROW(type->members, type->count, capacity);
 		type->members[type->count++] = member;
