@@ -7,7 +7,8 @@
  *	generate  ok, 7
  *
  * The method is counting each id (jepsen.checker/unique-ids). It cannot see ids whose operation has
- * an unknown outcome.
+ * an unknown outcome. Jepsen also sorts the ids, and gives up if they have no order, like maps. In eddy's way that only
+ * matters with `ordered_ids_ms`.
  *
  * Ids need not be in any order, unless `ordered_ids_ms` is set. Then an id that was asked for more than
  * so many milliseconds after another one was answered must be greater. This is wrong for 100 ms:
@@ -21,6 +22,7 @@
 #include <string.h>
 
 #include "array.h"
+#include "harness/check/judging.h"
 #include "harness/check/named_errors.h"
 #include "harness/network/loop.h"
 #include "harness/value/value_table.h"
@@ -173,6 +175,10 @@ find_duplicates(struct ids *ids, struct duplicate *found)
 	for (i = 0; i < ids->table.count; i++)
 		if (ids->counts[i] > 1)
 			found[count++] = (struct duplicate){ids->table.values[i], ids->counts[i], i};
+	for (i = 1; i < count; i++)
+		value_compare(found[0].id, found[i].id, &ids->comparable);
+	if (!ids->comparable)
+		return count;
 	qsort(found, count, sizeof(*found), by_id);
 	for (i = 0; i < count; i++) {
 		if (kept > 0 && value_compare(found[kept - 1].id, found[i].id, &ids->comparable) == 0)
@@ -184,15 +190,17 @@ find_duplicates(struct ids *ids, struct duplicate *found)
 }
 
 static const struct value *
-duplicates_map(struct arena *arena, struct duplicate *found, size_t count)
+duplicates_map(struct arena *arena, struct duplicate *found, size_t count, bool sorts)
 {
 	struct value *map = value_collection(arena, VALUE_MAP);
 	size_t i;
 
-	qsort(found, count, sizeof(*found), by_count);
+	if (sorts)
+		qsort(found, count, sizeof(*found), by_count);
 	if (count > DUPLICATES_SHOWN)
 		count = DUPLICATES_SHOWN;
-	qsort(found, count, sizeof(*found), by_id);
+	if (sorts)
+		qsort(found, count, sizeof(*found), by_id);
 	for (i = 0; i < count; i++)
 		value_put(arena, map, found[i].id, value_int(arena, found[i].count));
 	return map;
@@ -219,12 +227,21 @@ report(struct arena *arena, struct ids *ids, bool ordered)
 	value_put_int(arena, result, "attempted-count", ids->attempted);
 	value_put_int(arena, result, "acknowledged-count", ids->acknowledged);
 	value_put_int(arena, result, "duplicated-count", (int64_t)count);
-	value_put_keyword(arena, result, "duplicated", duplicates_map(arena, found, count));
-	value_put_keyword(arena, result, "range", range(arena, ids));
-	if (ordered)
+	value_put_keyword(arena, result, "duplicated", duplicates_map(arena, found, count, ids->comparable));
+	if (ids->comparable)
+		value_put_keyword(arena, result, "range", range(arena, ids));
+	if (ordered && ids->comparable)
 		named_errors_list(arena, result, &ids->unordered, 1);
 	free(found);
 	return result;
+}
+
+/* Returns whether the verdict depends on comparing the ids. */
+static bool
+needs_order(const struct value *result, const struct check_options *options)
+{
+	return !judging_is_strict(options) ||
+	       (options->ordered_ids_ms > 0 && value_get(result, "duplicated-count")->integer == 0);
 }
 
 const struct value *
@@ -239,7 +256,7 @@ check_unique_ids(struct arena *arena, const struct history *history, const struc
 	result = report(arena, &ids, ordered);
 	if (!timed)
 		result = check_failed(arena, "an operation lacks its time, so the order of ids cannot be judged");
-	else if (!ids.comparable)
+	else if (!ids.comparable && needs_order(result, options))
 		result = check_failed(arena, "the ids cannot be compared: they are not of one kind");
 	value_table_free(&ids.table);
 	free(ids.counts);
