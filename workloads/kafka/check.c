@@ -22,6 +22,7 @@
  * The result is that of Jepsen, without its plots. If errors are equally bad, the order of Clojure's
  * maps decides which of them are shown; that order is kept as far as clojure_order.h knows it.
  */
+#include "harness/check/judging.h"
 #include "kafka_check.h"
 
 #include <stdlib.h>
@@ -261,9 +262,9 @@ analyse(struct kafka *kafka)
 }
 
 const struct value *
-check_kafka(struct arena *arena, const struct history *history, const struct check_options *)
+check_kafka(struct arena *arena, const struct history *history, const struct check_options *options)
 {
-	struct kafka kafka = {.arena = arena, .history = history};
+	struct kafka kafka = {.arena = arena, .history = history, .is_strict = judging_is_strict(options)};
 	const struct value *result = analyse(&kafka);
 
 	if (kafka.error != NULL)

@@ -271,7 +271,7 @@ last_success(const struct kafka *kafka)
 /*
  * Copies a fault of Jepsen. If a key was polled, but no send to it has succeeded, Jepsen takes the
  * polled messages for unseen. The next operation corrects that. So the fault only shows if the first
- * poll of the key is the last operation of all.
+ * poll of the key is the last operation of all. It proves nothing, so eddy's way leaves it out.
  */
 static bool
 mistaken_for_unseen(struct kafka *kafka, const struct kafka_key *key, size_t last)
@@ -279,7 +279,7 @@ mistaken_for_unseen(struct kafka *kafka, const struct kafka_key *key, size_t las
 	const struct kafka_span *span;
 	size_t i, j, op;
 
-	if (key->sent_ok)
+	if (key->sent_ok || kafka->is_strict)
 		return false;
 	for (i = 0; i < kafka->reads[last].count; i++) {
 		span = &kafka->spans[kafka->reads[last].first + i];

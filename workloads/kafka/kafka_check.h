@@ -119,6 +119,7 @@ struct kafka {
 	struct arena *arena;  /* for the result */
 	struct arena scratch; /* freed by kafka_free() */
 	const struct history *history;
+	bool is_strict;    /* see judging_is_strict() */
 	const char *error; /* why Jepsen's checker would throw an exception; NULL: it would not */
 	struct value_table key_names;
 	struct kafka_key *keys;

@@ -51,6 +51,7 @@ kafka_polled_offsets(const struct op *op, kafka_offset_fn *found, void *arg)
 struct tracking {
 	struct kafka_state *state;
 	struct arena *arena;
+	const struct value *asked; /* the keys of a poll's request; may be NULL */
 };
 
 static void
@@ -144,7 +145,8 @@ has_polled(void *arg, const struct value *key, int64_t offset)
 	struct kafka_tracked *known;
 	size_t place;
 
-	if (number_of(key) == INT64_MAX && !kafka_find_tracked(t->state, key, &place))
+	if (number_of(key) == INT64_MAX && (t->asked == NULL || value_find(t->asked, key) == NULL) &&
+	    !kafka_find_tracked(t->state, key, &place))
 		return;
 	known = tracked(t, key);
 	raise(&known->highest, offset);
@@ -155,7 +157,7 @@ has_polled(void *arg, const struct value *key, int64_t offset)
 void
 kafka_track(struct kafka_state *state, struct arena *arena, const struct op *op)
 {
-	struct tracking t = {state, arena};
+	struct tracking t = {state, arena, kafka_notes_of(op).asked};
 
 	kafka_sent_offsets(op, has_sent, &t);
 	kafka_polled_offsets(op, has_polled, &t);
