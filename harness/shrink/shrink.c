@@ -365,6 +365,8 @@ shrink(struct shrunk *minimised, const struct options *options, const struct cho
 	} else if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
 		attempts_limit_each(&m.attempts, m.now.hash != 0 ? m.now.work : 0);
+		if (failure_ends_run(m.now.failure))
+			shrinker_outlast_failure(&m);
 		if (!limits.is_given && failure_is_flood(m.now.failure))
 			limits.seconds = MIN(limits.seconds, SHRINK_FLOOD_S);
 		m.is_costly = !is_affordable(&m, limits);

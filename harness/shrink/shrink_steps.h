@@ -89,6 +89,11 @@ bool shrinker_make_fair(struct shrinker *);
 struct options shrinker_fair_options(const struct shrinker *);
 /* The same for all of its parts. Free them with parts_free(). */
 struct parts shrinker_fair_parts(const struct shrinker *);
+/*
+ * A run that broke off has no recorded end, so its scenario ends with its last operation. If the failure comes later,
+ * as from a timer, this lets the scenario last as long as the run would have.
+ */
+void shrinker_outlast_failure(struct shrinker *);
 /* Gives a correct node the time to recover again, if the failing one never gets so far. */
 void shrinker_unhurry(struct shrinker *);
 

@@ -1,6 +1,7 @@
 /* Records a run as a scenario, and makes that fair. */
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "harness/os/file_read.h"
 #include "harness/os/trouble.h"
@@ -116,6 +117,26 @@ shrinker_make_fair(struct shrinker *m)
 		return true;
 	return (liveness || finals) && (shrinker_take(m, parts_continuing(&m->now.parts, true, finals)) ||
 					   shrinker_take(m, parts_continuing(&m->now.parts, false, finals)));
+}
+
+static bool
+fails_again(struct shrinker *m, const struct parts *parts)
+{
+	rerun_parts(m->attempts.rerun, parts);
+	return failure_is_same(m->attempts.wanted, m->attempts.rerun->failure);
+}
+
+void
+shrinker_outlast_failure(struct shrinker *m)
+{
+	struct parts *parts = &m->now.parts;
+
+	if (parts->operations.end >= 0 || parts->choices.count > 0 || fails_again(m, parts) ||
+	    m->attempts.rerun->is_cut)
+		return;
+	parts->operations.end = MAX(parts->options.test.schedule.time_limit_s * S_NS, parts_last_event(parts));
+	if (!fails_again(m, parts))
+		parts->operations.end = -1;
 }
 
 void
