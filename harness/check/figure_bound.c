@@ -40,6 +40,19 @@ figure_parse(struct arena *arena, const char *word, struct figure *figure)
 
 /* ---- looking up results ------------------------------------------------------ */
 
+/* Jepsen's ratios have single precision, in which 9 of 10 would miss the bound 0.9. */
+static double
+as_printed(const struct value *value)
+{
+	struct buffer text = {};
+	double number;
+
+	edn_write(&text, value);
+	number = strtod(buffer_string(&text), NULL);
+	buffer_free(&text);
+	return number;
+}
+
 static bool
 to_number(const struct value *value, double *number)
 {
@@ -50,8 +63,10 @@ to_number(const struct value *value, double *number)
 		*number = (double)value->integer;
 		return true;
 	case VALUE_REAL:
-	case VALUE_FLOAT:
 		*number = value->real;
+		return true;
+	case VALUE_FLOAT:
+		*number = as_printed(value);
 		return true;
 	default:
 		return false;
