@@ -7,6 +7,7 @@
 #include "harness/check/independent.h"
 #include "harness/run/judge/proof.h"
 #include "harness/run/judge/refusals.h"
+#include "harness/run/judge/refusing.h"
 #include "harness/run/workload/guess.h"
 #include "harness/run/workload/workload.h"
 
@@ -163,12 +164,18 @@ with_refusals(struct arena *arena, const struct value *results, const struct his
 {
 	const bool decides = judging_is_strict(check) || (workload != NULL && workload->maelstrom_lacks);
 	const bool is_run = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
+	const struct refusal_series *series = NULL;
 
 	if (is_run)
 		results = refusals_judge_errors(arena, results, history, workload, check, decides);
 	results = refusals_judge_finals(arena, results, history, workload, SIZE_MAX, decides);
-	return workload != NULL && judging_is_strict(check) ? proof_judge(arena, results, history, workload, check)
-							    : results;
+	if (workload == NULL || !judging_is_strict(check))
+		return results;
+	if (is_run && !result_is_failure(value_get(results, "workload")))
+		series = refusing_lasting(refusing_find(arena, history, workload, check, SIZE_MAX), history, check);
+	if (series != NULL && !proof_blames_program(results, history, workload, check))
+		results = refusing_judge(arena, results, history, workload, series, true);
+	return proof_judge_subkinds(arena, proof_judge(arena, results, history, workload, check), history, workload);
 }
 
 static const struct value *

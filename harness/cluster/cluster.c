@@ -437,18 +437,34 @@ cancel_restart(struct member *member)
 struct disk_use
 cluster_disk_use(const struct cluster *cluster)
 {
-	struct disk_use use = {0};
+	struct disk_use use = {};
 
+	if (server_is_traced(&cluster->options->node))
+		use.why_no_stored = "eddy does not see all that a traced node writes to its files";
 	for (int i = 0; i < cluster->options->node_count; i++) {
-		const struct disk *disk = cluster->members[i].disk;
+		const struct member *member = &cluster->members[i];
+		const int64_t file_bytes = member->server != NULL ? server_file_bytes(member->server) : 0;
 
-		if (disk == NULL)
+		if (member->disk == NULL)
 			continue;
-		use.fullest = MAX(use.fullest, disk_size(disk));
-		use.most_stored = MAX(use.most_stored, disk_stored(disk));
-		use.stored += disk_stored(disk);
+		if (file_bytes < 0)
+			use.why_no_fullest = "a node has written files outside its directory";
+		use.fullest = MAX(use.fullest, disk_size(member->disk) + (size_t)MAX(file_bytes, 0));
+		use.most_stored = MAX(use.most_stored, disk_stored(member->disk));
+		use.stored += disk_stored(member->disk);
 	}
 	return use;
+}
+
+uint64_t
+cluster_disk_disturbances(const struct cluster *cluster)
+{
+	uint64_t count = 0;
+
+	for (int i = 0; i < cluster->options->node_count; i++)
+		if (cluster->members[i].disk != NULL)
+			count += disk_disturbances(cluster->members[i].disk);
+	return count;
 }
 
 void

@@ -107,9 +107,13 @@ void cluster_disturb_disk(struct cluster *, int node, int permille, int64_t sync
 struct disk_use {
 	size_t fullest;               /* on one disk, now */
 	uint64_t stored, most_stored; /* so far: by all nodes, and by one of them */
+	const char *why_no_fullest;   /* a clause on why that is not known; NULL: it is */
+	const char *why_no_stored;    /* the same for the other two */
 };
-/* Returns how the nodes have used their simulated disks. */
+/* Returns how the nodes have used their disks. The disk of a traced node is its directory. */
 struct disk_use cluster_disk_use(const struct cluster *);
+/* Returns how many writes and syncs have met a faulty disk so far. */
+uint64_t cluster_disk_disturbances(const struct cluster *);
 
 /* Stops all nodes and services without warning them, and frees the cluster. NULL is allowed. */
 void cluster_stop(struct cluster *);

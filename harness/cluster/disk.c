@@ -17,7 +17,7 @@
 struct disk {
 	struct buffer bytes;
 	size_t durable; /* how many of the bytes survive a crash */
-	uint64_t stored;
+	uint64_t stored, disturbances;
 	struct random random;
 	struct random faults;
 	int permille;
@@ -91,12 +91,19 @@ disk_disturb(struct disk *disk, int permille, int64_t sync_ms)
 	disk->sync_ms = sync_ms;
 }
 
+uint64_t
+disk_disturbances(const struct disk *disk)
+{
+	return disk->disturbances;
+}
+
 bool
 disk_write(struct disk *disk, const struct storing *storing)
 {
 	size_t length = storing->replace ? 0 : storing->bytes.length;
 	bool fails = disk->permille > 0 && random_below(&disk->faults, 1000) < (uint64_t)disk->permille;
 
+	disk->disturbances += disk->permille > 0 || disk->sync_ms > 0;
 	if (fails)
 		length = (size_t)random_below(&disk->faults, (uint64_t)length + 1);
 	buffer_append(&disk->bytes, storing->bytes.bytes, length);

@@ -45,6 +45,8 @@ int64_t disk_sync_time(struct disk *);
 
 /* Lets `permille` of 1000 writes fail from now on, and syncs take `sync_ms` on average. 0 and 0 end both faults. */
 void disk_disturb(struct disk *, int permille, int64_t sync_ms);
+/* Returns how many calls of disk_write() have met one of these faults. */
+uint64_t disk_disturbances(const struct disk *);
 
 /*
  * Applies a power failure. Of the bytes that were not synced, none, all, or a random number of the oldest ones survive:

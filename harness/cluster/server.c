@@ -405,6 +405,8 @@ server_output(struct server *server, const char *line, size_t length)
 	}
 	if (!check_source(server, line, length))
 		return;
+	if (server->events.keeps_surrogates && is_client(parsed->dest.bytes))
+		envelope_restore_surrogates(parsed, line);
 	if (server->events.reply != NULL && is_client(parsed->dest.bytes))
 		server->events.reply(server->events.arg, parsed->dest.bytes, parsed->body, parsed->length);
 	fault = net_send(server->net, parsed->src.bytes, parsed->dest.bytes, parsed->body, parsed->length);
@@ -497,6 +499,12 @@ bool
 server_is_threaded(const struct server *server)
 {
 	return server->threaded;
+}
+
+int64_t
+server_file_bytes(const struct server *server)
+{
+	return server->kind->file_bytes != NULL ? server->kind->file_bytes(server) : 0;
 }
 
 int64_t

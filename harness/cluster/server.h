@@ -171,6 +171,8 @@ struct server_events {
 	void (*aftermath)(void *arg, const char *text);
 	/* A race detector's report on stderr is only text. Otherwise the node is killed, and died() is called. */
 	bool tolerates_races;
+	/* A client gets half a surrogate pair as the node has written it. Otherwise it gets '?', as in Maelstrom. */
+	bool keeps_surrogates;
 };
 
 /* The place of a simulated process in its run. Most members are the arguments of server_inproc(). */
@@ -258,6 +260,8 @@ int64_t server_fire_timer(struct server *);
 void server_note(struct server *, uint64_t);
 /* Traced programs only: returns whether the node has ever had several threads. */
 bool server_is_threaded(const struct server *);
+/* Returns the bytes in the files of a traced node, or -1 if it has also written files outside its directory. */
+int64_t server_file_bytes(const struct server *);
 /* Returns the most calls that change or sync files which a traced node has made in one instant. Others have 0. */
 int64_t server_most_changes(const struct server *);
 /*

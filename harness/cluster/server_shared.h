@@ -52,6 +52,8 @@ struct server_kind {
 	size_t (*unread)(const struct server *);
 	/* Appends advice, in whole lines, that follows from the node's silence or end. May be NULL. */
 	void (*advise)(const struct server *, struct buffer *);
+	/* Does server_file_bytes(). May be NULL. */
+	int64_t (*file_bytes)(const struct server *);
 };
 
 /* The calls with which a node changes or syncs its files. */

@@ -2,6 +2,7 @@
 #include "single_words.h"
 
 #include "harness/network/fault_kinds.h"
+#include "harness/value/sentence.h"
 #include "words.h"
 
 enum { SRC, DEST, NUMBER, ID, MESSAGE_ITEMS };
@@ -133,5 +134,15 @@ single_words(struct arena *arena, const struct op *op)
 	case FORM_RESUME:
 		return arena_printf(arena, "%s resumes", value->items[0]->text);
 	}
+	return NULL;
+}
+
+const char *
+single_missed(struct arena *arena, const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (single_form_of(op) == FORM_NO_EFFECT)
+			return arena_printf(arena, SENTENCE("hit-nothing time reason", "at %s has hit nothing: %s"),
+			    words_time(arena, op->time), op->value->text);
 	return NULL;
 }

@@ -10,6 +10,7 @@
 
 #include "harness/cluster/client.h"
 #include "harness/explain/finding.h"
+#include "harness/run/workload/typed_ops.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/bisect.h"
 #include "net_journal.h"
@@ -72,9 +73,7 @@ is_playable(struct stage *stage, const struct op *op)
 {
 	const struct op_kind *kind = op_kind_find(stage->workload->client.ops, op->f);
 
-	if (kind == NULL || !stage->workload->maelstrom_lacks)
-		return kind != NULL && op_kind_has_outline(kind, op->value);
-	return op_kind_refusal(stage->arena, kind, op->value, value_collection(stage->arena, VALUE_MAP)) == NULL;
+	return kind != NULL && typed_ops_can_send(stage->arena, stage->workload, kind, op->value);
 }
 
 static void

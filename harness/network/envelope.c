@@ -131,13 +131,13 @@ judge(struct parsed_envelope *parsed, const struct json_span parts[PART_OTHER + 
 
 /* Copies one escape or character. */
 static const char *
-clean_next(struct buffer *to, const char *start, const char *end, bool is_in_string)
+clean_next(struct buffer *to, const char *start, const char *end, bool is_in_string, bool keeps_surrogates)
 {
 	const char *at = start + 2;
 	int32_t c;
 
 	if (*start == '\\') {
-		if (start[1] == 'u' && is_surrogate(unicode_escape(&at, end)))
+		if (start[1] == 'u' && is_surrogate(unicode_escape(&at, end)) && !keeps_surrogates)
 			buffer_append_char(to, '?');
 		else
 			buffer_append(to, start, (size_t)(at - start));
@@ -151,10 +151,10 @@ clean_next(struct buffer *to, const char *start, const char *end, bool is_in_str
 }
 
 static void
-clean(struct buffer *to, const char *at, const char *end)
+clean(struct buffer *to, const char *at, const char *end, bool keeps_surrogates)
 {
 	to->length = 0;
-	for (bool is_in_string = false; at < end; at = clean_next(to, at, end, is_in_string))
+	for (bool is_in_string = false; at < end; at = clean_next(to, at, end, is_in_string, keeps_surrogates))
 		is_in_string ^= *at == '"';
 }
 
@@ -217,16 +217,32 @@ parse_line(struct parsed_envelope *parsed, const char *line, const char *end)
 		return "not a JSON object";
 	if (!reader.is_dirty)
 		return judge(parsed, parts.of);
-	clean(&parsed->clean, line, behind);
+	parsed->dirty_length = (size_t)(behind - line);
+	clean(&parsed->clean, line, behind, false);
 	return parse_line(parsed, parsed->clean.bytes, parsed->clean.bytes + parsed->clean.length);
 }
 
 const char *
 envelope_parse(struct parsed_envelope *parsed, const char *line, size_t length)
 {
+	parsed->dirty_length = 0;
 	if (parse_usual(parsed, line, length))
 		return NULL;
 	return parse_line(parsed, line, line + length - (length > 0 && line[length - 1] == '\r'));
+}
+
+void
+envelope_restore_surrogates(struct parsed_envelope *parsed, const char *line)
+{
+	struct parts parts = {.scratch = &parsed->src};
+	struct json_reader reader = {.member = note_part, .arg = &parts};
+
+	if (parsed->dirty_length == 0)
+		return;
+	clean(&parsed->clean, line, line + parsed->dirty_length, true);
+	reader.end = parsed->clean.bytes + parsed->clean.length;
+	json_skip(&reader, parsed->clean.bytes);
+	judge(parsed, parts.of);
 }
 
 void

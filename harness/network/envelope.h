@@ -17,6 +17,7 @@ struct parsed_envelope {
 	const char *body;
 	size_t length;
 	struct buffer clean; /* a corrected copy of the line, if it could not be passed on as it was */
+	size_t dirty_length; /* of the JSON that `clean` was made from; 0: the line needed no correction */
 	struct buffer why;   /* memory for a reason */
 };
 
@@ -35,6 +36,8 @@ struct parsed_envelope {
  * The line must stay in memory as long as `body` is used. A reason lasts until the next call.
  */
 const char *envelope_parse(struct parsed_envelope *, const char *line, size_t length);
+/* For a line that has just been accepted: gives the body its lone surrogates back. */
+void envelope_restore_surrogates(struct parsed_envelope *, const char *line);
 void envelope_free(struct parsed_envelope *);
 
 #endif

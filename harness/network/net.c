@@ -190,6 +190,7 @@ take(struct endpoint *dest, struct packet *packet)
 		dest->taken = packet;
 		return;
 	}
+	dest->net->stats.touched[TOUCH_PARTITION]++;
 	packet_lose(dest, packet, "partition");
 }
 

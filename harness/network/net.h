@@ -74,6 +74,19 @@ struct net_count {
 	uint64_t sent, received;
 };
 
+/* The faults that act on messages. */
+enum net_touch {
+	TOUCH_PARTITION,
+	TOUCH_LOSS,
+	TOUCH_DUPLICATE,
+	TOUCH_SLOW,
+	TOUCH_SERVICE,
+	TOUCH_LAG,
+	TOUCH_LIE,
+	TOUCH_INTERCEPTION,
+	NET_TOUCHES
+};
+
 struct net_stats {
 	struct net_count all, clients, servers; /* clients: messages to or from a client */
 	uint64_t dropped;                       /* by partitions and other faults */
@@ -81,6 +94,7 @@ struct net_stats {
 	uint64_t duplicated;                    /* copies made by faults; they count as received, but not as sent */
 	uint64_t untrue;                        /* made up for liars; they count as sent */
 	uint64_t to_services;                   /* of those that were sent */
+	uint64_t touched[NET_TOUCHES];          /* the messages that each kind of fault has acted on */
 	uint64_t client_bytes, server_bytes;    /* of the bodies that were sent */
 };
 

@@ -208,8 +208,10 @@ duplicate(struct endpoint *dest, const struct packet *packet, int64_t mean_ms)
 {
 	struct packet *copy = packet_duplicate(dest, packet);
 
-	if (copy != NULL)
-		hold_back(dest, copy, CHANCE_DUPLICATE, mean_ms);
+	if (copy == NULL)
+		return;
+	dest->net->stats.touched[TOUCH_DUPLICATE]++;
+	hold_back(dest, copy, CHANCE_DUPLICATE, mean_ms);
 }
 
 static void
@@ -219,27 +221,34 @@ travel(struct endpoint *dest, struct packet *packet)
 	int loss = src->loss > dest->loss ? src->loss : dest->loss;
 	int64_t slow_ms = src->slow_ms > dest->slow_ms ? src->slow_ms : dest->slow_ms;
 	bool between_nodes = src->is_node && dest->is_node, with_service = packet->between_servers && !between_nodes;
+	uint64_t *touched = dest->net->stats.touched;
 
 	if (with_service && src->services_silent) {
+		touched[TOUCH_SERVICE]++;
 		packet_lose(dest, packet, "service");
 		if (dest->net->unanswered != NULL)
 			dest->net->unanswered(dest->net->unanswered_arg, src->id);
 		return;
 	}
 	if (with_service && src->lag_ms > 0 && is_to_lag(dest, packet)) {
+		touched[TOUCH_LAG]++;
 		postpone(dest, packet, src->lag_ms * MS_NS);
 		packet->src->lag_ms = 0;
 		return;
 	}
-	if (with_service)
-		slow_ms += src->services_ms + dest->services_ms;
 	/* A message of a node to itself crosses no network. It has its draws all the same, which scenarios rely on. */
 	if (between_nodes && happens(dest->net, CHANCE_LOSS, loss) && src != dest) {
+		touched[TOUCH_LOSS]++;
 		packet_lose(dest, packet, "loss");
 		return;
 	}
 	if (between_nodes && happens(dest->net, CHANCE_DUPLICATE, twice->duplication) && src != dest)
 		duplicate(dest, packet, twice->duplicate_ms);
+	touched[TOUCH_SLOW] += slow_ms > 0 && packet->between_servers;
+	if (with_service && src->services_ms + dest->services_ms > 0) {
+		touched[TOUCH_SERVICE]++;
+		slow_ms += src->services_ms + dest->services_ms;
+	}
 	if (slow_ms > 0 && packet->between_servers)
 		hold_back(dest, packet, CHANCE_SLOW, slow_ms);
 	else
@@ -291,6 +300,7 @@ send_lie(struct endpoint *dest, struct packet *packet)
 		packet_sent(dest, untrue, now);
 		travel(dest, untrue);
 	}
+	net->stats.touched[TOUCH_LIE] += bodies.length > 0 || lie == LIE_WITHHOLD;
 	buffer_free(&bodies);
 	if (lie == LIE_WITHHOLD || lie == LIE_ALTER)
 		packet_lose(dest, packet, "lie");

@@ -121,10 +121,14 @@ net_intercept(struct net *net, const char *src, const char *dest, enum intercept
 {
 	static void (*const actions[])(struct endpoint *, const struct endpoint *) = {
 	    [INTERCEPT_HOLD] = hold, [INTERCEPT_COPY] = copy, [INTERCEPT_DROP] = drop, [INTERCEPT_RELEASE] = release};
+	struct endpoint *receiver = net_endpoint(net, dest);
+	const size_t withheld = receiver->withheld.count;
+	const uint64_t dropped = net->stats.dropped;
 
 	if (strcmp(src, dest) == 0 && (what == INTERCEPT_COPY || what == INTERCEPT_DROP))
 		return;
-	actions[what](net_endpoint(net, dest), net_endpoint(net, src));
+	actions[what](receiver, net_endpoint(net, src));
+	net->stats.touched[TOUCH_INTERCEPTION] += receiver->withheld.count != withheld || net->stats.dropped != dropped;
 }
 
 bool

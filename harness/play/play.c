@@ -84,6 +84,8 @@ describe_cluster(struct play_request *r)
 	answer_text(a, "promise", promise_in_full(&a->arena, promise->promise));
 	answer_value(a, "phrases", phrases_value(&a->arena, test->workload->client.phrases));
 	answer_value(a, "unique", phrases_value(&a->arena, test->workload->client.unique));
+	if (r->scenario.operations.refusals != NULL)
+		answer_value(a, "refusals", r->scenario.operations.refusals);
 	answer_value(a, "nodes", nodes);
 	answer_number(a, "workers", test->concurrency);
 	answer_number(a, "latency", test->latency.mean_ms * MS_NS);

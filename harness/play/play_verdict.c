@@ -29,11 +29,9 @@ has_violation(const struct run *run)
 static const char *
 missed_click(struct arena *arena, const struct history *history)
 {
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
-		if (single_form_of(op) == FORM_NO_EFFECT)
-			return arena_printf(arena, "The click at %s has hit nothing: %s.", words_time(arena, op->time),
-			    op->value->text);
-	return NULL;
+	const char *missed = single_missed(arena, history);
+
+	return missed != NULL ? arena_printf(arena, "The click %s.", missed) : NULL;
 }
 
 /* The page knows an operation by its worker and its time. */
@@ -89,12 +87,12 @@ add_finding(struct play_request *r, const struct run *run)
 
 /* What keeps a run without a violation from being a plain success. */
 static void
-add_doubts(struct answer_writer *a, const struct run *run)
+add_doubts(struct answer_writer *a, const struct run *run, const struct test_options *test)
 {
 	const struct value *stats = value_get(run->results, "stats");
 	const char *in_c = checked_warnings_end(&a->arena, "Warning: ", run->verdict == VERDICT_INVALID);
 	const bool gave_up =
-	    run->cut != CUT_NONE ||
+	    run->cut != CUT_NONE || test_refusal(test) != NULL ||
 	    (history_has_clients(&run->history) && value_get(value_get(run->results, "workload"), "error") != NULL);
 
 	if (run->crashed)
@@ -119,7 +117,7 @@ tell_verdict(struct play_request *r, const struct run *run, bool explains)
 	if (has_violation(run))
 		failure_of_run(failure, run);
 	else
-		add_doubts(a, run);
+		add_doubts(a, run, r->test);
 	answer_value(a, "fails", value_bool(has_violation(run)));
 	answer_text(a, "failure", failure);
 	answer_text(a, "missed", missed_click(&a->arena, &run->history));

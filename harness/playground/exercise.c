@@ -114,8 +114,8 @@ exercise_list(struct answer_writer *a)
 
 /* ---- a failure ----------------------------------------------------------- */
 
-/* `why` is a sentence about the original run, or NULL. */
-static void
+/* `why` is a sentence about the original run, or NULL. Adds nothing, and returns false, unless a replay fails alike. */
+static bool
 add_shrunk_run(
     struct answer_writer *a, const struct shrunk *shrunk, const struct test_options *original, const char *why)
 {
@@ -125,6 +125,8 @@ add_shrunk_run(
 	struct screen size = {0};
 	struct run run;
 
+	if (cause == NULL)
+		return false;
 	answer_text(a, "scenario", scenario_text(&a->arena, scenario));
 	answer_value(a, "isShrunk", value_bool(true));
 	screen_add(&size, SCREEN_CAUSE, why);
@@ -134,6 +136,7 @@ add_shrunk_run(
 	failure_answer(a, &run, &test, (struct report_context){.cause = cause, .footer = &size});
 	run_free(&run);
 	screen_free(&size);
+	return true;
 }
 
 static void
@@ -163,10 +166,9 @@ add_failure(struct answer_writer *a, const struct run *run, const struct options
 	answer_text(a, "found", report_title(&a->arena, run, &options->test));
 	preview(a);
 	status_set(STATUS_STEP, "shrinking a run that fails");
-	if ((failure[0] != '\0' || is_focused) && shrink(&shrunk, &kept, NULL, NULL, limits, &error) &&
-	    !shrunk.gave_up && shrunk.failure[0] != '\0') {
-		add_shrunk_run(a, &shrunk, &kept.test, unanswered_focus_words(&a->arena, &focus));
-	} else {
+	if ((failure[0] == '\0' && !is_focused) || !shrink(&shrunk, &kept, NULL, NULL, limits, &error) ||
+	    shrunk.gave_up || shrunk.failure[0] == '\0' ||
+	    !add_shrunk_run(a, &shrunk, &kept.test, unanswered_focus_words(&a->arena, &focus))) {
 		add_whole_run(a, options);
 		failure_answer(a, run, &options->test, (struct report_context){0});
 	}
@@ -222,8 +224,7 @@ add_overlooked(struct answer_writer *a, const struct run *passed, const struct t
 	return fails;
 }
 
-/* A short run need not have a success of each kind. But beside a warning, as of malformed replies, a lack is no chance.
- */
+/* A short run need not have a success of each kind. But beside a warning, as of error 10, a lack is no chance. */
 static bool
 add_lack_of_success(struct answer_writer *a, const struct run *passed, const struct test_case *test)
 {
@@ -334,21 +335,39 @@ struct search {
 	struct series series;
 };
 
+static void
+add_seed(struct answer_writer *a, const struct shown_run *shown, uint64_t number)
+{
+	const bool has_no_verdict = is_unknown(run_exit_status(&shown->run));
+
+	add_result(a, has_no_verdict ? "unknown" : "failed",
+	    arena_printf(&a->arena, "run %d %s", (int)number, has_no_verdict ? "has no verdict" : "fails"));
+	add_failure(a, &shown->run, shown->options);
+}
+
 /* A failure goes into the answer. */
 static void
 try_seed(void *arg, struct shown_run *shown, struct record *record)
 {
 	const struct search *s = arg;
-	struct answer_writer *a = s->answer;
 
 	shown_run_do(shown);
 	record_of_run(record, &shown->run, &shown->options->test);
-	if (record->status == 0 || record->cut != CUT_NONE)
-		return;
-	add_result(a, is_unknown(record->status) ? "unknown" : "failed",
-	    arena_printf(&a->arena, "run %d %s", (int)s->series.totals.taken + 1,
-		is_unknown(record->status) ? "has no verdict" : "fails"));
-	add_failure(a, &shown->run, shown->options);
+	if (record->status != 0 && record->cut == CUT_NONE && !record_is_unknown(record))
+		add_seed(s->answer, shown, s->series.totals.taken + 1);
+}
+
+/* No seed has failed, so this repeats the first one that has no verdict. */
+static void
+add_unknown_seed(const struct search *s)
+{
+	const struct totals *totals = &s->series.totals;
+	struct series_seed one;
+
+	series_open(&s->series, totals->failed.first, SHOWN_SWEEP, &one);
+	shown_run_do(&one.shown);
+	add_seed(s->answer, &one.shown, totals->failed.first - totals->first_seed + 1);
+	shown_run_free(&one.shown);
 }
 
 static void
@@ -386,6 +405,8 @@ search(struct answer_writer *a, const struct test_case *test)
 		trouble_errx("the swarm cannot draw a run");
 	if (s.series.totals.status == 0)
 		conclude(a, &s.series.totals, o->test.workload);
+	else if (is_unknown(s.series.totals.status))
+		add_unknown_seed(&s);
 	totals_free(&s.series.totals);
 }
 

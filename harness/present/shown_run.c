@@ -25,10 +25,13 @@ shown_run_init(struct shown_run *shown, const struct options *given, enum shown_
 	if (!shown_run_is_drawn(shown))
 		return true;
 	shown->options = &shown->swarm.options;
-	if (swarm_draw(&shown->swarm, given, given->test.seed))
-		return true;
-	swarm_free(&shown->swarm);
-	return false;
+	if (!swarm_draw(&shown->swarm, given, given->test.seed)) {
+		swarm_free(&shown->swarm);
+		return false;
+	}
+	if (origin == SHOWN_SINGLE && !given->test.as_maelstrom) /* no other seed adds its successes */
+		shown->swarm.options.test.is_short = false;
+	return true;
 }
 
 void

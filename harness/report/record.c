@@ -71,7 +71,7 @@ record_of_run(struct record *record, const struct run *run, const struct test_op
 		    strrchr(arena_copy(&record->arena, run->store_path.bytes, run->store_path.length), '/') + 1;
 	if ((record->workload_failed = run->workload_failed)) {
 		record->reason = copy(&record->arena, workload_failure(test->workload));
-	} else if (run->cut != CUT_NONE && record->status == verdict_exit_status(VERDICT_UNKNOWN)) {
+	} else if (run->cut != CUT_NONE && record_is_unknown(record)) {
 		record->cut = run->cut;
 		record->reason = copy(&record->arena, results_unknown_reason(run->results));
 	}
@@ -129,6 +129,12 @@ record_of_job(struct arena *arena, const struct job *job, const char *store)
 	take_findings(&record, arena);
 	take_warnings(&record, arena);
 	return record;
+}
+
+bool
+record_is_unknown(const struct record *record)
+{
+	return record->status == verdict_exit_status(VERDICT_UNKNOWN);
 }
 
 bool

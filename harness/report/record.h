@@ -56,6 +56,8 @@ void record_of_run(struct record *, const struct run *, const struct test_option
  * job's output loses the values of variables (variables.h). All of the record is in the arena, so it need not be freed.
  */
 struct record record_of_job(struct arena *, const struct job *, const char *store);
+/* Returns whether its verdict is unknown. */
+bool record_is_unknown(const struct record *);
 /* Returns whether STORE_CRASH has this key, with the value true. */
 bool record_crash_is(const struct record *, const char *key);
 /* Leaves it empty. */

@@ -17,6 +17,8 @@ static const struct member {
     {"messages", COUNT, AT(messages)},
     {"operations", COUNT, AT(tried.operations)},
     {"successes", COUNT, AT(tried.successes)},
+    {"refusals", COUNT, AT(tried.refusals)},
+    {"unjudged", COUNT, AT(tried.unjudged)},
     {"overlapping", COUNT, AT(tried.overlapping)},
     {"faults", COUNT, AT(tried.faults)},
     {"other_places", COUNT, AT(tried.places.others)},

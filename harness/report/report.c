@@ -247,17 +247,16 @@ print_checker(const struct run *run, const char *name, const struct value *resul
 		print_protocol(run);
 }
 
-/* How often each fault hit a node or a link, and what became of messages by it. */
+/* How many faults of each kind have touched something, and what they did to messages. */
 static void
 print_faults(const struct run *run)
 {
 	const char *separator = "";
-	uint64_t counts[FAULT_ROWS] = {0};
-	bool began[FAULT_ROWS] = {false};
+	bool began[FAULT_ROWS] = {}, has_liar = false;
 
 	for (size_t i = 0; i < run->fault_count; i++) {
 		began[run->faults[i].kind] |= run->faults[i].start;
-		counts[run->faults[i].kind] += fault_event_hits(&run->faults[i]);
+		has_liar |= run->faults[i].kind == FAULT_LIE && fault_event_hits(&run->faults[i]);
 	}
 	if (run->fault_count == 0)
 		return;
@@ -265,13 +264,13 @@ print_faults(const struct run *run)
 	for (int kind = 0; kind < FAULT_ROWS; kind++) {
 		if (!began[kind])
 			continue;
-		printf("%s%s %" PRIu64, separator, faults[kind].name, counts[kind]);
+		printf("%s%s %" PRIu64, separator, faults[kind].name, run->touching[kind]);
 		separator = ", ";
 	}
 	printf("; messages dropped %" PRIu64 ", doubled %" PRIu64, run->net.dropped, run->net.duplicated);
 	if (began[FAULT_LIE])
 		printf(", false %" PRIu64 "%s", run->net.untrue,
-		    counts[FAULT_LIE] > 0 ? "" : " (nobody lies: give it 4 nodes, or --liars)");
+		    has_liar ? "" : " (nobody lies: give it 4 nodes, or --liars)");
 	putchar('\n');
 }
 

@@ -195,7 +195,7 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	struct finding *finding = &e->finding;
 
 	evidence.check = &options->check;
-	evidence.ignores_stats = options->is_short;
+	evidence.ignores_stats = options->is_short && !run->never_succeeds;
 	if (run->crashed) {
 		if (finding_of_crash(finding, run) &&
 		    (finding->fact == NULL || run->mishap.ending.kind != ENDING_NO_ANSWER))

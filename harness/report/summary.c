@@ -7,9 +7,11 @@
 #include "bands.h"
 #include "harness/explain/finding.h"
 #include "harness/explain/words.h"
+#include "harness/run/judge/followers.h"
 #include "report.h"
 
 #define PROMISE_WIDTH 56
+#define UNTESTED      "not tested"
 
 /* Prints a sentence, broken to the terminal's width. */
 static void __attribute__((format(printf, 2, 3))) say(enum screen_kind kind, const char *fmt, ...)
@@ -47,16 +49,27 @@ was_judged(const struct summary *s, const struct checked_promise *promise)
 	return s->run != NULL && (promise->judge == JUDGE_ANSWERS ? s->run->kept_answers : s->run->kept_end);
 }
 
+/* A scenario may pass with too few operations for its checker. */
+static bool
+is_unjudged(const struct summary *s)
+{
+	return s->results != NULL && verdict_of(value_get(s->results, "workload")) != VERDICT_VALID;
+}
+
 /* Returns how much has put a promise to the test, or NULL. */
 static const char *
 evidence_for(struct arena *arena, const struct summary *s, const struct checked_promise *promise)
 {
+	if (s->tried.successes == 0 || (promise->judge == JUDGE_CHECKER && is_unjudged(s)))
+		return UNTESTED;
 	if (promise->judge == JUDGE_END)
 		return words_count(arena, (size_t)s->test->cluster.node_count, "node");
 	for (int i = 0; promise->f != NULL && tried_kind_name(s->workload, i) != NULL; i++)
 		if (strcmp(tried_kind_name(s->workload, i), promise->f) == 0)
-			return words_count(
-			    arena, s->tried.kinds[i].successes, promise->noun != NULL ? promise->noun : promise->f);
+			return s->tried.kinds[i].successes == 0
+				   ? UNTESTED
+				   : words_count(arena, s->tried.kinds[i].successes,
+					 promise->noun != NULL ? promise->noun : promise->f);
 	return NULL;
 }
 
@@ -84,8 +97,8 @@ print_promises(struct arena *arena, const struct summary *s)
 	const char *whole = s->workload != NULL ? s->workload->summary : s->promise;
 
 	if (promise == NULL)
-		print_promise(
-		    whole != NULL && *whole != '\0' ? whole : "the checker has found no broken promise", NULL);
+		print_promise(whole != NULL && *whole != '\0' ? whole : "the checker has found no broken promise",
+		    s->tried.successes == 0 || is_unjudged(s) ? UNTESTED : NULL);
 	for (; promise != NULL && promise->text != NULL; promise++)
 		if (was_judged(s, promise))
 			print_promise(words_join(arena, promise->text, " ",
@@ -122,7 +135,9 @@ print_progress(struct arena *arena, const struct summary *s)
 			printf("  at least %g %% of the operations succeed\n", 100 * s->check->availability_fraction);
 	}
 	if (value_get(liveness, "milliseconds") != NULL)
-		print_promise("the healthy nodes make progress in the end",
+		print_promise(value_get(value_get(s->results, "workload"), FOLLOWERS_KEY) != NULL
+				  ? "some node makes progress in the end"
+				  : "the healthy nodes make progress in the end",
 		    arena_printf(arena, "within %" PRId64 " ms", evidence_number(liveness, "milliseconds")));
 	if (value_get(liveness, "survivors") != NULL)
 		print_survivors(arena, value_get(liveness, "survivors"));
@@ -152,13 +167,24 @@ crash_words(struct arena *arena, const struct history *history)
 }
 
 static const char *
+answer_words(struct arena *arena, const struct tried *tried)
+{
+	const char *operations = words_count(arena, tried->operations, "operation");
+
+	if (tried->refusals == 0)
+		return arena_printf(arena, "%" PRIu64 " of %s succeeded", tried->successes, operations);
+	return arena_printf(arena,
+	    "%" PRIu64 " of %s were answered (%" PRIu64 " succeeded, %" PRIu64 " correctly refused)",
+	    tried->successes + tried->refusals, operations, tried->successes, tried->refusals);
+}
+
+static const char *
 operation_words(struct arena *arena, const struct summary *s)
 {
 	const char *messages =
 	    number_words(arena, value_get(value_get(value_get(s->results, "net"), "servers"), "msgs-per-op"));
 
-	return arena_printf(arena, "%" PRIu64 " of %s succeeded%s%s.", s->tried.successes,
-	    words_count(arena, s->tried.operations, "operation"), crash_words(arena, s->history),
+	return arena_printf(arena, "%s%s%s.", answer_words(arena, &s->tried), crash_words(arena, s->history),
 	    messages != NULL ? arena_printf(arena, ", with %s messages between servers per operation", messages) : "");
 }
 
@@ -188,7 +214,24 @@ summary_figures(struct arena *arena, const struct summary *s)
 
 /* ---- what was tried ------------------------------------------------------------------------------ */
 
-/* Another tool's history may have faults that eddy has no name for. */
+/* Only faults that have touched something count. */
+static const char *
+touching_words(struct arena *arena, const struct summary *s)
+{
+	const char *names = NULL;
+
+	if (s->tried.faults == 0)
+		return (s->run != NULL ? s->run->fault_count > 0 : s->test->nemesis.faults != 0)
+			   ? "no fault that touched anything"
+			   : "no faults";
+	for (int kind = 0; s->run != NULL && kind < FAULT_ROWS; kind++)
+		if (s->run->touching[kind] > 0)
+			names = words_join(arena, names, ", ", faults[kind].name);
+	return words_join(arena, words_count(arena, s->tried.faults, "fault"), " ",
+	    names != NULL ? arena_printf(arena, "(%s)", names) : NULL);
+}
+
+/* A history does not tell what its faults have touched. Another tool's may have faults that eddy has no name for. */
 static const char *
 fault_words(struct arena *arena, const struct summary *s)
 {
@@ -196,15 +239,13 @@ fault_words(struct arena *arena, const struct summary *s)
 	const char *names = NULL;
 	bool has_nemesis = false;
 
-	if (s->test != NULL && s->tried.faults == 0)
-		return "no faults";
+	if (s->test != NULL)
+		return touching_words(arena, s);
 	for (size_t i = 0, count = s->history != NULL ? bands_find(s->history, bands) : 0; i < count; i++)
 		if (names == NULL || strstr(names, bands[i].name) == NULL)
 			names = words_join(arena, names, ", ", bands[i].name);
 	if (names != NULL)
 		names = arena_printf(arena, "(%s)", names);
-	if (s->test != NULL)
-		return words_join(arena, words_count(arena, s->tried.faults, "fault"), " ", names);
 	for (size_t i = 0; s->history != NULL && i < s->history->count; i++)
 		has_nemesis |= !op_is_client(&s->history->ops[i]);
 	return has_nemesis ? words_join(arena, "a nemesis", " ", names) : "no faults in its history";

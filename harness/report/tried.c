@@ -1,13 +1,13 @@
 /* Counts operations and faults, and says which flag gives more of them. */
 #include "tried.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "harness/run/judge/judge.h"
+#include "harness/run/judge/liveness.h"
 #include "harness/run/judge/proof.h"
 #include "harness/run/workload/workload.h"
 
@@ -18,35 +18,24 @@
 #define OVERLAP_FEW      10 /* percent of the successes */
 #define INTERVALS_ENOUGH 6  /* of --nemesis-interval in a run, as by default */
 
-/* Returns the kind of operation with that number: first those of liveness.kinds, then the subkinds; then a NULL name.
- */
-static struct subkind
-kind_at(const struct workload *workload, int number)
-{
-	const struct subkind *subkind = workload->liveness.subkinds;
-
-	assert(number < TRIED_KINDS_MAX);
-	for (const char *const *f = workload->liveness.kinds; f != NULL && *f != NULL; f++)
-		if (number-- == 0)
-			return (struct subkind){.name = *f};
-	return subkind != NULL ? subkind[number] : (struct subkind){0};
-}
-
 const char *
 tried_kind_name(const struct workload *workload, int number)
 {
-	return kind_at(workload, number).name;
+	return liveness_kind(workload, number).name;
 }
 
 static void
-count_operation(struct tried *tried, const struct workload *workload, const struct op *asked, bool has_succeeded)
+count_operation(struct tried *tried, const struct workload *workload, const struct op *asked, const struct op *end)
 {
-	tried->operations++;
-	tried->successes += has_succeeded;
-	for (int i = 0; workload != NULL && kind_at(workload, i).name != NULL; i++) {
-		const struct subkind kind = kind_at(workload, i);
+	const bool has_succeeded = end->type == OP_OK;
 
-		if (kind.includes != NULL ? kind.includes(asked) : strcmp(asked->f, kind.name) == 0) {
+	tried->operations++;
+	tried->refusals += !has_succeeded && workload != NULL && liveness_is_answer(workload, end);
+	tried->successes += has_succeeded;
+	for (int i = 0; workload != NULL && liveness_kind(workload, i).name != NULL; i++) {
+		const struct subkind kind = liveness_kind(workload, i);
+
+		if (liveness_kind_has(&kind, asked)) {
 			tried->kinds[i].operations++;
 			tried->kinds[i].successes += has_succeeded;
 		}
@@ -91,13 +80,13 @@ count_waited(const struct run *run, double limit_s)
 static void
 count_operations(struct tried *tried, const struct history *history, const struct workload *workload, size_t end)
 {
-	tried->operations = tried->successes = 0;
+	tried->operations = tried->successes = tried->refusals = 0;
 	memset(tried->kinds, 0, sizeof(tried->kinds));
 	for (size_t i = 0; i < end; i++) {
 		const struct op *op = &history->ops[i];
 
 		if (op_is_client(op) && op->type == OP_INVOKE && op->pair >= 0)
-			count_operation(tried, workload, op, history->ops[op->pair].type == OP_OK);
+			count_operation(tried, workload, op, &history->ops[op->pair]);
 	}
 }
 
@@ -113,17 +102,18 @@ tried_count_test(struct tried *tried, const struct history *history, const struc
 	tried->overlapping = count_overlapping(history->ops, MIN(final_from, end));
 }
 
-/* A subkind has no name in the history. So the failures of all operations count for it. */
+/* Conflicts may defeat every operation of a subkind, so only retries (retries.h) can blame the program for those. */
 static void
 count_blame(struct tried *tried, const struct run *run, const struct test_options *o)
 {
 	struct check_options options = judge_options(o);
 
 	options.harmless_ns = run->first_fault_ns;
-	for (int i = 0; kind_at(o->workload, i).name != NULL; i++)
-		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0)
-			tried->kinds[i].blame = proof_blame(&run->history, o->workload, &options,
-			    kind_at(o->workload, i).includes == NULL ? kind_at(o->workload, i).name : NULL);
+	for (int i = 0; liveness_kind(o->workload, i).name != NULL; i++)
+		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0 &&
+		    liveness_kind(o->workload, i).includes == NULL)
+			tried->kinds[i].blame =
+			    proof_blame(&run->history, o->workload, &options, tried_kind_name(o->workload, i));
 }
 
 struct tried
@@ -133,6 +123,7 @@ tried_of_run(const struct run *run, const struct test_options *o)
 	    .overlapping = count_overlapping(run->history.ops, MIN(run->history.count, run->final_from)),
 	    .seconds = (double)o->concurrency * (double)o->schedule.time_limit_s,
 	    .waited = count_waited(run, (double)o->schedule.time_limit_s),
+	    .unjudged = run_exit_status(run) == 0 && verdict_of(value_get(run->results, "workload")) != VERDICT_VALID,
 	    .threaded = run->threaded,
 	    .raced = run->raced,
 	    .uses_services = run->net.to_services > 0,
@@ -140,8 +131,8 @@ tried_of_run(const struct run *run, const struct test_options *o)
 
 	count_operations(&tried, &run->history, o->workload, run->history.count);
 	count_blame(&tried, run, o);
-	for (size_t i = 0; i < run->fault_count; i++)
-		tried.faults += fault_event_hits(&run->faults[i]);
+	for (int kind = 0; kind < FAULT_ROWS; kind++)
+		tried.faults += run->touching[kind];
 	return tried;
 }
 
@@ -150,6 +141,8 @@ tried_add(struct tried *sum, const struct tried *more)
 {
 	sum->operations += more->operations;
 	sum->successes += more->successes;
+	sum->refusals += more->refusals;
+	sum->unjudged += more->unjudged;
 	sum->overlapping += more->overlapping;
 	sum->seconds += more->seconds;
 	sum->waited += more->waited;
@@ -256,9 +249,11 @@ tried_print(const struct tried *tried, const struct test_options *options)
 	struct buffer flags = {0};
 
 	tried_suggest(tried, options, &flags);
-	printf("Tried: %" PRIu64 " of %" PRIu64 " operations succeeded, %" PRIu64 " of them overlapping; %" PRIu64
-	       " fault%s.%s%s\n",
-	    tried->successes, tried->operations, tried->overlapping, tried->faults, tried->faults == 1 ? "" : "s",
+	printf("Tried: %" PRIu64 " of %" PRIu64 " operations succeeded, %" PRIu64 " of them overlapping; ",
+	    tried->successes, tried->operations, tried->overlapping);
+	if (tried->refusals > 0)
+		printf("%" PRIu64 " correct refusal%s; ", tried->refusals, tried->refusals == 1 ? "" : "s");
+	printf("%" PRIu64 " fault%s.%s%s\n", tried->faults, tried->faults == 1 ? "" : "s",
 	    flags.length > 0 ? " For more:" : "", buffer_string(&flags));
 	buffer_free(&flags);
 	tried_print_gaps(tried, options);
@@ -279,10 +274,10 @@ tried_in_vain(const struct tried *tried, const struct workload *workload, const 
 {
 	size_t before = text->length;
 
-	for (int i = 0; kind_at(workload, i).name != NULL; i++)
+	for (int i = 0; liveness_kind(workload, i).name != NULL; i++)
 		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0)
 			buffer_printf(text, "no %s succeeded in %s, of %" PRIu64 " that were tried\n",
-			    kind_at(workload, i).name, where, tried->kinds[i].operations);
+			    liveness_kind(workload, i).name, where, tried->kinds[i].operations);
 	return text->length > before;
 }
 

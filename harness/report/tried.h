@@ -10,9 +10,11 @@
 /* Plain numbers, so that worker processes can send them. All zero: nothing. */
 struct tried {
 	uint64_t operations, successes;
+	uint64_t refusals;      /* errors that the state has demanded, such as "no such key" */
+	uint64_t unjudged;      /* short runs that pass, but had too few operations for the workload's checker */
 	uint64_t overlapping;   /* successes before the final phase that were open together with another success */
 	double seconds, waited; /* of all workers in the main phase, and what time-outs took of these */
-	uint64_t faults;        /* that began, and hit some node */
+	uint64_t faults;        /* that have touched something (touches.h) */
 	bool threaded, raced;   /* as in struct run, of any */
 	bool uses_services;     /* some node has sent a message to one */
 	struct tried_kind {

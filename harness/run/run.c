@@ -26,6 +26,7 @@
 #include "harness/cluster/process/program_file.h"
 #include "harness/cluster/watchdog.h"
 #include "harness/explain/silence.h"
+#include "harness/explain/single_words.h"
 #include "harness/os/trouble.h"
 #include "harness/os/workdir.h"
 #include "harness/run/faults/nemesis.h"
@@ -36,6 +37,7 @@
 #include "harness/run/judge/no_reply.h"
 #include "harness/run/judge/proof.h"
 #include "harness/run/judge/reminders.h"
+#include "harness/run/judge/retries.h"
 #include "harness/run/judge/storm_probe.h"
 #include "harness/run/judge/storm_result.h"
 #include "harness/run/store/jepsen_log.h"
@@ -76,6 +78,7 @@ struct test {
 	struct cluster_options cluster_options;
 	struct inspection inspection;
 	struct reminders reminders;
+	struct retries retries;
 	struct judged_messages messages;
 	size_t restarts, faults_counted; /* see work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */
@@ -287,6 +290,22 @@ note_limits(struct run *run, const struct test_options *options)
 				     run->mishap.node, other_way));
 	else if (options->unchecked != NULL && run_exit_status(run) == 0 && !options->as_maelstrom)
 		judge_doubt(run, options->unchecked);
+}
+
+/* An edit of the program may have removed the message that a scenario drops. Then the run has not tested the fix. */
+static void
+note_missed_fault(struct run *run, const struct test_options *options)
+{
+	struct arena *arena = &run->history.arena;
+	const char *missed = options->needs_every_fault ? single_missed(arena, &run->history) : NULL;
+
+	if (missed == NULL || run_exit_status(run) != 0 || run->results == NULL)
+		return;
+	missed = arena_printf(arena, "the fault %s", missed);
+	if (options->as_maelstrom)
+		judge_warn(run, missed);
+	else
+		judge_doubt(run, missed);
 }
 
 /* The verdict is known, no finding can be more severe, and nothing works that the rest of the run could test. */
@@ -797,13 +816,12 @@ static void
 check_budgets(struct test *test)
 {
 	struct trace trace = {0};
+	bool has_messages;
 
-	if (test->options->budgets == NULL || test->run->verdict != VERDICT_VALID)
+	if (test->options->budgets == NULL || !budgets_apply(test->run))
 		return;
-	if (!budgets_need_messages(test->options) || judged_messages_read(&test->messages, &trace))
-		budgets_judge(test->run, test->options, &trace);
-	else
-		judge_doubt(test->run, JUDGED_MESSAGES_TOO_MANY);
+	has_messages = !budgets_need_messages(test->options) || judged_messages_read(&test->messages, &trace);
+	budgets_judge(test->run, test->options, has_messages ? &trace : NULL);
 	trace_free(&trace);
 }
 
@@ -812,7 +830,7 @@ static bool
 prepare_inspection(struct test *test)
 {
 	if (test->generator == NULL || test->ended || test->probing || interrupt_of_run() != 0 ||
-	    !inspection_prepare(&test->inspection, test->generator, false))
+	    test_refusal(test->options) != NULL || !inspection_prepare(&test->inspection, test->generator, false))
 		return false;
 	test->run->net = *net_stats(test->net);
 	check_test(test);
@@ -829,22 +847,55 @@ inspect_strictly(struct test *test)
 	run_loop(test);
 }
 
-/* The test is judged first, so that its figures leave out what follows. */
+/* Returns whether eddy may send requests of its own, to learn whether the nodes still serve. */
+static bool
+may_ask_again(const struct test *test)
+{
+	return judging_is_strict(&test->options->check) && test->generator != NULL && !test->ended &&
+	       !test->abandoned && interrupt_of_run() == 0 && test_refusal(test->options) == NULL;
+}
+
+/* The figures of the test leave out what follows. */
+static void
+check_test_early(struct test *test)
+{
+	if (test->run->results == NULL)
+		test->run->net = *net_stats(test->net);
+	check_test(test);
+}
+
 static void
 await_replies(struct test *test)
 {
 	struct run *run = test->run;
 
-	if (!judging_is_strict(&test->options->check) || test->generator == NULL || test->ended || test->abandoned ||
-	    interrupt_of_run() != 0 || !silence_has_timeouts(&run->history) ||
+	if (!may_ask_again(test) || !silence_has_timeouts(&run->history) ||
 	    !no_reply_may_prove(test->options, &run->history, first_fault(test)))
 		return;
-	if (run->results == NULL)
-		run->net = *net_stats(test->net);
-	check_test(test);
+	check_test_early(test);
 	if ((!judge_has_failure(run) || test->options->check.choice.fail_on != NULL) &&
 	    reminders_begin(&test->reminders, &test->clients, test->generator, run, test->options))
 		run_loop(test);
+}
+
+static void
+retry_refusals(struct test *test)
+{
+	struct run *run = test->run;
+	struct refusal_series *series;
+
+	if (!may_ask_again(test) || test->options->as_maelstrom || first_fault(test) != INT64_MAX)
+		return;
+	run->final_from = generator_progress(test->generator)->final_from;
+	run->first_fault_ns = INT64_MAX;
+	series = judge_refusal_series(run, test->options);
+	if (series->count == 0)
+		return;
+	check_test_early(test);
+	if (judge_has_failure(run) || judge_never_succeeds(run, test->options))
+		return;
+	retries_begin(&test->retries, &test->clients, test->generator, run, test->options, series);
+	run_loop(test);
 }
 
 static void
@@ -915,6 +966,8 @@ keep_faults(struct test *test)
 		memcpy(kept, nemesis->done.events, size);
 	test->run->faults = kept;
 	test->run->fault_count = nemesis->done.count;
+	for (int kind = 0; kind < FAULT_ROWS; kind++)
+		test->run->touching[kind] = touches_count(&nemesis->touches, &nemesis->world, (enum fault_kind)kind);
 }
 
 static void
@@ -991,7 +1044,8 @@ run_phases(struct test *test)
 		.claim = on_claim,
 		.leak = on_leak,
 		.aftermath = on_aftermath,
-		.tolerates_races = o->as_maelstrom},
+		.tolerates_races = o->as_maelstrom,
+		.keeps_surrogates = !o->as_maelstrom},
 	};
 	bool real = !loop_is_virtual(test->loop);
 
@@ -1015,6 +1069,7 @@ run_phases(struct test *test)
 	node_data_note_kills(test->run, test->cluster, &o->cluster);
 	inspect_strictly(test);
 	await_replies(test);
+	retry_refusals(test);
 	placement_end(test->placement);
 	test->run->duration_ns = loop_now(test->loop);
 	test->run->net = *net_stats(test->net);
@@ -1023,7 +1078,8 @@ run_phases(struct test *test)
 		probe_for_storm(test);
 	}
 	storm_end(test->net);
-	test->run->disks = cluster_disk_use(test->cluster);
+	if (o->budgets != NULL)
+		test->run->disks = cluster_disk_use(test->cluster);
 	test->run->threaded = has_threads(test);
 	test->run->raced = o->cluster.node.races != RACES_NONE;
 	note_workload_failure(test);
@@ -1040,6 +1096,7 @@ run_phases(struct test *test)
 	test->full_disk = find_full_disk(&test->cluster_options.node);
 	cluster_stop(test->cluster);
 	reminders_end(&test->reminders);
+	retries_end(&test->retries);
 	if (test->cluster_options.node.directory != NULL)
 		workdir_remove(test->cluster_options.node.directory);
 	jepsen_log_teardown(test->log);
@@ -1076,7 +1133,9 @@ judge(struct test *test)
 	}
 	if (run->crashed || run->signal != 0)
 		return;
-	if (run->claims.broken != NULL) {
+	if (test_refusal(test->options) != NULL) {
+		judge_refused(run, test_refusal(test->options));
+	} else if (run->claims.broken != NULL) {
 		run->storm = NULL;
 		judge_claims(run);
 	} else if (run->storm != NULL && !test->options->as_maelstrom) {
@@ -1089,7 +1148,7 @@ judge(struct test *test)
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		check_test(test);
-		judge_further(run, test->options, &test->inspection, &test->reminders);
+		judge_further(run, test->options, &test->inspection, &test->reminders, test->retries.proof);
 		check_budgets(test);
 		if (test->warning != NULL)
 			judge_warn(run, test->warning);
@@ -1203,6 +1262,7 @@ run_test(struct run *run, const struct test_options *options)
 		note_lack_of_room(&test);
 		note_stalls(run, options);
 		note_limits(run, options);
+		note_missed_fault(run, options);
 		progress_say(test.progress, "%s",
 		    run->crashed       ? "crashed"
 		    : run->signal != 0 ? "interrupted"

@@ -39,7 +39,8 @@ struct run {
 	const struct value *results;     /* in the history's arena; NULL if the run crashed or was interrupted */
 	const struct workload *workload; /* whose checker has judged it; NULL: none has */
 	enum verdict verdict;
-	bool crashed;         /* Maelstrom would exit with status 255 here, without results */
+	bool never_succeeds; /* a short run is invalid, too, since a kind of operation provably never works (proof.h) */
+	bool crashed;        /* Maelstrom would exit with status 255 here, without results */
 	bool workload_failed; /* it has crashed since the workload broke down: no node is to blame */
 	const char
 	    *undecided;   /* why eddy's own rules leave the verdict unknown, even after a crash; NULL: they do not */
@@ -58,10 +59,11 @@ struct run {
 	const char *in_flight; /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
+	uint64_t touching[FAULT_ROWS]; /* by kind: the faults that have touched a message, a node or a write */
 	int64_t first_fault_ns; /* when a fault first had an effect, on the history's clock; INT64_MAX: none had */
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */
 	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
-	struct disk_use disks;        /* in the end */
+	struct disk_use disks;        /* in the end; only of a run with budgets */
 	bool threaded;                /* a traced node has run several threads */
 	bool raced;                   /* the seed was allowed to switch between threads */
 	bool kept_answers, kept_end;  /* these rules (rules.h) were applied in full, and have found no error */

@@ -65,6 +65,7 @@ struct test_options {
 	const char *const *budgets; /* bounds such as "peers<=3" (budgets.h), ending with NULL; NULL: there are none */
 	bool as_maelstrom;          /* --as-maelstrom; judging.h says what follows from it */
 	bool is_short;              /* it is a scenario, or one of many runs */
+	bool needs_every_fault;     /* a listed fault that finds nothing to act on leaves the verdict unknown */
 	bool only_decides;          /* nothing happens off the record; test_silence() sets it */
 	const char *unchecked;      /* why a check cannot run, so that a pass would prove too little; NULL: all can */
 	double work_limit;          /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
@@ -104,6 +105,15 @@ void test_silence(struct test_options *, enum test_need);
 
 /* Appends the command line that repeats this test. Returns false if there is no such command. */
 bool test_repeat(const struct test_options *, enum repeat_form, struct buffer *command);
+
+/* Returns why no checker can judge the test's listed operations, or NULL if they are all valid. */
+static inline const char *
+test_refusal(const struct test_options *test)
+{
+	const struct op_list *list = test->schedule.operations;
+
+	return list != NULL && list->refusals != NULL ? list->refusals->items[0]->text : NULL;
+}
 
 /* Returns whether the test checks progress while faults last (healthy_core.h). */
 static inline bool

@@ -18,6 +18,8 @@ struct scenario_reader {
 	int64_t op_time, fault_time; /* of the last operation and the last fault */
 	const char *cursor, *end;    /* the rest of the current line */
 	struct typed_ops typed;
+	struct value *refusals; /* see struct op_list */
+	int line;               /* its number */
 };
 
 /* ---- scenario_line.c ---------------------------------------------------------- */

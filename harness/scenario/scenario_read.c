@@ -100,17 +100,31 @@ read_run(struct scenario_reader *r)
 
 /* ---- operations -------------------------------------------------------------------- */
 
-static bool
-check_op(struct scenario_reader *r, const struct listed_op *op)
+static void
+note_refusal(struct scenario_reader *r, const char *refusal)
 {
-	const char *refusal =
+	struct arena *arena = &r->scenario->arena;
+
+	if (r->refusals == NULL)
+		r->scenario->operations.refusals = r->refusals = value_collection(arena, VALUE_VECTOR);
+	value_push(arena, r->refusals, value_printf(arena, "line %d: %s", r->line, refusal));
+}
+
+/* Stored scenarios have operations that are not valid. These are still sent if the workload's client can do that. */
+static bool
+add_op(struct scenario_reader *r, const struct listed_op *op)
+{
+	const struct typed_op typed =
 	    typed_ops_add(&r->typed, &r->scenario->arena, r->scenario->options.test.workload, op->f, op->value);
 
-	if (refusal != NULL)
-		return line_bad(r, "%s", refusal);
+	if (!typed.is_known)
+		return line_bad(r, "%s", typed.refusal);
 	if (op->extra != NULL && op->extra->type != VALUE_MAP)
 		return line_bad(r, "the further keys of an operation must be a map");
-	return true;
+	if (typed.refusal != NULL)
+		note_refusal(r, typed.refusal);
+	return !typed.can_be_sent || op_list_add(&r->scenario->operations, op) ||
+	       line_bad(r, "more than %d operations", OP_LIST_MAX);
 }
 
 static bool
@@ -133,9 +147,7 @@ read_op(struct scenario_reader *r, bool final_phase)
 	if (op.value == NULL)
 		return malformed ? false : line_bad(r, "the operation's value is missing");
 	op.extra = line_value(r, &malformed);
-	if (malformed || !check_op(r, &op))
-		return false;
-	return op_list_add(&r->scenario->operations, &op) || line_bad(r, "more than %d operations", OP_LIST_MAX);
+	return !malformed && add_op(r, &op);
 }
 
 /* ---- choices ----------------------------------------------------------------------- */
@@ -261,7 +273,7 @@ read_lines(struct scenario_reader *r, const char *text, size_t length)
 	const char *end = text + length;
 	struct buffer error = {0};
 
-	for (int line = 1; text < end; line++) {
+	for (r->line = 1; text < end; r->line++) {
 		const char *start = text;
 
 		r->cursor = text;
@@ -273,7 +285,7 @@ read_lines(struct scenario_reader *r, const char *text, size_t length)
 			continue;
 		buffer_append(&error, r->error->bytes, r->error->length);
 		r->error->length = 0;
-		line_bad(r, "line %d: %s", line, buffer_string(&error));
+		line_bad(r, "line %d: %s", r->line, buffer_string(&error));
 		name_pasted(r, start);
 		buffer_free(&error);
 		return false;

@@ -438,6 +438,14 @@ guest_free(struct server *server)
 	free(guest);
 }
 
+static int64_t
+guest_file_bytes(const struct server *server)
+{
+	const struct guest *guest = (const struct guest *)server;
+
+	return guest->driver->file_bytes != NULL ? guest->driver->file_bytes(guest) : 0;
+}
+
 static const struct server_kind guest_kind = {
     .kill = guest_kill,
     .revive = guest_start,
@@ -451,6 +459,7 @@ static const struct server_kind guest_kind = {
     .free = guest_free,
     .unfinished = guest_unfinished,
     .advise = guest_advise,
+    .file_bytes = guest_file_bytes,
 };
 
 struct server *

@@ -1,7 +1,7 @@
 /*
  * Planted: one reply in three has a key that is not in the workload's schema.
  * To be found by the client, which calls the reply malformed: the operation is
- * :info, and :exceptions has it. As under Maelstrom, the test stays valid.
+ * :info, and :exceptions has it. That is a protocol error, but Maelstrom lets it pass.
  */
 #include "node.h"
 

@@ -9,6 +9,7 @@
 #include "harness/report/report.h"
 #include "harness/run/judge/failure.h"
 
+constexpr int REFUSED_PER_RUN = 8; /* one in this many refused operations is run */
 #define SEEDS      20
 #define OPERATIONS 16 /* that are tried in a scenario */
 #define POOL       3  /* a scenario takes so many of the values below, so that its operations meet */
@@ -98,7 +99,19 @@ fill_pool(struct typist *t, const struct op_kind *kinds)
 		t->pool[i] = draw_value(t, bounds);
 }
 
-/* Adds an operation to a scenario's text, unless the reader refuses it. */
+/* An operation that is not valid must convict no node, and must not upset the workload's client. */
+static void
+assert_no_verdict(const struct scenario *scenario, struct buffer *text)
+{
+	struct run run;
+
+	run_test(&run, &scenario->options.test);
+	if (run.crashed || run.verdict != VERDICT_UNKNOWN)
+		fail_msg("%s", buffer_string(text));
+	run_free(&run);
+}
+
+/* Adds an operation to a scenario's text if it is valid. */
 static void
 type_operation(struct typist *t, struct buffer *text, const struct test_options *test, int time_s)
 {
@@ -106,14 +119,18 @@ type_operation(struct typist *t, struct buffer *text, const struct test_options 
 	const size_t length = text->length;
 	struct scenario scenario = {0};
 	struct buffer error = {0};
+	bool is_read;
 
 	buffer_printf(
 	    text, "op %d %d %s ", time_s, (int)random_below(&t->random, (uint64_t)test->concurrency), kind->f);
 	edn_write(text, mistyped(t, edn(&t->arena, kind->example)));
 	buffer_append_string(text, "\n");
-	if (scenario_parse(&scenario, text->bytes, text->length, NULL, &error)) {
+	is_read = scenario_parse(&scenario, text->bytes, text->length, NULL, &error);
+	if (is_read && test_refusal(&scenario.options.test) == NULL) {
 		t->taken++;
 	} else {
+		if (is_read && t->refused % REFUSED_PER_RUN == 0)
+			assert_no_verdict(&scenario, text);
 		t->refused++;
 		text->length = length;
 	}

@@ -383,21 +383,22 @@ test_late_answers_of_paused_nodes(void **state)
 	run_free(&run);
 }
 
-/* A malformed reply ends the operation as :info with an exception, which alone does not make the test invalid. */
+/* A malformed reply ends the operation as :info with an exception. That fails the test only in eddy's way. */
 static void
 test_malformed_answers(void **state)
 {
 	struct run run;
 
 	(void)state;
-	simulate(&run, "-w echo --node broken:echo-extra-key --time-limit 20 --rate 20");
+	simulate(&run, "-w echo --node broken:echo-extra-key --time-limit 20 --rate 20 --as-maelstrom");
 	assert_int_equal(run_exit_status(&run), 0);
 	assert_true(result(&run, "stats", "info-count")->integer > 10);
 	assert_int_equal(result(&run, "exceptions", "exceptions")->count, 1);
 	assert_int_equal(run.protocol.errors, 0);
 	run_free(&run);
-	simulate(&run, "-w echo --node broken:echo-extra-key --time-limit 20 --rate 20 --availability total");
+	simulate(&run, "-w echo --node broken:echo-extra-key --time-limit 20 --rate 20");
 	assert_int_equal(run_exit_status(&run), 1);
+	assert_true(run.protocol.errors > 10);
 	run_free(&run);
 }
 
@@ -476,15 +477,15 @@ test_sweep(void **state)
 	assert_non_null(strstr(output, "all valid"));
 }
 
-/* The verdict of a sweep ignores :stats, since a short run may have no successful read. */
+/* The verdict of a sweep ignores :stats, since a short run may have no successful cas. */
 static void
 test_sweep_leaves_stats_out(void **state)
 {
 	char output[8192];
 
 	(void)state;
-	assert_int_equal(sweep("-w echo --node broken:echo-extra-key --time-limit 1 --rate 2 --seeds 1..20 -q", NULL,
-			     output, sizeof(output)),
+	assert_int_equal(sweep("-w lin-kv --node lin-kv --node-count 1 --concurrency 2 --time-limit 4 --seeds 1..20 -q",
+			     NULL, output, sizeof(output)),
 	    0);
 }
 

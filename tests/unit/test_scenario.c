@@ -46,8 +46,6 @@ static const struct {
     {RUN "op 0 0\n", "line 2: the operation's name is missing"},
     {RUN "op 0 0 read\n", "line 2: the operation's value is missing"},
     {RUN "op 0 0 burn [0 nil]\n", "line 2: lin-kv has no operation 'burn'"},
-    {RUN "op 0 0 read nil\n", "line 2: this read is not valid: nil is no vector. For example: read [0 nil]"},
-    {RUN "op 0 0 cas [0 1]\n", "line 2: this cas is not valid: 1 is no vector"},
     {RUN "op 0 0 read [0 nil\n", "line 2: "},
     {RUN "op 0 0 read [0 nil] 5\n", "line 2: the further keys of an operation must be a map"},
     {RUN "op 0 0 read [0 nil] {} 5\n", "line 2: unexpected '5'"},

@@ -77,12 +77,15 @@ static const struct {
     {TXN " --seed 2", "txn) reply '\"type\":\"txn_ok\",\"txn\":[[\"r\",-1,null]]'", "protocol:was-asked-for-key"},
     {TXN, "txn) reply '\"type\":\"txn_ok\",\"txn\":[[\"w\",0,-1]]'", "protocol:was-asked-to-write-to-key"},
     {TXN " --seed 2", "txn) reply '\"type\":\"txn_ok\",\"txn\":[[\"w\",0,-1]]'", "protocol:was-asked-for"},
-    {"-w kafka", "poll) reply '\"type\":\"poll_ok\",\"msgs\":{\"x\":[]}'", "protocol:answered-for-key"},
+    {"-w kafka",
+	"send) reply '\"type\":\"error\",\"code\":11' ;; poll) reply '\"type\":\"poll_ok\",\"msgs\":{\"x\":[]}'",
+	"protocol:answered-for-key"},
     /* Checkers and claims. */
     {"-w echo", "echo) echo \"@claim leader of term 3 = $id\" >&2; reply '\"type\":\"error\",\"code\":11'",
 	"claim:leader-of-term"},
     {"-w echo --availability total", "echo) reply '\"type\":\"error\",\"code\":11'", "workload:no-echo availability"},
-    {"-w g-set --liveness 1", "add) :", "liveness:add liveness:read"},
+    {"-w g-set --liveness 1", "add) : ;; read) reply '\"type\":\"read_ok\",\"value\":[]'",
+	"liveness:add liveness:read"},
 };
 
 static void

@@ -18,7 +18,8 @@ refusal_of(struct arena *arena, const char *workload, const char *operations)
 	for (size_t i = 0; i < words->count; i += 2) {
 		assert_null(refusal);
 		refusal =
-		    typed_ops_add(&typed, arena, workload_find(workload), words->items[i]->text, words->items[i + 1]);
+		    typed_ops_add(&typed, arena, workload_find(workload), words->items[i]->text, words->items[i + 1])
+			.refusal;
 	}
 	typed_ops_free(&typed);
 	return refusal;
@@ -102,7 +103,7 @@ assert_admits_history(const struct test_options *test)
 	run_test(&run, test);
 	for (const struct op *op = run.history.ops; op < run.history.ops + run.history.count; op++) {
 		const char *refusal = op->type == OP_INVOKE && op_is_client(op)
-					  ? typed_ops_add(&typed, &arena, test->workload, op->f, op->value)
+					  ? typed_ops_add(&typed, &arena, test->workload, op->f, op->value).refusal
 					  : NULL;
 
 		if (refusal != NULL)

@@ -60,7 +60,6 @@ const struct workload clock_workload = {
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = kinds,
-    .client.forbids_malformed = true,
 
     .checker.check = check_clock,
     .checker.allowed_errors = allowed_errors,

@@ -206,7 +206,6 @@ const struct workload consensus_workload = {
     .client.phrases = phrases,
     .client.invoke = invoke,
     .client.catches_errors = true,
-    .client.forbids_malformed = true,
 
     .checker.check = check_consensus,
     .checker.allowed_errors = allowed_errors,

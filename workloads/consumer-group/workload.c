@@ -378,7 +378,6 @@ const struct workload consumer_group_workload = {
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
-    .client.forbids_malformed = true,
     .client.reusable = true,
 
     .checker.check = check_consumer_group,

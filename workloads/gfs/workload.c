@@ -322,7 +322,6 @@ const struct workload gfs_workload = {
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.expects_error = expects_error,
-    .client.forbids_malformed = true,
 
     .checker.check = check_gfs,
     .checker.explain = {.promises = gfs_promises, .meanings = gfs_meanings},

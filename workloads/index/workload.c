@@ -258,7 +258,6 @@ const struct workload index_workload = {
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
-    .client.forbids_malformed = true,
     .client.reusable = true,
 
     .checker.check = check_index,

@@ -271,7 +271,7 @@ polled(struct call *call, const struct value *reply)
 	c->polled = without_empty(arena, logs);
 	offsets = advance(arena, c->offsets, logs);
 	if (offsets == NULL) {
-		call_throw(call, "java.lang.ArithmeticException", "long overflow");
+		call_overflows(call, reply, "java.lang.ArithmeticException", "long overflow");
 		return;
 	}
 	commit = c->polled->count > 0 && kafka_poll_commits(call_op(call)) ? to_commit(arena, c->polled) : NULL;

@@ -109,7 +109,6 @@ const struct workload mapreduce_workload = {
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = kinds,
-    .client.forbids_malformed = true,
 
     .checker.check = check_mapreduce,
     .checker.allowed_errors = allowed_errors,

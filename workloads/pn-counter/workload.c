@@ -32,7 +32,8 @@ has_read(struct call *call, const struct value *reply)
 	if (value->type == VALUE_INT)
 		call_ok(call, value);
 	else
-		call_throw(call, "java.lang.IllegalArgumentException", "Value out of range for long: %s", value->text);
+		call_overflows(call, reply, "java.lang.IllegalArgumentException",
+		    arena_printf(call_arena(call), "Value out of range for long: %s", value->text));
 }
 
 void

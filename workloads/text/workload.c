@@ -238,7 +238,6 @@ const struct workload text_workload = {
     .client.invoke = invoke,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
-    .client.forbids_malformed = true,
     .client.reusable = true,
 
     .checker.check = check_text_editing,

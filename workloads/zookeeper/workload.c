@@ -27,7 +27,6 @@ const struct workload zookeeper_workload = {
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.expects_error = zookeeper_expects_error,
-    .client.forbids_malformed = true,
 
     .checker.check = check_zookeeper,
     .checker.explain = {.promises = zookeeper_promises, .meanings = zookeeper_meanings},

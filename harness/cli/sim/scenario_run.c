@@ -127,6 +127,7 @@ run_once(const char *path, char *const *extra, struct scenario *scenario, struct
 	checked_run_choose(&scenario->options, CHECK_ALL);
 	withheld_begin(&options->test.cluster.node, NULL);
 	explain_end(scenario);
+	scenario->options.test.needs_every_fault = true;
 	shown_run_init(&replay, options, SHOWN_REPLAY);
 	replay.scenario = scenario;
 	replay.replay = options->test.transcript ? NULL : scenario_command(&scenario->arena, path, extra);

@@ -265,6 +265,8 @@ read_answer(struct scenario *scenario, const struct submission *s, const struct 
 	buffer_append_string(&text, answer->lines);
 	if (!scenario_parse(scenario, text.bytes, text.length, NULL, &error))
 		return renumber(s->arena, answer->name, buffer_string(&error));
+	if (test_refusal(&scenario->options.test) != NULL)
+		return renumber(s->arena, answer->name, test_refusal(&scenario->options.test));
 	scenario->operations.end = end_of(scenario, answer);
 	scenario->options.test.schedule.inspects = INSPECTS_NOTHING; /* whatever the answer says */
 	return NULL;

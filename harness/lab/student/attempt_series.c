@@ -64,7 +64,7 @@ plan(const struct submission *s, const struct stage *stage, const struct run_lin
 		.run = try_run,
 		.draw = draw,
 		.arg = runs,
-		.totals = {.first_seed = 1, .failures_max = s->rates > 0 ? UINT64_MAX : 1}}};
+		.totals = {.first_seed = 1, .failures_max = s->rates > 0 ? UINT64_MAX : 1, .unknown_fails = true}}};
 	shell_words_add_flag(words, "--date", s->date);
 	attempt_add_flags(words, line->run);
 	shell_words_add_flag(words, "--seed", arena_printf(s->arena, "%" PRIu64, draw(runs, 1)));

@@ -53,7 +53,21 @@ class Actions {
     const isFresh = this.offeredFor === scenario && !this.isAsking && this.offers.includes(offer);
     const fresh = isFresh ? undefined : (await simulator.offers(scenario)).find(({ f }) => f === offer.f);
     const { f, value = "nil", extra = "" } = fresh ?? offer;
-    return this.player.extended("op", `${this.workerAt(node)} ${f} ${value} ${extra}`.trim());
+    return this.withRequest(node, `${f} ${value} ${extra}`);
+  }
+
+  /**
+   * Throws if the request is not valid. A stored scenario may have other such requests, which stay.
+   * @param {string} node
+   * @param {string} request
+   */
+  async withRequest(node, request) {
+    const { simulator, scenario } = this.player;
+    const extended = this.player.extended("op", `${this.workerAt(node)} ${request}`.trim());
+    const refusals = await simulator.refusals(extended);
+    const known = refusals.length > 0 ? await simulator.refusals(scenario) : [];
+    if (refusals.length > known.length) throw new Error(refusals.find((one, i) => one !== known[i]));
+    return extended;
   }
 
   /**
@@ -64,7 +78,7 @@ class Actions {
    */
   async withTyped(node, { f, extra = "" }, typed) {
     const { simulator, scenario } = this.player;
-    const extended = this.player.extended("op", `${this.workerAt(node)} ${f} ${typed} ${extra}`.trim());
+    const extended = await this.withRequest(node, `${f} ${typed} ${extra}`);
     const { obstacle } = await simulator.judge(extended);
     if (obstacle && !(await simulator.judge(scenario)).obstacle)
       throw new Error(`there would be no verdict: ${obstacle}`);

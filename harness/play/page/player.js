@@ -175,7 +175,7 @@ class Player {
 
   /**
    * Returns the scenario with a line for the present moment. A checker may rely on no value being sent twice. So it
-   * drops the later requests that have such a value of the line. If the past has one, the simulator refuses the line.
+   * drops the later requests that have such a value of the line. If the past has one, the line is not valid.
    * @param {"op" | "fault"} word
    * @param {string} rest what follows the time
    */

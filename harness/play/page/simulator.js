@@ -7,6 +7,7 @@
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
  *   mayLie: boolean, lacksDisks: boolean, claimsKills: boolean, disclaimsKills: boolean, hasChoices: boolean,
  *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[], unique: Phrase[],
+ *   refusals?: string[],
  * }} Cluster
  * @typedef {{ f: string, value?: string, extra?: string }} Offer
  *
@@ -108,6 +109,15 @@ class Simulator {
     const answer = await this.ask(`view ${Math.max(from, 0)} ${Math.max(to, 0)}`, scenario);
     const film = new Film(/** @type {FilmLine[]} */ (answer.lines.filter((line) => "time" in line)), from);
     return Object.assign(film, { turns: answer.all("turn"), functions: answer.all("function") });
+  }
+
+  /**
+   * Returns a reason for each of the scenario's operations that is not valid.
+   * @param {Scenario} scenario
+   */
+  async refusals(scenario) {
+    const refusals = (await this.ask("open", scenario)).one("cluster").refusals ?? [];
+    return refusals.map((refusal) => refusal.replace(/^line \d+: /, ""));
   }
 
   /** @param {Scenario} scenario */

@@ -112,6 +112,7 @@ perform_whole(struct nemesis *nemesis, const struct fault_event *event, int64_t 
 
 	note(nemesis->history, now, f, fault_intent(event, arena));
 	note(nemesis->history, now, f, fault_apply(&nemesis->world, event, arena));
+	touches_after(&nemesis->touches, &nemesis->world, event);
 	if (event->start || nemesis->streams[event->kind].event != NULL)
 		nemesis->changed = now;
 	nemesis->streams[event->kind].event = event->start ? event : NULL;
@@ -138,6 +139,7 @@ perform_single(struct nemesis *nemesis, const struct fault_event *event, int64_t
 		note_twice(nemesis->history, now, outcome.f, outcome.value);
 	if (!outcome.has_effect)
 		return;
+	touches_after(&nemesis->touches, &nemesis->world, event);
 	nemesis->changed = now;
 	if (event->start)
 		nemesis->streams[event->kind].event = event;
@@ -155,6 +157,7 @@ static void
 perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 {
 	nemesis->is_applying = true;
+	touches_before(&nemesis->touches, &nemesis->world, event);
 	if (event->single != NULL)
 		perform_single(nemesis, event, now);
 	else

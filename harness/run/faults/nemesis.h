@@ -16,6 +16,7 @@
 #include "harness/value/value_table.h"
 #include "healthy_core.h"
 #include "tactics.h"
+#include "touches.h"
 
 /* How long long kills last, in seconds. */
 #define LONG_KILL_S 20
@@ -57,6 +58,7 @@ struct nemesis {
 	struct value_table stored; /* see nemesis_stored() */
 	struct fault_list done;    /* all events so far, except for those of nemesis_heal() */
 	struct outage outage;      /* what they have left in force */
+	struct touches touches;    /* those of them that have acted on anything */
 	struct aim aim;
 	bool is_applying;        /* an event, whose outcome is not in the history yet */
 	struct buffer aftermath; /* strings that follow that outcome */

@@ -34,6 +34,9 @@ struct op_list {
 	bool is_exact;
 	bool lists_finals; /* the operations of the final phase are listed, too; false: the workload generates them */
 	bool continues;    /* after the listed operations the workload generates those of the liveness phase */
+	/* A vector with a sentence for each operation that is not valid (typed_ops.h); NULL: all are.
+	 */
+	const struct value *refusals;
 };
 
 /* Appends a copy of an operation. Returns false if the list is full. */

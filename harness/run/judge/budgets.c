@@ -6,6 +6,7 @@
 #include "failure.h"
 #include "harness/check/figure_bound.h"
 #include "harness/explain/finding_run.h"
+#include "harness/run/judged_messages.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/sentence.h"
 #include "judge.h"
@@ -16,7 +17,7 @@
 /* What removing operations from a run does to the figure of a correct node. */
 enum trend { TREND_ANY, TREND_FALLS, TREND_RISES };
 
-/* Those behind MEASURES come from the checkers. */
+/* The figures from MEASURES on come from the checkers. */
 static const struct known_figure {
 	const char *name, *meaning;
 	enum trend trend;
@@ -137,22 +138,28 @@ forbids_services(const struct figure *budget)
 	return find_figure(budget->name) == MEASURE_SERVICES && is_upper_bound(budget) && budget->bound == 0;
 }
 
+static bool
+needs_messages(const struct workload *workload, const struct figure *budget)
+{
+	const struct workload_figure *own = find_own(workload, budget->name);
+	const int place = find_figure(budget->name);
+
+	if (own != NULL)
+		return own->needs_messages;
+	return !forbids_services(budget) &&
+	       ((place >= MEASURE_MESSAGE_BYTES && place <= MEASURE_SERVICES) || counted_type(budget->name) != NULL);
+}
+
 bool
 budgets_need_messages(const struct test_options *test)
 {
-	struct arena arena = {0};
+	struct arena arena = {};
 	bool needs = false;
 
 	for (const char *const *text = test->budgets; text != NULL && *text != NULL && !needs; text++) {
 		const struct figure budget = budget_of(&arena, *text);
-		const struct workload_figure *own = find_own(test->workload, budget.name);
-		const int place = find_figure(budget.name);
 
-		if (own != NULL)
-			needs = own->needs_messages;
-		else if (!forbids_services(&budget))
-			needs = (place >= MEASURE_MESSAGE_BYTES && place <= MEASURE_SERVICES) ||
-				counted_type(budget.name) != NULL;
+		needs = needs_messages(test->workload, &budget);
 	}
 	arena_free(&arena);
 	return needs;
@@ -207,7 +214,7 @@ take_measured(struct finding *example, struct measured measured)
 	example->to_ns = measured.to_ns;
 	finding_op(example, measured.op);
 	finding_message(example, measured.message);
-	return value_int(example->arena, measured.number);
+	return measured.absence == NULL ? value_int(example->arena, measured.number) : NULL;
 }
 
 /* Describes a figure, and notes the place in the run that has decided it. Returns its number, or NULL. */
@@ -293,13 +300,32 @@ fail_run(
 	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
 }
 
+bool
+budgets_apply(const struct run *run)
+{
+	return run->verdict == VERDICT_VALID ||
+	       (run->verdict == VERDICT_UNKNOWN && verdict_of(value_get(run->results, "workload")) == VERDICT_VALID);
+}
+
+static const char *
+tell_absence(struct arena *arena, const struct tested *t, const char *name)
+{
+	const int place = find_figure(name);
+
+	if (place >= 0 && place < MEASURES)
+		return arena_printf(arena,
+		    SENTENCE("figure-absent figure reason", "the run has no figure %s, since %s"), name,
+		    t->measured[place].absence);
+	return arena_printf(arena, "the results have no figure %s", name);
+}
+
 void
 budgets_judge(struct run *run, const struct test_options *test, const struct trace *trace)
 {
 	struct arena *arena = &run->history.arena;
-	struct tested t = {.run = *run, .trace = *trace, .workload = test->workload};
+	struct tested t = {.run = *run, .trace = trace != NULL ? *trace : (struct trace){}, .workload = test->workload};
 	struct finding first = {0};
-	const char *name = NULL, *extent = NULL;
+	const char *name = NULL, *extent = NULL, *doubt = NULL;
 
 	keep_test(&t);
 	measures_take(t.measured, arena, test, &t.run, &t.trace);
@@ -307,13 +333,14 @@ budgets_judge(struct run *run, const struct test_options *test, const struct tra
 		const struct figure budget = budget_of(arena, *text);
 		struct finding finding = {.arena = arena};
 		struct known_figure about;
-		const struct value *figure = read_figure(&about, &finding, &t, &budget);
+		const bool lacks_messages = trace == NULL && needs_messages(test->workload, &budget);
+		const struct value *figure = lacks_messages ? NULL : read_figure(&about, &finding, &t, &budget);
 		double number;
 
-		if (figure == NULL) {
-			judge_doubt(run, arena_printf(arena, "the results have no figure %s", budget.name));
-			return;
-		}
+		if (figure == NULL && doubt == NULL)
+			doubt = lacks_messages ? JUDGED_MESSAGES_TOO_MANY : tell_absence(arena, &t, budget.name);
+		if (figure == NULL)
+			continue;
 		number = figure->type == VALUE_INT ? (double)figure->integer : figure->real;
 		if (figure_allows(&budget, number))
 			continue;
@@ -327,7 +354,9 @@ budgets_judge(struct run *run, const struct test_options *test, const struct tra
 		extent = extent_of(&budget, about.trend);
 	}
 	if (name != NULL)
-		fail_run(run, trace, &first, name, extent);
+		fail_run(run, trace != NULL ? trace : &t.trace, &first, name, extent);
+	else if (doubt != NULL && run->verdict == VERDICT_VALID)
+		judge_doubt(run, doubt);
 }
 
 bool

@@ -19,7 +19,12 @@
 
 /* Returns whether a budget of the test is measured from messages. If not, an empty trace will do for judging. */
 bool budgets_need_messages(const struct test_options *);
-/* Judges a run that is valid so far. A figure that the run lacks makes its verdict unknown. */
+/* Returns whether a run is valid so far, or only lacks a success of some kind. */
+bool budgets_apply(const struct run *);
+/*
+ * Judges such a run. The trace is NULL if the messages were too many to keep. A figure that the run
+ * lacks makes its verdict unknown, unless it misses another budget.
+ */
 void budgets_judge(struct run *, const struct test_options *, const struct trace *);
 /* Returns whether a run has missed a budget for which shrinking must keep all that the run has. */
 bool budgets_need_all(const struct run *);

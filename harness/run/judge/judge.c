@@ -15,6 +15,7 @@
 #include "no_reply.h"
 #include "proof.h"
 #include "refusals.h"
+#include "refusing.h"
 #include "storm_result.h"
 
 static bool
@@ -411,7 +412,7 @@ note_silence(struct run *run, const struct test_options *test)
 }
 
 static void
-note_unfinished(struct run *run, const struct inspection *in)
+note_unfinished(struct run *run, const struct test_options *test, const struct inspection *in)
 {
 	const char *warning =
 	    in->rounds == INSPECTION_ROUNDS_MAX
@@ -422,6 +423,8 @@ note_unfinished(struct run *run, const struct inspection *in)
 	    run, check_warn_of(&run->history.arena, value_get(run->results, "workload"), RANKS_UNCHECKED, warning));
 	name_warning(run, RANKS_UNCHECKED, warning,
 	    ranks_witness(&run->history.arena, (int64_t)run->history.count - 1, "The last operation is marked"));
+	if (!test->as_maelstrom && test->check.choice.fail_on == NULL)
+		judge_doubt(run, warning);
 }
 
 /* ---- recovery and final reads ------------------------------------------------------------------ */
@@ -469,9 +472,61 @@ judge_recovery(struct run *run, const struct test_options *test, const struct in
 
 /* ---- the whole --------------------------------------------------------------------------------- */
 
+bool
+judge_never_succeeds(const struct run *run, const struct test_options *test)
+{
+	const struct check_options options = options_of_run(run, test);
+
+	return !test->as_maelstrom &&
+	       (!test->is_short || (test->schedule.operations == NULL && test->scheduler == NULL)) &&
+	       proof_blames_program(run->results, &run->history, run->workload, &options);
+}
+
+struct refusal_series *
+judge_refusal_series(struct run *run, const struct test_options *test)
+{
+	const struct check_options options = options_of_run(run, test);
+
+	return refusing_find(&run->history.arena, &run->history, test->workload, &options, run->final_from);
+}
+
+/* Maelstrom's way has no retries, so there only a long series gets a warning. */
+static void
+note_refusing(struct run *run, const struct test_options *test, const struct refusal_series *proof)
+{
+	const struct check_options options = options_of_run(run, test);
+	const struct value *result = value_get(run->results, "workload");
+	const struct refusal_series *series = proof;
+
+	if (test->as_maelstrom && proof == NULL && run->verdict == VERDICT_VALID)
+		series = refusing_lasting(judge_refusal_series(run, test), &run->history, &options);
+	if (series == NULL || (result_is_failure(result) && !result_lacks_transactions(result)))
+		return;
+	run->results =
+	    refusing_judge(&run->history.arena, run->results, &run->history, run->workload, series, proof != NULL);
+	if (proof != NULL)
+		run->verdict = VERDICT_INVALID;
+}
+
+/* A seed of a sweep need not have a success of each kind. But if it is invalid alone, then it is there, too. */
+static void
+demand_proof(struct run *run, const struct test_options *test)
+{
+	const struct check_options options = options_of_run(run, test);
+	struct arena *arena = &run->history.arena;
+
+	run->results = proof_judge(arena, run->results, &run->history, run->workload, &options);
+	run->never_succeeds = judge_never_succeeds(run, test);
+	if (run->never_succeeds)
+		run->results = check_with(arena, run->results, "valid?", verdict_value(VERDICT_INVALID));
+	else if (!test->is_short)
+		run->results = proof_judge_subkinds(arena, run->results, &run->history, run->workload);
+	run->verdict = verdict_of(run->results);
+}
+
 void
-judge_further(
-    struct run *run, const struct test_options *test, struct inspection *in, const struct reminders *reminders)
+judge_further(struct run *run, const struct test_options *test, struct inspection *in,
+    const struct reminders *reminders, const struct refusal_series *refused)
 {
 	const char *chosen = test->check.choice.fail_on;
 	const struct check_options options = options_of_run(run, test);
@@ -497,18 +552,17 @@ judge_further(
 	    !(in->has_asked_follower && value_get(value_get(run->results, "workload"), FOLLOWERS_KEY) != NULL))
 		note_unchecked(run, test, in);
 	if (run->verdict == VERDICT_VALID && in->outcome == INSPECTION_UNFINISHED)
-		note_unfinished(run, in);
+		note_unfinished(run, test, in);
 	if (run->verdict == VERDICT_VALID && !judge_has_failure(run))
 		note_overtime(run);
 	if (run->verdict != VERDICT_INVALID)
 		replace_workload_result(
 		    run, rules_fail_on_warning(&run->history.arena, value_get(run->results, "workload"), chosen));
 	replace_workload_result(run, no_reply_judge(run, test, &options, reminders));
+	note_refusing(run, test, refused);
 	note_excused(run);
-	if (!test->as_maelstrom) {
-		run->results = proof_judge(&run->history.arena, run->results, &run->history, run->workload, &options);
-		run->verdict = verdict_of(run->results);
-	}
+	if (!test->as_maelstrom)
+		demand_proof(run, test);
 }
 
 void
@@ -518,6 +572,19 @@ judge_doubt(struct run *run, const char *reason)
 	run->verdict = VERDICT_UNKNOWN;
 	if (run->results != NULL)
 		run->results = proof_doubt(&run->history.arena, run->results, reason);
+}
+
+void
+judge_refused(struct run *run, const char *refusal)
+{
+	struct arena *arena = &run->history.arena;
+	const char *reason = arena_printf(arena,
+	    SENTENCE("cannot-judge-operation refusal", "no checker can judge this scenario, because of %s"), refusal);
+
+	run->claims.broken = NULL;
+	run->storm = NULL;
+	run->results = value_collection(arena, VALUE_MAP);
+	judge_doubt(run, reason);
 }
 
 void

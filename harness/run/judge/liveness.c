@@ -136,6 +136,23 @@ is_named(const struct op *op, const char *const *names)
 	return false;
 }
 
+struct subkind
+liveness_kind(const struct workload *workload, int number)
+{
+	const struct subkind *subkinds = workload->liveness.subkinds;
+
+	for (const char *const *f = workload->liveness.kinds; f != NULL && *f != NULL; f++)
+		if (number-- == 0)
+			return (struct subkind){.name = *f};
+	return subkinds != NULL ? subkinds[number] : (struct subkind){};
+}
+
+bool
+liveness_kind_has(const struct subkind *kind, const struct op *asked)
+{
+	return kind->includes != NULL ? kind->includes(asked) : strcmp(asked->f, kind->name) == 0;
+}
+
 bool
 liveness_is_answer(const struct workload *workload, const struct op *op)
 {

@@ -8,6 +8,7 @@
 #define LIVENESS_H
 
 #include "harness/run/test.h"
+#include "harness/run/workload/workload.h"
 #include "harness/value/history.h"
 
 /* One kind of operation at one node. */
@@ -61,6 +62,10 @@ bool liveness_is_proven(const struct liveness *);
  */
 bool liveness_encore(struct liveness *, const struct history *);
 
+/* Returns a kind of operation by its number: first `liveness.kinds`, then the subkinds, then a NULL name. */
+struct subkind liveness_kind(const struct workload *, int number);
+/* Returns whether an invocation is of such a kind. */
+bool liveness_kind_has(const struct subkind *, const struct op *);
 /* Returns whether a completion is a success, or an error that the state demands. */
 bool liveness_is_answer(const struct workload *, const struct op *);
 /* Takes a completed operation at a node into account. What it keeps is in the arena. */

@@ -5,12 +5,15 @@
 #include <sys/param.h>
 
 #include "harness/explain/cost/cost.h"
+#include "harness/explain/finding.h"
 #include "harness/run/workload/workload.h"
+
+#define NO_SUCCESS "no operation succeeded"
 
 static void
 keep_greatest(struct measured *kept, struct measured other)
 {
-	if (other.number > kept->number)
+	if (kept->absence != NULL || other.number > kept->number)
 		*kept = other;
 }
 
@@ -26,25 +29,41 @@ json_bytes(const struct value *value)
 	return bytes;
 }
 
+static struct measured
+absent(const char *why)
+{
+	return (struct measured){.absence = why};
+}
+
+/* Returns one node's share in percent, rounded down. If all nodes together have done nothing, none has a share. */
+static int64_t
+share(uint64_t part, uint64_t whole)
+{
+	return whole > 0 ? (int64_t)(100 * part / whole) : 0;
+}
+
+/* An error is an answer, too. The crash of a client is none. */
 static void
 measure_answers(struct measured measured[MEASURES], const struct history *history)
 {
-	measured[MEASURE_FASTEST].number = INT64_MAX;
-	for (size_t i = 0; i < history->count; i++) {
-		const struct op *op = &history->ops[i];
+	struct measured *fastest = &measured[MEASURE_FASTEST], *slowest = &measured[MEASURE_SLOWEST];
+	struct measured *longest = &measured[MEASURE_ANSWER_BYTES];
+
+	*fastest = absent("no request was answered");
+	*slowest = absent("no request was answered, or timed out");
+	*longest = absent(NO_SUCCESS);
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		struct measured wait = {.to_ns = op->time, .op = op};
 
-		if ((op->type != OP_OK && !op->timed_out) || op->pair < 0)
+		if (!op_is_client(op) || op->type == OP_INVOKE || op->pair < 0 || stats_may_fail(op->f))
 			continue;
 		wait.from_ns = history->ops[op->pair].time;
 		wait.number = (wait.to_ns - wait.from_ns + MS_NS - 1) / MS_NS;
-		keep_greatest(&measured[MEASURE_SLOWEST], wait);
-		if (op->timed_out)
-			continue;
-		if (wait.number < measured[MEASURE_FASTEST].number)
-			measured[MEASURE_FASTEST] = wait;
-		keep_greatest(
-		    &measured[MEASURE_ANSWER_BYTES], (struct measured){.number = json_bytes(op->value), .op = op});
+		keep_greatest(slowest, wait);
+		if (!op->timed_out && (fastest->absence != NULL || wait.number < fastest->number))
+			*fastest = wait;
+		if (op->type == OP_OK)
+			keep_greatest(longest, (struct measured){.number = json_bytes(op->value), .op = op});
 	}
 }
 
@@ -77,14 +96,14 @@ longest_stall(struct arena *arena, const struct run *run, const struct test_opti
 	const size_t count = (size_t)test->cluster.node_count;
 	int64_t *succeeded = arena_zero(arena, count * sizeof(*succeeded)),
 		*sorted = arena_zero(arena, count * sizeof(*sorted));
-	struct measured longest = {0};
+	struct measured longest = absent("the run had no operation");
 
 	for (size_t i = 0; i < run->history.count && i < run->final_from; i++) {
 		const struct op *op = &run->history.ops[i];
 		struct measured stall = {.from_ns = sorted[(count - 1) / 2], .to_ns = op->time};
 
 		stall.number = (stall.to_ns - stall.from_ns) / MS_NS;
-		if (op->type == OP_INVOKE)
+		if (op->type == OP_INVOKE && op_is_client(op))
 			keep_greatest(&longest, stall);
 		if (!is_served(op, test->workload) || op->node == NULL)
 			continue;
@@ -106,14 +125,15 @@ missing_values(const struct run *run)
 	for (size_t i = run->final_from; i < run->history.count; i++) {
 		const struct op *op = &run->history.ops[i];
 
-		if (op->type == OP_OK && value_is_sequence(op->value)) {
-			most = MAX(most, op->value->count);
-			if (shortest == NULL || op->value->count < shortest->value->count)
+		if (op->type == OP_OK && (value_is_sequence(op->value) || op->value->type == VALUE_NIL)) {
+			most = MAX(most, evidence_length(op->value));
+			if (shortest == NULL || evidence_length(op->value) < evidence_length(shortest->value))
 				shortest = op;
 		}
 	}
-	return (struct measured){
-	    .number = shortest != NULL ? (int64_t)(most - shortest->value->count) : 0, .op = shortest};
+	if (shortest == NULL)
+		return absent("no final read returned a list");
+	return (struct measured){.number = (int64_t)(most - evidence_length(shortest->value)), .op = shortest};
 }
 
 /* Jepsen's checker of lin-kv ignores operations that fail, so a store that has lost all keys would pass. */
@@ -193,7 +213,7 @@ measure_messages(struct measured measured[MEASURES], struct arena *arena, const 
 		if (++sender->sent > busiest)
 			busiest = sender->sent;
 	}
-	measured[MEASURE_BUSIEST].number = sent > 0 ? 100 * busiest / sent : 0;
+	measured[MEASURE_BUSIEST].number = share((uint64_t)busiest, (uint64_t)sent);
 }
 
 /*
@@ -229,7 +249,8 @@ measure_exchanges(
 			most = MAX(most, part->operations);
 		}
 	}
-	measured[MEASURE_HUB].number = operations > 0 ? 100 * most / operations : 0;
+	measured[MEASURE_HUB] = (struct measured){
+	    .number = share((uint64_t)most, (uint64_t)operations), .absence = operations == 0 ? NO_SUCCESS : NULL};
 }
 
 void
@@ -239,9 +260,10 @@ measures_take(struct measured measured[MEASURES], struct arena *arena, const str
 	measured[MEASURE_MISSING] = missing_values(run);
 	measured[MEASURE_STALL] = longest_stall(arena, run, test);
 	measured[MEASURE_VANISHED] = vanished_keys(arena, &run->history);
-	measured[MEASURE_DISK_BYTES].number = (int64_t)run->disks.fullest;
-	if (run->disks.stored > 0)
-		measured[MEASURE_BUSIEST_DISK].number = (int64_t)(100 * run->disks.most_stored / run->disks.stored);
+	measured[MEASURE_DISK_BYTES] =
+	    (struct measured){.number = (int64_t)run->disks.fullest, .absence = run->disks.why_no_fullest};
+	measured[MEASURE_BUSIEST_DISK] = (struct measured){
+	    .number = share(run->disks.most_stored, run->disks.stored), .absence = run->disks.why_no_stored};
 	measure_answers(measured, &run->history);
 	measure_messages(measured, arena, trace);
 	measure_exchanges(measured, arena, &run->history, trace);

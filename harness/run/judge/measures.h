@@ -30,12 +30,13 @@ enum measure {
 /* A figure of a run, and the place in the run that decided it, if there is one. */
 struct measured {
 	int64_t number;
+	const char *absence; /* a clause on why the run has no such figure; NULL: it has been measured */
 	int64_t from_ns, to_ns;
 	const struct op *op;
 	const struct trace_message *message;
 };
 
-/* Fills in a zeroed array. With an empty trace, the figures about messages are 0. */
+/* Fills in a zeroed array. With an empty trace, the figures about messages mean nothing. */
 void measures_take(struct measured measured[MEASURES], struct arena *scratch, const struct test_options *,
     const struct run *, const struct trace *);
 /* Counts the messages between nodes that have this type. */

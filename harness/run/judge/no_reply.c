@@ -12,6 +12,8 @@
 #include "reminders.h"
 
 #define STOPPED_MIN 5 /* requests without a reply that prove a stop if there were no reminders */
+/* As many dropped requests are systematic if they are at least one operation in this many. */
+constexpr size_t DROPPED_ONE_IN = 100;
 /*
  * Our runtime gives a request up at its deadline, and then sends no reply of the program. So the deadline proves that
  * the program would never have replied only if this many messages in a row would have fitted before it.
@@ -83,14 +85,19 @@ find_excuses(struct lost *lost)
 	}
 }
 
+bool
+no_reply_may_be_latency(const struct check_options *options)
+{
+	return options->latency_ms * DEADLINE_HOPS >= NODE_DEADLINE_MS;
+}
+
 /* Returns whether a completion lacks a reply that the latency cannot have kept back. */
 static bool
 lacks_reply(const struct lost *lost, const struct op *op)
 {
 	const enum unanswered_way way = op->pair >= 0 ? unanswered_way_of(op) : UNANSWERED_NOT;
 
-	return way != UNANSWERED_NOT &&
-	       (way != UNANSWERED_DEFERRED || lost->options->latency_ms * DEADLINE_HOPS < NODE_DEADLINE_MS);
+	return way != UNANSWERED_NOT && (way != UNANSWERED_DEFERRED || !no_reply_may_be_latency(lost->options));
 }
 
 static bool
@@ -149,6 +156,42 @@ has_stopped(const struct lost *lost, const struct silence_tail *tail, const stru
 	return count >= STOPPED_MIN && last->time - time_asked(lost, tail->first) >= lost->wait_ns;
 }
 
+/* Returns whether a request was never answered, although there was no fault and eddy has waited long enough. */
+static bool
+is_dropped(const struct lost *lost, const struct op *op)
+{
+	const int64_t end = lost->run->duration_ns - lost->run->remarks.origin;
+
+	return op->timed_out && lacks_reply(lost, op) && op->time < lost->run->first_fault_ns &&
+	       end - time_asked(lost, op) >= lost->wait_ns;
+}
+
+/*
+ * Where a node may give up after a collision, it may also stay silent then. But it must not keep dropping requests
+ * that find it idle.
+ */
+static void
+find_systematic(struct lost *lost)
+{
+	const struct history *h = &lost->run->history;
+	const struct op *first = NULL;
+	size_t operations = 0, in_flight = 0, count = 0;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count && !no_reply_may_be_latency(lost->options); op++) {
+		const struct op *end = op->type == OP_INVOKE ? op_partner(h, op) : op;
+
+		if (!op_is_client(op) || op->pair < 0)
+			continue;
+		operations += op != end;
+		if (!is_dropped(lost, end))
+			in_flight = op != end ? in_flight + 1 : in_flight - 1;
+		else if (op != end && in_flight == 0 && has_started(lost, end) && count++ == 0)
+			first = end;
+	}
+	if (count >= STOPPED_MIN && count * DROPPED_ONE_IN >= operations)
+		add(lost, first);
+}
+
 static void
 find_proven(struct lost *lost, const struct reminders *reminders)
 {
@@ -164,6 +207,8 @@ find_proven(struct lost *lost, const struct reminders *reminders)
 	for (const struct silence_tail *tail = silence_tails(lost->arena, h); tail->count > 0; tail++)
 		if (has_stopped(lost, tail, reminders))
 			add(lost, tail->first);
+	if (lost->first == NULL)
+		find_systematic(lost);
 }
 
 /* ---- the result ------------------------------------------------------------------------ */

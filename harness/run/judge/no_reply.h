@@ -34,5 +34,7 @@ const struct value *no_reply_judge(
 const struct value *no_reply_signature(const struct run *);
 /* Returns whether a signature is that of such a run. */
 bool no_reply_is_signature(const char *failure);
+/* Returns whether the network is so slow that a correct node may miss a request's deadline. */
+bool no_reply_may_be_latency(const struct check_options *);
 
 #endif

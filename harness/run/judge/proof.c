@@ -26,7 +26,8 @@ proof_blame(
     const struct history *h, const struct workload *workload, const struct check_options *options, const char *f)
 {
 	struct fault_free fault_free = fault_free_begin(options);
-	uint64_t blame = 0;
+	uint64_t unhandled = 0, failures = 0;
+	bool has_answer = false;
 
 	for (const struct op *op = h->ops; op < h->ops + h->count && !review_is_question(op); op++) {
 		const struct op *asked = op_partner(h, op);
@@ -34,16 +35,39 @@ proof_blame(
 		fault_free_note(&fault_free, op);
 		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0)
 			break;
-		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL ||
-		    (f != NULL && strcmp(op->f, f) != 0) || liveness_is_answer(workload, op))
+		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL || strcmp(op->f, f) != 0)
 			continue;
-		if (is_unhandled(op))
-			blame += PROOF_BLAME;
+		if (liveness_is_answer(workload, op))
+			has_answer = true;
+		else if (is_unhandled(op))
+			unhandled++;
 		else if (asked->time >= fault_free.settle_ns && (fault_free_is_untouched(&fault_free, op->time) ||
 								    fault_free_has_recovered(&fault_free, asked->time)))
-			blame++;
+			failures++;
 	}
-	return blame;
+	return unhandled * PROOF_BLAME + (has_answer ? 0 : failures);
+}
+
+/* Returns the kind with this place in :stats if it has never succeeded, or else NULL. */
+static const char *
+unsuccessful_at(const struct value *by_f, size_t place)
+{
+	const char *f = by_f->items[place]->text;
+
+	return verdict_of(by_f->items[place + 1]) == VERDICT_INVALID && !stats_may_fail(f) ? f : NULL;
+}
+
+bool
+proof_blames_program(const struct value *results, const struct history *history, const struct workload *workload,
+    const struct check_options *options)
+{
+	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
+
+	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2)
+		if (unsuccessful_at(by_f, i) != NULL &&
+		    proof_blame(history, workload, options, unsuccessful_at(by_f, i)) >= PROOF_BLAME)
+			return true;
+	return false;
 }
 
 const struct value *
@@ -67,28 +91,51 @@ has_other_failure(const struct value *results)
 	return false;
 }
 
+static const struct value *
+doubt_kind(struct arena *arena, const struct value *results, const char *kind)
+{
+	return proof_doubt(arena, results,
+	    arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, kind));
+}
+
 const struct value *
 proof_judge(struct arena *arena, const struct value *results, const struct history *history,
     const struct workload *workload, const struct check_options *options)
 {
 	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
-	const char *first = NULL; /* the kind that the finding names, too */
 
-	if (verdict_of(results) != VERDICT_INVALID || has_other_failure(results))
+	if (verdict_of(results) != VERDICT_INVALID || has_other_failure(results) ||
+	    proof_blames_program(results, history, workload, options))
 		return results;
-	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2) {
-		const char *f = by_f->items[i]->text;
+	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2)
+		if (unsuccessful_at(by_f, i) != NULL)
+			return doubt_kind(arena, results, unsuccessful_at(by_f, i));
+	return proof_doubt(arena, results, "the run was too short, so no transaction depends on another one. " LONGER);
+}
 
-		if (verdict_of(by_f->items[i + 1]) != VERDICT_INVALID || stats_may_fail(f))
+static bool
+is_tried_in_vain(const struct history *h, const struct subkind *kind)
+{
+	bool is_tried = false;
+
+	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
+		if (!op_is_client(op) || op->type != OP_INVOKE || op->pair < 0 || !liveness_kind_has(kind, op))
 			continue;
-		if (proof_blame(history, workload, options, f) >= PROOF_BLAME)
-			return results;
-		first = first != NULL ? first : f;
+		if (h->ops[op->pair].type == OP_OK)
+			return false;
+		is_tried = true;
 	}
-	return proof_doubt(arena, results,
-	    first != NULL
-		? arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, first)
-		: "the run was too short, so no transaction depends on another one. " LONGER);
+	return is_tried;
+}
+
+const struct value *
+proof_judge_subkinds(
+    struct arena *arena, const struct value *results, const struct history *history, const struct workload *workload)
+{
+	for (const struct subkind *kind = workload->liveness.subkinds; kind != NULL && kind->name != NULL; kind++)
+		if (verdict_of(results) == VERDICT_VALID && is_tried_in_vain(history, kind))
+			return doubt_kind(arena, results, kind->name);
+	return results;
 }
 
 /* ---- histories without their end ----------------------------------------------------- */

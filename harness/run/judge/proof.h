@@ -13,17 +13,23 @@ struct workload;
 #define PROOF_BLAME 5           /* so much proof_blame() shows that a kind of operation does not work */
 
 /*
- * Weighs the failures of a kind of operation (NULL: of all kinds). A malformed reply, and an error which says that the
- * request is unknown, count as PROOF_BLAME. A right answer such as "no such key" counts nothing. Any other failure
- * counts as 1 if the cluster had had its settling time since its start and since the last fault.
+ * Weighs the failures of a kind of operation. A malformed reply, and an error which says that the request is unknown,
+ * count as PROOF_BLAME. Any other failure counts as 1 if the cluster had had its settling time since its start and
+ * since the last fault, unless some such operation got a correct answer such as "no such key".
  */
 uint64_t proof_blame(const struct history *, const struct workload *, const struct check_options *, const char *f);
+/* Returns whether a kind of operation has no success in the results of check_all(), and that much blame. */
+bool proof_blames_program(
+    const struct value *results, const struct history *, const struct workload *, const struct check_options *);
 
 /* Returns results whose verdict is unknown for this reason. It must name what would decide the run. */
 const struct value *proof_doubt(struct arena *, const struct value *results, const char *reason);
 /* Does that to the results of check_all() if they are invalid only for lack of evidence. */
 const struct value *proof_judge(struct arena *, const struct value *results, const struct history *,
     const struct workload *, const struct check_options *);
+/* Does it to valid results if a subkind of operation (workload.h) was tried, and never succeeded. */
+const struct value *proof_judge_subkinds(
+    struct arena *, const struct value *results, const struct history *, const struct workload *);
 
 /*
  * Returns the history for a checker. If a kind of final operation has succeeded at no node, that is a copy which lacks

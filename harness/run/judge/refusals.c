@@ -219,22 +219,29 @@ tell(struct arena *arena, const struct refusals *refusals)
 	return text;
 }
 
-static const struct value *
-with_error(struct arena *arena, const struct value *result, const struct refusals *refusals)
+const struct value *
+refusals_with_error(struct arena *arena, const struct value *result, const struct named_error *error, const char *seen)
 {
 	struct value *found = value_collection(arena, VALUE_MAP), *lines = value_collection(arena, VALUE_VECTOR);
-	struct named_error error = {.name = REFUSALS_ERROR};
-	const char *seen = tell(arena, refusals);
 
-	named_error_tell(arena, &error, NULL, refusals->first, "%s.", seen);
-	error.count = refusals->count;
-	named_errors_put(arena, found, &error, 1, NULL);
+	named_errors_put(arena, found, error, 1, NULL);
 	check_say(arena, lines, "%s.", seen);
 	value_put_keyword(arena, found, "eddy/explanation", lines);
 	result = check_with(arena, result, "error", NULL);
 	for (size_t i = 0; i < found->count; i += 2)
 		result = check_with(arena, result, found->items[i]->text, found->items[i + 1]);
 	return result;
+}
+
+static const struct value *
+with_error(struct arena *arena, const struct value *result, const struct refusals *refusals)
+{
+	struct named_error error = {.name = REFUSALS_ERROR};
+	const char *seen = tell(arena, refusals);
+
+	named_error_tell(arena, &error, NULL, refusals->first, "%s.", seen);
+	error.count = refusals->count;
+	return refusals_with_error(arena, result, &error, seen);
 }
 
 /* `first` is the index of the first operation that it counts. */

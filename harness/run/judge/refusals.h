@@ -11,6 +11,7 @@
 
 #include "harness/check/check.h"
 
+struct named_error;
 struct workload;
 
 #define REFUSALS_ERROR "refused-request" /* the name of the error */
@@ -22,6 +23,9 @@ struct workload;
  */
 const struct value *refusals_judge_errors(struct arena *, const struct value *results, const struct history *,
     const struct workload *, const struct check_options *, bool decides);
+/* Returns a workload's result that is invalid for this error. `seen` is its sentence, without a stop. */
+const struct value *refusals_with_error(
+    struct arena *, const struct value *result, const struct named_error *, const char *seen);
 
 /*
  * Makes the verdict unknown if a node has failed all its final operations of some kind. Final operations are those with

@@ -215,7 +215,7 @@ const char *
 answer_operation(
     struct arena *arena, const struct value *answer, const struct description *description, struct proposed_op *op)
 {
-	const char *f = "", *wrong = check_object(arena, "it", answer, KEYS("f", "value"));
+	const char *f = "", *wrong = check_object(arena, "it", answer, KEYS("f", "key", "value"));
 
 	if (wrong == NULL)
 		wrong = read_name(arena, "\"f\"", value_get(answer, "f"), &f);
@@ -223,6 +223,9 @@ answer_operation(
 		return wrong;
 	op->kind = description_find(description, f);
 	op->value = given(answer, "value") != NULL ? given(answer, "value") : &value_nil;
+	op->extra = NULL;
+	if (given(answer, "key") != NULL)
+		op->extra = check_with(arena, value_collection(arena, VALUE_MAP), "key", given(answer, "key"));
 	return op->kind != NULL ? NULL : arena_printf(arena, "its answer to describe has no operation \"%s\"", f);
 }
 

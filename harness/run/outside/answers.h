@@ -46,6 +46,7 @@ const struct described_op *description_find(const struct description *, const ch
 struct proposed_op {
 	const struct described_op *kind; /* points into the description */
 	const struct value *value;       /* never NULL */
+	const struct value *extra;       /* {:key ...}; NULL: it names no key */
 };
 
 const char *answer_operation(struct arena *, const struct value *, const struct description *, struct proposed_op *);

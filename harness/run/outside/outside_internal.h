@@ -4,6 +4,7 @@
 
 #include "answers.h"
 #include "dialogue.h"
+#include "harness/check/models.h"
 #include "outside.h"
 
 /*
@@ -22,7 +23,7 @@ struct outside {
 	struct dialogue *dialogue;
 
 	struct description description;
-	check_fn *model;                /* the checker of description.model; NULL: the program judges */
+	struct check_model model;       /* that of description.model, or a workload's checker in its form */
 	struct proposed_op first_final; /* its kind is NULL if there is no final phase */
 
 	/* The lists that `workload` points to. */

@@ -73,12 +73,12 @@ find_model(struct outside *outside)
 	const struct workload *workload = workload_find(name);
 
 	if (model != NULL) {
-		outside->model = model->check;
+		outside->model = *model;
 		return check_functions(outside, model->histories.functions);
 	}
 	if (workload == NULL)
 		return arena_printf(&outside->arena, "`eddy list` shows no model and no workload \"%s\"", name);
-	outside->model = workload->checker.check;
+	outside->model = (struct check_model){.check = workload->checker.check};
 	outside->workload.checker.explain.meanings = workload->checker.explain.meanings;
 	return check_functions(outside, workload->checker.histories.functions);
 }
@@ -127,7 +127,8 @@ take_sample(struct interview *interview, int64_t first, bool came[WORKLOAD_KINDS
 		if (answer == NULL || !dialogue_accept(dialogue, answer_operation(arena, answer, description, &op)))
 			return false;
 		came[op.kind - description->ops] = true;
-		answer = ask(interview, question_request(arena, op.kind->f, op.value));
+		answer = ask(interview,
+		    question_request(arena, &(struct op){.f = op.kind->f, .value = op.value, .extra = op.extra}));
 		if (answer == NULL || !dialogue_accept(dialogue, answer_request(arena, answer, &request)))
 			return false;
 	}

@@ -5,6 +5,8 @@
  *	{:valid? false, :anomaly-types (:lost), :anomalies {:lost [{:seen "...", :promised "...", :ops [...]}]},
  *	 :eddy/explanation ["..."], :eddy/workload "./queue"}
  */
+#include "harness/check/audit/audit.h"
+#include "harness/check/independent.h"
 #include "harness/run/judged_messages.h"
 #include "harness/run/workload/guess.h"
 #include "outside_internal.h"
@@ -80,15 +82,46 @@ ask_program(
 
 /* ---- a model's verdict -------------------------------------------------------------------- */
 
+static bool
+names_keys(const struct history *history)
+{
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (op_is_client(op) && value_get(op->extra, "key") != NULL)
+			return true;
+	return false;
+}
+
+/* Each key is an object of its own. */
+static const struct value *
+ask_model_by_key(
+    const struct check_model *model, struct arena *arena, const struct history *history, struct check_options options)
+{
+	const struct keyed_history keyed = audit_keys(arena, history, FUNCTIONS("key"));
+
+	if (keyed.error != NULL)
+		return check_failed(arena, "some operations have a \"key\", and others have none");
+	if (model->keyed_check != NULL)
+		return model->keyed_check(arena, keyed.pairs, &options);
+	options.context = &(struct independent){.check = model->check};
+	return check_independent(arena, keyed.pairs, &options);
+}
+
 /* A short run may have no operations. That is for the model to judge, as in eddy's own workloads. */
 static const struct value *
 ask_model(const struct outside *outside, struct arena *arena, const struct history *history,
     const struct check_options *options)
 {
+	const struct check_model *model = &outside->model;
 	const char *why =
 	    history_has_clients(history) ? guess_misfit(arena, history, outside->description.model) : NULL;
 
-	return why != NULL ? check_failed(arena, "%s", why) : outside->model(arena, history, options);
+	if (why != NULL)
+		return check_failed(arena, "%s", why);
+	if (names_keys(history))
+		return ask_model_by_key(model, arena, history, *options);
+	if (model->check == NULL)
+		return model->keyed_check(arena, audit_one_key(arena, history), options);
+	return model->check(arena, history, options);
 }
 
 /* ---- any history ---------------------------------------------------------------------------- */
@@ -117,7 +150,7 @@ outside_check(struct arena *arena, const struct history *history, const struct c
 
 	if (why != NULL)
 		result = check_failed(arena, "nothing was judged: %s", why);
-	else if (outside->model != NULL)
+	else if (outside->description.model != NULL)
 		result = ask_model(outside, arena, history, options);
 	else if (outside->description.wants_messages && options->messages == NULL)
 		result = check_failed(arena, "%s",
@@ -128,7 +161,7 @@ outside_check(struct arena *arena, const struct history *history, const struct c
 	for (size_t i = 0; i < result->count; i++)
 		value_push(arena, marked, result->items[i]);
 	value_put_keyword(arena, marked, OUTSIDE_FOLDER_KEY, value_string(arena, outside->workload.folder));
-	if (outside->model != NULL)
+	if (outside->description.model != NULL)
 		value_put_keyword(arena, marked, OUTSIDE_MODEL_KEY, value_string(arena, outside->description.model));
 	return marked;
 }

@@ -45,7 +45,7 @@ take_operation(const struct outside *outside, struct arena *arena, const struct 
 static const struct value *
 for_history(const struct outside *outside, struct arena *arena, const struct value *value)
 {
-	return outside->model != NULL ? history_value_from_json(arena, value) : value;
+	return outside->description.model != NULL ? history_value_from_json(arena, value) : value;
 }
 
 static void
@@ -53,6 +53,7 @@ fill_template(
     const struct outside *outside, struct arena *arena, const struct proposed_op *op, struct op_template *next)
 {
 	next->f = op->kind->f;
+	next->extra = op->extra;
 	next->value = for_history(outside, arena, op->value);
 }
 
@@ -195,7 +196,7 @@ invoke(struct call *call)
 	struct dialogue *dialogue = outside_of(call_workload(call))->dialogue;
 	struct arena *arena = call_arena(call);
 	const struct op *op = call_op(call);
-	const struct value *answer = dialogue_ask(dialogue, arena, question_request(arena, op->f, op->value));
+	const struct value *answer = dialogue_ask(dialogue, arena, question_request(arena, op));
 	struct proposed_request request;
 	struct rpc *rpc;
 
@@ -229,7 +230,6 @@ outside_set_operations(struct outside *outside)
 	workload->client.invoke = invoke;
 	workload->client.expects_error = expects_error;
 	workload->client.catches_errors = true;
-	workload->client.forbids_malformed = true;
 	workload->client.reusable = true;
 	workload->checker.allowed_errors = allowed_errors;
 	workload->liveness.answers = answers;

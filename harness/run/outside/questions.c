@@ -16,9 +16,11 @@ question(struct arena *arena, const char *kind)
 }
 
 static void
-put_operation(struct arena *arena, struct value *object, const char *f, const struct value *value)
+put_operation(struct arena *arena, struct value *object, const struct op *op, const struct value *value)
 {
-	value_put_string(arena, object, "f", value_string(arena, f));
+	value_put_string(arena, object, "f", value_string(arena, op->f));
+	if (value_get(op->extra, "key") != NULL)
+		value_put_string(arena, object, "key", value_get(op->extra, "key"));
 	value_put_string(arena, object, "value", value);
 }
 
@@ -39,11 +41,11 @@ question_generate(struct arena *arena, struct random *random, int64_t index)
 }
 
 const struct value *
-question_request(struct arena *arena, const char *f, const struct value *value)
+question_request(struct arena *arena, const struct op *op)
 {
 	struct value *object = question(arena, "request");
 
-	put_operation(arena, object, f, value);
+	put_operation(arena, object, op, op->value);
 	return object;
 }
 
@@ -52,7 +54,7 @@ question_reply(struct arena *arena, const struct op *op, const struct value *rep
 {
 	struct value *object = question(arena, "reply");
 
-	put_operation(arena, object, op->f, op->value);
+	put_operation(arena, object, op, op->value);
 	value_put_string(arena, object, "reply", reply);
 	return object;
 }
@@ -71,7 +73,7 @@ question_next_final(struct arena *arena, const struct op *previous)
 {
 	struct value *object = question(arena, "final"), *op = value_collection(arena, VALUE_MAP);
 
-	put_operation(arena, op, previous->f, previous->value);
+	put_operation(arena, op, previous, previous->value);
 	value_put_string(arena, op, "outcome", value_string(arena, op_type_name(previous->type)));
 	value_put_string(arena, object, "previous", op);
 	return object;
@@ -97,7 +99,7 @@ whole_operation(struct arena *arena, const struct history *history, size_t begin
 	bool has_ended = last->type == OP_OK || last->type == OP_FAIL;
 	struct value *op = value_collection(arena, VALUE_MAP);
 
-	put_operation(arena, op, invocation->f, last->type == OP_OK ? last->value : invocation->value);
+	put_operation(arena, op, invocation, last->type == OP_OK ? last->value : invocation->value);
 	value_put_string(arena, op, "argument", invocation->value);
 	value_put_string(arena, op, "outcome", value_string(arena, op_type_name(has_ended ? last->type : OP_INFO)));
 	value_put_string(arena, op, "begin", value_int(arena, (int64_t)begin));

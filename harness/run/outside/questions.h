@@ -14,7 +14,7 @@ const struct value *question_describe(struct arena *);
 /* Which is the operation with this index? Draws its seed. */
 const struct value *question_generate(struct arena *, struct random *, int64_t index);
 /* Which message asks a node to do this operation? */
-const struct value *question_request(struct arena *, const char *f, const struct value *);
+const struct value *question_request(struct arena *, const struct op *);
 /* What does the body of this reply mean for the operation? */
 const struct value *question_reply(struct arena *, const struct op *, const struct value *reply);
 /* With which operation does a client begin the final phase? */

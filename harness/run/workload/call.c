@@ -154,19 +154,6 @@ finish_exception(struct call *call, const char *class, const char *message, cons
 	finish(call, OP_INFO);
 }
 
-void
-call_throw(struct call *call, const char *class, const char *fmt, ...)
-{
-	struct buffer message = {0};
-	va_list ap;
-
-	va_start(ap, fmt);
-	buffer_vprintf(&message, fmt, ap);
-	va_end(ap);
-	finish_exception(call, class, buffer_string(&message), NULL);
-	buffer_free(&message);
-}
-
 static void
 throw_info(struct call *call, struct buffer *message, const struct value *data)
 {
@@ -244,19 +231,32 @@ warn_of(struct call *call, const char *rule, const struct value *reply, const ch
 	va_end(ap);
 }
 
+static void
+report_malformed(struct call *call, const struct value *body, const char *why)
+{
+	const char *type = value_get(call->request, "type")->text;
+
+	client_report(call->client, call->dest, body,
+	    (struct breach){.rule = "schema",
+		.signature = arena_printf(call->arena, "answered-%s-with-a-reply-that-does-not", type),
+		.cause = arena_printf(call->arena, "answered %s with a malformed reply: %s", type, why)});
+}
+
+void
+call_overflows(struct call *call, const struct value *body, const char *class, const char *message)
+{
+	report_malformed(call, body, "a number is too large for a client, which counts in 64 bits");
+	finish_exception(call, class, message, NULL);
+}
+
 void
 call_malformed(struct call *call, const struct value *body, const char *why)
 {
 	struct arena *arena = call->arena;
 	struct value *data = value_collection(arena, VALUE_MAP);
-	const char *type = value_get(call->request, "type")->text;
 	struct buffer message = {0};
 
-	client_report(call->client, call->dest, body,
-	    (struct breach){.rule = "schema",
-		.signature = arena_printf(arena, "answered-%s-with-a-reply-that-does-not", type),
-		.cause = arena_printf(arena, "answered %s with a malformed reply: %s", type, why),
-		.warning = !call->workload->client.forbids_malformed});
+	report_malformed(call, body, why);
 	value_put_keyword(arena, data, "type", value_keyword(arena, "malformed-rpc-response"));
 	value_put_keyword(arena, data, "body", body);
 	buffer_printf(&message, "Malformed RPC response. Node %s was sent\n\n", call->dest);
@@ -354,6 +354,8 @@ error_answered(struct call *call, const struct value *body)
 	bool definite;
 	const char *name = error_body_name(body, &definite);
 
+	if (code == NULL || !value_is_integer(code))
+		report_malformed(call, body, "an error needs an integer as its \"code\"");
 	warn_of_error(call, body);
 	if (!call->workload->client.catches_errors) {
 		throw_error(call, body);

@@ -95,28 +95,42 @@ names_of(struct arena *arena, const struct op_kind *kinds)
 	return words_list(arena, names, count);
 }
 
-const char *
+bool
+typed_ops_can_send(
+    struct arena *arena, const struct workload *workload, const struct op_kind *kind, const struct value *value)
+{
+	if (!workload->maelstrom_lacks)
+		return op_kind_has_outline(kind, value);
+	return op_kind_refusal(arena, kind, value, value_collection(arena, VALUE_MAP)) == NULL;
+}
+
+struct typed_op
 typed_ops_add(
     struct typed_ops *t, struct arena *arena, const struct workload *workload, const char *f, const struct value *value)
 {
 	const struct op_kind *kind = op_kind_find(workload->client.ops, f);
-	const char *refusal;
+	struct typed_op op = {.is_known = kind != NULL};
 
-	if (kind == NULL)
-		return arena_printf(arena, "%s has no operation '%s', only %s", workload->name, f,
+	if (kind == NULL) {
+		op.refusal = arena_printf(arena, "%s has no operation '%s', only %s", workload->name, f,
 		    names_of(arena, workload->client.ops));
+		return op;
+	}
 	if (t->firsts == NULL)
 		begin(t, arena, workload->client.unique);
-	refusal = op_kind_refusal(arena, kind, value, t->firsts);
-	if (refusal == NULL && workload->client.refuse_after != NULL) {
+	op.refusal = op_kind_refusal(arena, kind, value, t->firsts);
+	op.can_be_sent = op.refusal == NULL || typed_ops_can_send(arena, workload, kind, value);
+	if (op.refusal == NULL && workload->client.refuse_after != NULL) {
 		ARRAY_GROW(t->ops, t->count, t->capacity);
 		t->ops[t->count++] = (struct op){.type = OP_INVOKE, .f = f, .value = value};
-		refusal = workload->client.refuse_after(t->ops, t->count);
+		op.refusal = workload->client.refuse_after(t->ops, t->count);
 	}
-	if (refusal != NULL)
-		return arena_printf(
-		    arena, "this %s is not valid: %s. For example: %s %s", f, refusal, f, kind->example);
-	return repetition(t, arena, workload->client.unique, f, value);
+	if (op.refusal != NULL)
+		op.refusal = arena_printf(
+		    arena, "this %s is not valid: %s. For example: %s %s", f, op.refusal, f, kind->example);
+	else
+		op.refusal = repetition(t, arena, workload->client.unique, f, value);
+	return op;
 }
 
 void

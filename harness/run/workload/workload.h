@@ -32,7 +32,7 @@
 /*
  * One operation that a client is doing. The harness calls the workload's
  * invoke() with it. The workload sends RPCs, and ends the operation exactly once
- * by call_ok(), call_fail(), call_info(), call_malformed() or call_throw(), in
+ * by call_ok(), call_fail(), call_info(), call_malformed() or call_overflows(), in
  * invoke() or later. An RPC that fails ends it, too.
  */
 struct call;
@@ -80,15 +80,16 @@ void call_fail(struct call *, const struct value *error);
 /* Ends it as :info: it may or may not have taken effect. */
 void call_info(struct call *);
 /*
- * Ends it like any malformed reply, for a body that fits its schema but not the workload's stricter rules. `why`
+ * Ends it like any malformed reply, as :info with a protocol error, for a body that fits its schema but not the
+ * workload's stricter rules. `why`
  * completes the sentence "Node n0 was sent ... and answered ..., but <why>."
  */
 void call_malformed(struct call *, const struct value *reply_body, const char *why);
 /*
- * Ends it as Jepsen does when the client throws an exception of this Java class: :info with :exception and the error
- * "indeterminate: <message>" (jepsen.generator.interpreter).
+ * The same for a number that does not fit into 64 bits. Maelstrom's client then throws an exception of this Java class,
+ * with this message.
  */
-void call_throw(struct call *, const char *class, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+void call_overflows(struct call *, const struct value *reply_body, const char *class, const char *message);
 
 /*
  * Replies that Maelstrom accepts although they cannot be right. These functions
@@ -241,7 +242,7 @@ struct workload_client {
 
 	/*
 	 * true: a definite error ends the operation as :fail, another one or a time-out as :info
-	 * (maelstrom.client/with-errors). false: errors and time-outs are exceptions, as with call_throw().
+	 * (maelstrom.client/with-errors). false: errors and time-outs are exceptions, and end it as :info.
 	 */
 	bool catches_errors;
 	/*
@@ -251,8 +252,6 @@ struct workload_client {
 	const char *const *idempotent;
 	/* Returns whether an error with this code goes to the done() of call_rpc(), as a reply does. */
 	bool (*expects_error)(const struct call *, int64_t code);
-	/* true: a malformed reply makes the run invalid. false: it is a warning, since Maelstrom lets it pass. */
-	bool forbids_malformed;
 	/* true: a worker keeps its client after an :info (jepsen.client/Reusable). false: it opens a new one. */
 	bool reusable;
 	/*

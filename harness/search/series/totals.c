@@ -10,7 +10,11 @@
 #include "harness/exit.h"
 #include "harness/explain/words.h"
 #include "harness/options/checked_options.h"
+#include "harness/run/judge/failure.h"
 #include "harness/screen/closing.h"
+
+/* A series ends if eddy had to stop a node in each of this many first seeds, since that takes long. */
+constexpr uint64_t STOPPED_MAX = 3;
 
 static void
 put_command(struct buffer *text, const struct totals *totals, uint64_t seed)
@@ -86,23 +90,28 @@ add_valid(struct totals *totals, const struct record *record)
 	count_if(record->silent, &totals->silent, record->seed);
 }
 
+/* An unknown seed is only reported if it is the first one, and no seed fails. */
 static void
 add_failure(struct totals *totals, struct record *record)
 {
-	const int unknown = verdict_exit_status(VERDICT_UNKNOWN);
+	const bool is_unknown = record_is_unknown(record);
+	const bool is_first = is_unknown ? totals->failed.count == 0 : totals_failures(totals) == 0;
 
 	if ((totals->workload_failed = record->workload_failed) && record->reason != NULL)
 		totals->reason = arena_printf(&totals->arena, "%s", record->reason);
-	if (totals->failed.count++ == 0 || (totals->status == unknown && record->status != unknown)) {
+	totals->failed.count++;
+	count_if(is_unknown, &totals->unknown, record->seed);
+	totals->stopped += is_unknown && record->signature != NULL && failure_has(record->signature, "crash");
+	if (is_first) {
 		const struct record lesser = totals->first_failure;
 
 		totals->status = record->status == RECORD_DIED ? EXIT_CRASH : record->status;
 		totals->failed.first = record->seed;
 		totals->first_failure = *record;
 		*record = lesser;
-	}
-	if (totals->failed.count > 1 && totals->subject != NULL)
+	} else if (!is_unknown && totals->subject != NULL) {
 		report_failure(&totals->later_failures, totals, record, buffer_string(&record->explanation));
+	}
 }
 
 void
@@ -131,10 +140,23 @@ totals_add(struct totals *totals, struct record *record)
 
 /* ---- judging ------------------------------------------------------------------------ */
 
+uint64_t
+totals_failures(const struct totals *totals)
+{
+	return totals->failed.count - totals->unknown.count;
+}
+
+static bool
+is_hopeless(const struct totals *totals)
+{
+	return totals->stopped >= STOPPED_MAX && totals->stopped == totals->taken;
+}
+
 bool
 totals_are_final(const struct totals *totals)
 {
-	return totals->signal != 0 || totals->workload_failed || totals->failed.count >= totals->failures_max ||
+	return totals->signal != 0 || totals->workload_failed || is_hopeless(totals) ||
+	       (totals->unknown_fails ? totals->failed.count : totals_failures(totals)) >= totals->failures_max ||
 	       (totals->outgrown_messages_max > 0 && totals->outgrown_messages >= totals->outgrown_messages_max);
 }
 
@@ -153,40 +175,56 @@ totals_warnings(struct totals *totals, bool names_seed)
 	return words_take(&totals->arena, &lines);
 }
 
+bool
+totals_fail_together(const struct totals *totals)
+{
+	return totals_failures(totals) == 0 && totals->signal == 0 && totals->missing == 0 &&
+	       (totals->status == 0 || totals->status == verdict_exit_status(VERDICT_UNKNOWN)) &&
+	       tried_proves_failure(&totals->tried);
+}
+
 void
 totals_judge(struct totals *totals, FILE *warnings)
 {
 	const struct workload kinds = {.liveness.kinds = totals->subject->kinds};
-	const bool is_undecided = totals->status == verdict_exit_status(VERDICT_UNKNOWN); /* by a seed */
+	const bool is_proved = totals_fail_together(totals);
 
 	fputs(totals_warnings(totals, true), warnings);
 	if (totals->cut.count > 0)
 		fprintf(warnings, "%" PRIu64 " %s seed %" PRIu64 ": %s\n", totals->cut.count,
 		    totals->cut.count == 1 ? "run has no verdict;" : "runs have no verdict; the first is",
 		    totals->cut.first, totals->cut_reason);
+	if (totals->unknown.count > 0 && (totals->failed.count > 1 || is_proved))
+		fprintf(warnings, "%" PRIu64 " %s seed %" PRIu64 "\n", totals->unknown.count,
+		    totals->unknown.count == 1 ? "run is unknown:" : "runs are unknown; the first is",
+		    totals->unknown.first);
+	if (is_hopeless(totals))
+		fputs("eddy had to stop a node in every seed so far, so it tries no further ones\n", warnings);
 	if (totals->unchecked > 0)
 		fputs(CHECKED_OPTIONS_CANNOT "\n", warnings);
 	if (totals->status == 0 &&
 	    (totals->runs == 0 || totals->outgrown.count > 0 || totals->missing > 0 || totals->unchecked > 0))
 		totals->status = verdict_exit_status(VERDICT_UNKNOWN);
-	if ((totals->status != 0 && !is_undecided) || totals->signal != 0 || totals->missing > 0)
+	if (!is_proved &&
+	    (totals->failed.count > 0 || totals->signal != 0 || totals->missing > 0 || totals->status == EXIT_CRASH))
 		return;
-	if (tried_in_vain(&totals->tried, &kinds, "any seed", &totals->in_vain)) {
-		const bool is_proved = tried_proves_failure(&totals->tried);
-
-		totals->status = verdict_exit_status(is_proved ? VERDICT_INVALID : VERDICT_UNKNOWN);
-		if (!is_proved)
-			buffer_append_string(&totals->in_vain,
-			    "the runs are too short to prove a bug: raise --time-limit, --rate or --seeds\n");
-		buffer_append_string(&totals->in_vain, "to see one run: ");
-		put_command(&totals->in_vain, totals, totals->first_seed);
-	}
+	if (!tried_in_vain(&totals->tried, &kinds, "any seed", &totals->in_vain) && totals->runs > 0 &&
+	    totals->tried.unjudged == totals->runs)
+		buffer_append_string(&totals->in_vain, "no seed had enough operations for the checker\n");
+	if (totals->in_vain.length == 0)
+		return;
+	totals->status = verdict_exit_status(is_proved ? VERDICT_INVALID : VERDICT_UNKNOWN);
+	if (!is_proved)
+		buffer_append_string(
+		    &totals->in_vain, "the runs are too short to prove a bug: raise --time-limit, --rate or --seeds\n");
+	buffer_append_string(&totals->in_vain, "to see one run: ");
+	put_command(&totals->in_vain, totals, totals->first_seed);
 }
 
 uint64_t
 totals_shown_seed(const struct totals *totals)
 {
-	if (totals->failed.count > 0)
+	if (totals->failed.count > 0 && !totals_fail_together(totals) && totals->in_vain.length == 0)
 		return totals->failed.first;
 	return totals->outgrown.count > 0 ? totals->outgrown.first : totals->first_seed;
 }
@@ -196,7 +234,7 @@ totals_shown_seed(const struct totals *totals)
 void
 totals_print_failing(const struct totals *totals, uint64_t seed)
 {
-	const bool is_first = totals->failed.count == 0 || seed == totals->failed.first;
+	const bool is_first = totals_failures(totals) == 0 || seed == totals->failed.first;
 	struct buffer command = {0};
 
 	put_command(&command, totals, seed);
@@ -226,8 +264,8 @@ totals_print(const struct totals *totals, const char *speed)
 	else if (totals->failed.count == 0 && totals->status == verdict_exit_status(VERDICT_UNKNOWN))
 		closing_printf("unknown, since %s\n",
 		    totals->in_vain.length > 0 ? "too little has succeeded" : "a check could not run");
-	else if (totals->failed.count > 1)
-		closing_printf("%" PRIu64 " not valid\n", totals->failed.count);
+	else if (totals_failures(totals) > 1)
+		closing_printf("%" PRIu64 " not valid\n", totals_failures(totals));
 	else if (totals->status == verdict_exit_status(VERDICT_UNKNOWN))
 		closing_printf("unknown\n");
 	else
@@ -255,6 +293,8 @@ put_summary(FILE *file, struct totals *totals)
 	fprintf(file,
 	    "{\"first_seed\": %" PRIu64 ", \"runs\": %" PRIu64 ", \"messages\": %" PRIu64 ", \"failures\": %" PRIu64,
 	    totals->first_seed, totals->runs, totals->messages, totals->failed.count);
+	if (totals->unknown.count > 0)
+		fprintf(file, ", \"unknown\": %" PRIu64, totals->unknown.count);
 	if (totals->cut.count > 0)
 		fprintf(file, ", \"cut_short\": %" PRIu64, totals->cut.count);
 	if (totals->outgrown.count > 0)
@@ -321,11 +361,11 @@ write_junit(struct totals *totals, int status, const char *path)
 	struct junit report = totals->later_failures;
 
 	report.cases = (struct buffer){0};
-	if (totals->failed.count > 0)
+	if (totals->failed.count > 0 && totals->in_vain.length == 0)
 		report_failure(&report, totals, first,
 		    buffer_string(totals->screen.length > 0 ? &totals->screen : &first->explanation));
 	buffer_append_string(&report.cases, buffer_string(&totals->later_failures.cases));
-	if (totals->failed.count == 0 || totals->missing > 0)
+	if (totals->failed.count == 0 || totals->missing > 0 || totals->in_vain.length > 0)
 		report_whole(&report, totals, status);
 	return junit_save(&report, "eddy", path);
 }

@@ -24,6 +24,7 @@ struct totals {
 	/* The caller sets these, and zeroes the rest. */
 	const struct sweep_subject *subject; /* NULL: the series is only counted */
 	uint64_t first_seed, failures_max;
+	bool unknown_fails; /* an unknown seed counts towards failures_max */
 	uint64_t
 	    outgrown_messages_max; /* the series ends once the runs with too many messages have so many; 0: never */
 
@@ -44,6 +45,8 @@ struct totals {
 	uint64_t outgrown_messages;
 	uint64_t unchecked;          /* as in struct record */
 	struct seed_count failed;    /* `first` is the seed of the next member */
+	struct seed_count unknown;   /* of these, the ones whose verdict is unknown */
+	uint64_t stopped;            /* of these, the ones in which eddy had to stop a node */
 	struct record first_failure; /* a run with the verdict unknown is only kept until another one fails */
 	struct junit later_failures;
 	bool workload_failed;  /* in the last seed; further ones would tell nothing of the node */
@@ -53,10 +56,14 @@ struct totals {
 	struct arena arena;
 };
 
+/* Returns the number of seeds that are invalid or have crashed. */
+uint64_t totals_failures(const struct totals *);
 /* Returns whether further seeds no longer count. */
 bool totals_are_final(const struct totals *);
 /* Adds the record of the next seed, and leaves it empty. */
 void totals_add(struct totals *, struct record *);
+/* Returns whether all seeds together prove that a kind of operation never works, although no single seed fails. */
+bool totals_fail_together(const struct totals *);
 /*
  * Applies the rules that hold for all seeds together, and prints the warnings. One short run may have no success of
  * some kind. All of them together must, or nothing was put to the test.

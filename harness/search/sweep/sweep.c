@@ -93,7 +93,7 @@ report_seed(const struct sweep *sweep, struct record *record)
 {
 	status_erase();
 	if (is_reported_at_once(sweep, record))
-		print_seed(sweep, record, sweep->series.totals.failed.count > 0);
+		print_seed(sweep, record, totals_failures(&sweep->series.totals) > 0);
 	else if (sweep->options->failures > 1)
 		totals_print_failing(&sweep->series.totals, record->seed);
 }
@@ -169,7 +169,7 @@ take(void *arg, struct record *record)
 
 	if (sweep->finished == totals->taken && record->cut != CUT_TIME)
 		sweep->finished++;
-	if (record->status != 0)
+	if (record->status != 0 && !record_is_unknown(record))
 		report_seed(sweep, record);
 	status_set(STATUS_STEP, "seed %" PRIu64 ", %" PRIu64 " done", record->seed + 1,
 	    totals->runs + (record->cut == CUT_NONE));
@@ -240,8 +240,11 @@ explain_first(struct sweep *sweep)
 	struct record *first = &sweep->series.totals.first_failure;
 	const bool is_reported = is_reported_at_once(sweep, first);
 	struct record again = {0};
-	const enum presented presented = present_first(sweep, &again);
+	enum presented presented;
 
+	if (is_reported && record_is_unknown(first)) /* only now is it clear that no seed fails */
+		print_seed(sweep, first, false);
+	presented = present_first(sweep, &again);
 	if (presented == PRESENTED_SHRUNK) {
 		buffer_append_string(&sweep->series.totals.screen, buffer_string(&again.explanation));
 	} else if (presented == PRESENTED_NOTHING && is_reported) {
@@ -263,7 +266,7 @@ render_unsuccessful(struct sweep *sweep, uint64_t seed)
 	struct screen screen = {0};
 	struct series_seed one;
 
-	if (sweep->options->test.quiet || totals->failed.count > 0 ||
+	if (sweep->options->test.quiet || (totals->failed.count > 0 && totals->in_vain.length == 0) ||
 	    (totals->cut.count > 0 && totals->outgrown.count == 0) ||
 	    !series_open(&sweep->series, seed, SHOWN_SWEEP, &one))
 		return screen;
@@ -347,10 +350,11 @@ judge_all(struct sweep *sweep)
 	}
 }
 
-static int
-conclude(struct sweep *sweep)
+/* Explains the seed that keeps the sweep from passing, if there is one. */
+static void
+explain_seed(struct sweep *sweep)
 {
-	struct totals *totals = &sweep->series.totals;
+	const struct totals *totals = &sweep->series.totals;
 
 	if (totals->failed.count > 0) {
 		link_first(sweep);
@@ -358,6 +362,15 @@ conclude(struct sweep *sweep)
 	} else if (totals->outgrown.count > 0 && totals->signal == 0 && budget_time_left() > 0) {
 		explain_unsuccessful(sweep, totals->outgrown.first, SCREEN_DOUBTFUL, "UNKNOWN");
 	}
+}
+
+static int
+conclude(struct sweep *sweep)
+{
+	struct totals *totals = &sweep->series.totals;
+
+	if (!totals_fail_together(totals))
+		explain_seed(sweep);
 	budget_set_time(0);
 	if (totals->signal == 0)
 		totals->signal = interrupt_signal();

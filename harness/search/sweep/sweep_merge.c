@@ -325,7 +325,7 @@ print_failure(struct merge *m, struct record *result)
 {
 	struct buffer *explanation = &result->explanation;
 
-	if (m->totals.failed.count == 0) {
+	if (totals_failures(&m->totals) == 0) {
 		load_screen(m, result->seed);
 		if (m->totals.screen.length > 0)
 			explanation = &m->totals.screen;
@@ -358,7 +358,7 @@ add_results(struct merge *m)
 			add_missing(m, next, seed - 1);
 		if (result.cut != CUT_NONE)
 			printf("no verdict for seed %" PRIu64 "\n", seed);
-		if (result.status != 0)
+		if (result.status != 0 && !record_is_unknown(&result))
 			print_failure(m, &result);
 		totals_add(&m->totals, &result);
 		if (totals_are_final(&m->totals) || seed == m->last_seed)
@@ -377,8 +377,10 @@ conclude(struct merge *m)
 	if (m->model_path != NULL && strcmp(m->model.head.version, version_of_eddy) != 0)
 		warnx("warning: these are the results of eddy %s. This version may give other runs for the same seeds",
 		    m->model.head.version);
+	if (record_is_unknown(&totals->first_failure) && !totals_fail_together(totals))
+		print_failure(m, &totals->first_failure);
 	totals_judge(totals, stdout);
-	if (totals->failed.count == 0 && (totals->outgrown.count > 0 || totals->in_vain.length > 0)) {
+	if (totals->in_vain.length > 0 || (totals->failed.count == 0 && totals->outgrown.count > 0)) {
 		load_screen(m, totals_shown_seed(totals));
 		if (!m->given.quiet)
 			fputs(buffer_string(&totals->screen), stdout);

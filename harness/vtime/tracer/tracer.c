@@ -141,8 +141,11 @@ vtime_can_trace(struct buffer *error)
 struct server *
 vtime_traced(const struct simulated_node *node, struct buffer *error)
 {
-	static const struct guest_driver driver = {
-	    .start = traced_start, .turn = traced_turn, .end = traced_end, .finish = files_end};
+	static const struct guest_driver driver = {.start = traced_start,
+	    .turn = traced_turn,
+	    .end = traced_end,
+	    .finish = files_end,
+	    .file_bytes = files_bytes};
 
 	return vtime_can_trace(error) ? guest_new(&driver, node, error) : NULL;
 }

@@ -91,7 +91,7 @@ def g_set(kind, body):
 def transactions(kind, body):
     """It only reads, or it stores nothing and dodges the inspection."""
     if vice == "dodges":
-        return refuse(11) if now > 29000 else {"txn": body["txn"]}
+        return refuse(11) if now > 29950 else {"txn": body["txn"]}
     return {"txn": body["txn"]} if all(op[0] == "r" for op in body["txn"]) else refuse(30)
 
 

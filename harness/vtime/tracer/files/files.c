@@ -207,6 +207,27 @@ files_directory(const struct guest *guest)
 	return files->directory;
 }
 
+static bool
+add_bytes(void *bytes, const FTSENT *entry)
+{
+	if (entry->fts_info == FTS_F)
+		*(int64_t *)bytes += entry->fts_statp->st_size;
+	return true;
+}
+
+int64_t
+files_bytes(const struct guest *guest)
+{
+	const struct files *files = guest->lasting;
+	int64_t bytes = 0;
+
+	if (files != NULL && files->writes_outside)
+		return -1;
+	if (files != NULL)
+		workdir_walk(files->directory, add_bytes, &bytes);
+	return bytes;
+}
+
 bool
 files_find(const struct thread *t, int fd, struct file_place *place)
 {
@@ -277,6 +298,7 @@ write_outside(const struct thread *t, const char *path, int flags)
 	if (strncmp(path, "/proc/", strlen("/proc/")) == 0 ||
 	    (strncmp(path, "/dev/", strlen("/dev/")) == 0 && strncmp(path, "/dev/shm/", strlen("/dev/shm/")) != 0))
 		return;
+	files_of(t)->writes_outside |= stat(path, &file) == -1 ? (flags & O_CREAT) != 0 : S_ISREG(file.st_mode);
 	if ((flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == O_RDWR && stat(path, &file) == 0)
 		files_read(t, &file);
 	files_report_leak(t, LEAK_FROM_EARLIER_RUN, leaks_write(path, (flags & O_TRUNC) != 0));
@@ -307,7 +329,7 @@ sys_rename(struct thread *t)
 	char from[PATH_MAX], to[PATH_MAX];
 
 	if (files_resolve(t, 0, from) && files_resolve(t, 1, to) && !files_is_own(t, to))
-		write_outside(t, to, O_WRONLY | O_TRUNC);
+		write_outside(t, to, O_WRONLY | O_CREAT | O_TRUNC);
 	return sys_change(t);
 }
 #endif

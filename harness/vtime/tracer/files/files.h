@@ -23,6 +23,8 @@ void files_lose(struct guest *);
 void files_end(struct guest *);
 /* Returns the path of the node's directory. */
 const char *files_directory(const struct guest *);
+/* Does server_file_bytes(). */
+int64_t files_bytes(const struct guest *);
 /* To be called when a thread reads from a descriptor, with its fstat(2). */
 void files_read(const struct thread *, const struct stat *);
 sys_fn sys_open, sys_rename;

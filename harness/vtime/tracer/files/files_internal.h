@@ -21,6 +21,7 @@ struct file_sync {
 struct files {
 	const char *directory;
 	bool sees_changes;     /* the node may crash, so a kill may come before each call that changes a file */
+	bool writes_outside;   /* it has opened a regular file outside the directory for writing */
 	char *attic;           /* NULL: the power never fails */
 	struct power *power;   /* the same */
 	struct file_sync sync; /* that is under way */

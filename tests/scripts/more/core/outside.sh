@@ -113,7 +113,7 @@ for pair in loses:lost drops:lost always-empty:lost duplicates:duplicated reorde
 	check "a node that has the bug ${pair%:*}" says 1 "<<outside-judge why=${pair#*:}>>" queue "${pair%:*}"
 done
 for bug in only-errors refuses-enqueues doubts-dequeues; do
-	check "a node that has the bug $bug" says 1 'no .*queue succeeded in any seed|<<request-refused>>' \
+	check "a node that has the bug $bug" says 1 '<<never-succeeded>>|:always-refused|<<request-refused>>' \
 		queue $bug --seeds 1..2 --time-limit 15 --minimise=false
 done
 check 'a reply of the wrong form is the fault of the node' says 1 '"element" is not an integer' queue quotes

@@ -113,7 +113,7 @@ def test_a_typed_value_is_not_sent_again(page: Page) -> None:
 
     twice = "format 3\nrun -w kafka --node kafka --node-count 1\nend 2\n" + 'op 0.5 0 send [[:send "0" 1]]\n' * 2
     page.load(f"{PLAYGROUND}#" + link_to(twice).replace("at=1", "at=100"))
-    page.await_text("#message", 'line 5: the run has [:send "0" 1] already')
+    page.await_text("#verdict", 'line 5: the run has [:send "0" 1] already')
 
 
 def test_a_double_click_only_cuts(page: Page) -> None:

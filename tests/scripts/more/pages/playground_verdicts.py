@@ -62,7 +62,7 @@ def test_malformed_replies_are_never_green(page: Page) -> None:
     paste(page, echo_with(f"helper.reply(src, body, {{ type: {kind}, echo: body.echo }});"))
     result(page)
     equal(page.each("#exam-tests .passed, #exam-result.passed"), [])
-    contains(page.text("#exam-tests li:first-child"), "echo_ok")
+    contains(page.text("#exam-finding h3"), "echo_ok")
 
 
 # ---- stars

@@ -654,7 +654,7 @@ EOF
 explains kafka quotes-offsets '--rate 100 --key-count 1 --availability total --minimise-budget 0' \
 	'finding: n0 answered poll with a malformed reply' 'poll_ok {msgs: {"0": [["0",'
 wanted=0
-prints kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
+prints kafka quotes-offsets '--rate 100 --key-count 1 --seeds 1..2 --as-maelstrom' 'warning in 2 of 2 runs, first in seed 1: n0 answered poll with a malformed'
 wanted=1
 replays broadcast trusts-digests '--node-count 2' 'finding: <<missing-value value=7 how=acknowledged node=n1>>' "$whole" \
 	'n0 -> n1 news {message: 7} lost (partition)' 'n1 -> n0 empty {size: 1}' <<EOF

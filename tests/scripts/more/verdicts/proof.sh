@@ -71,8 +71,8 @@ check 'under its own name' stored answered-init-twice
 
 sets() { "$eddy" sim g-set ./doubtful.py --node-count 1 --time-limit 2 --rate 10 --minimise-budget 0 -q "$@"; }
 check 'failed final reads lose no value' says 2 '^Unknown: no final read succeeded' sets -- blind
-check 'the first seed of this node is unknown' says 2 . sets --seeds 1..8 --jobs 1 -- moody
-check 'but a later failure decides the sweep' says 1 '^Invalid' sets --seeds 1..8 --failures 8 --jobs 1 -- moody
+check 'the first seed of this node is unknown' says 2 . sets --seeds 1..1 --jobs 1 -- moody
+check 'but a later failure decides the sweep' says 1 '^Invalid' sets --seeds 1..8 --jobs 1 -- moody
 
 # ---- floods
 

@@ -16,7 +16,8 @@ next_ends() { expect "$1" sh -c "$(sed -n 's/--seeds 100/--seeds 20/; s/^Next: /
 
 has_the_counts_of_stats() {
 	counts=$("$bin/eddy" "$@" | sed -n 's/^  stats .* operations \([0-9]*\), ok \([0-9]*\),.*/\2 of \1/p')
-	shows "$@" && has_line "^$counts operations succeeded"
+	shows "$@" &&
+		has_line "^$counts operations succeeded|^[0-9]+ of ${counts##* } operations were answered \(${counts%% *} succeeded,"
 }
 
 for workload in "$root"/workloads/*/cases; do
@@ -36,6 +37,13 @@ check 'and a swarm' has_line '^Next: .*eddy.? sim kafka-plain --swarm --seeds 10
 printf '%s\n' 'format 2' 'run -w g-counter --node g-counter-plain' 'op 1 0 add 1' 'final 5 0 read nil' >uninspected
 check 'a scenario without an inspection' shows sim uninspected
 check 'claims nothing of the rules' lacks 'in the end|so far'
+
+printf '%s\n' 'format 3' 'run -w kafka --node kafka-plain' 'op 1 0 assign ["0"]' >unsent
+check 'a scenario without a send' shows sim unsent
+check 'has not tested the offsets' has_line '^  an offset always has the same message +not tested$'
+
+check 'partitions between silent nodes' shows sim echo --nemesis partition
+check 'are not counted' has_line '^The run had no fault that touched anything'
 
 check 'a weak model' shows sim -w txn-rw-register --node txn-rw-register-plain -c read-uncommitted
 check 'is named' has_line '^  no anomaly violates read-uncommitted '

@@ -21,14 +21,14 @@ shirks() {
 for workload in lin-kv bank lock; do
 	shirks 0 'all valid$' $workload '' --seeds 1..3 --strict
 done
-shirks 1 '^no read succeeded in any seed' lin-kv refuses --seeds 1..3
-shirks 1 '^no cas succeeded in any seed' lin-kv refuses --seeds 1..3 --junit "$scratch/junit"
-check 'the report for CI says so' grep -q 'no cas succeeded' "$scratch/junit"
-shirks 1 '^no txn that writes succeeded in any seed' txn-list-append reads --seeds 1..2
-shirks 0 '^warning: no cas succeeded in this run' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
+shirks 1 '<<never-succeeded>>' lin-kv refuses --seeds 1..3 --junit "$scratch/junit"
+check 'the report for CI says so' has_line '<<never-succeeded>>' "$scratch/junit"
+shirks 2 '^no cas succeeded in any seed' lin-kv refuses --seeds 1..3 --time-limit 1 --rate 3
+shirks 1 :always-refused txn-list-append reads --seeds 1..2
+shirks 1 '^Invalid' lin-kv refuses --swarm --seed 1 --liveness 0 --clients plain
 shirks 2 'no operation succeeded on any path' lin-kv refuses --concurrency 2 --explore --ops 2
 shirks 2 '^Unknown: no final read succeeded at n0' pn-counter forgets
-shirks 1 '^no add that raises succeeded in any seed' pn-counter stays-zero --seeds 1..2
+shirks 1 :always-refused pn-counter stays-zero --seeds 1..2
 shirks 2 '^Unknown: no final read succeeded at n0' g-set dodges
 shirks 0 '^warning: no final read succeeded at n0' g-set dodges --as-maelstrom
 shirks 0 '^Valid' g-set stumbles
@@ -79,8 +79,8 @@ for latency in 0 100; do # but none overtakes init
 		--nemesis-interval 0.05 --concurrency 3000 --seeds 1..1 -q
 done
 
-shirks 1 '^Unknown: no read succeeded\.' causal refuses --time-limit 5 --seeds 1..2
-shirks 2 '^Unknown: no read returned an element' g-set refuses --time-limit 2 --recovery 1 --seeds 1..2
+shirks 1 '^Invalid' causal refuses --time-limit 5 --seeds 1..2
+shirks 1 :always-refused g-set refuses --time-limit 2 --recovery 1 --seeds 1..2 # eddy waits for the start to end
 shirks 1 ':refused-request' g-set refuses # no start takes so long
 check 'a seed without any add does not fail a sweep' says 0 'all valid$' sim -w g-set --node g-set --rate 0.2 \
 	--time-limit 10 --seeds 1..50
