@@ -73,8 +73,7 @@ after_number(const char *text)
 	return digits > 0 && text[digits] == '_' && text[digits + 1] != '\0' ? text + digits + 1 : NULL;
 }
 
-/* Each of Canvas' files has a number of its own. So a prefix that a neighbour shares does not end with such a number.
- */
+/* Each of Canvas' files has its own number. So a prefix that a neighbour shares does not end with such a number. */
 static bool
 is_shared(const char *name, const char *rest, const char *const neighbours[2])
 {

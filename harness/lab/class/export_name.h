@@ -1,19 +1,17 @@
 /*
  * Reads the names that learning platforms give to the entries of an export:
  *
- * Moodle	Ada King_123_assignsubmission_file_ is a folder, or else the prefix of each file. The name and the
- *number may also be those of a group. The default group has no number. Blackboard	Lab
- *1_aking_attempt_2030-01-31-23-59-00_node.py, and a receipt that has .txt after the time. The word "attempt" may be
- *translated. Canvas	kingada_LATE_123_4567_node.py, with the numbers of the student and of the file; or
- *kingada_123_text.html. A group has its own name and the number of one member. With anonymous grading it is
- *anon_Kq7Zw_4567_node.py.
+ * - Moodle: Ada King_123_assignsubmission_file_ is a folder, or else the prefix of each file. The name and the number
+ *   may also be those of a group. The default group has no number.
+ * - Blackboard: Lab 1_aking_attempt_2030-01-31-23-59-00_node.py, and a receipt that has .txt after the time. The word
+ *   "attempt" may be translated.
+ * - Canvas: kingada_LATE_123_4567_node.py, with the numbers of the student and of the file; or kingada_123_text.html.
+ *   A group has its own name and the number of one member. An anonymous file is called anon_Kq7Zw_4567_node.py.
  *
  * The end of a name is the student's own choice, and may look like any of these. So only the first prefix counts.
  */
 #ifndef EXPORT_NAME_H
 #define EXPORT_NAME_H
-
-#include <stdbool.h>
 
 #include "harness/value/arena.h"
 

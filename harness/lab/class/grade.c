@@ -390,9 +390,8 @@ begin(struct roster *roster, const struct grading *g, const char *class, const c
 	if (g->lacks_settings && regrade_needs_deadline(s->arena, roster->students, g->all))
 		refuse(g, EXIT_ARGUMENTS,
 		    arena_printf(s->arena,
-			"%s is from an earlier release, which did not store the deadline: give it with --deadline, or "
-			"give "
-			"today's date if there was none",
+			"%s is from an earlier release, which did not store the deadline: "
+			"give it with --deadline, or give today's date if there was none",
 			s->out));
 	if ((why = confinement_try(s)) != NULL)
 		refuse(g, EXIT_CRASH, why);

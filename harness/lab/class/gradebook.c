@@ -42,8 +42,7 @@ number_in(struct arena *arena, const json_t *marks, const char *key)
 	return json_is_integer(number) ? arena_printf(arena, "%d", (int)json_integer_value(number)) : "";
 }
 
-/* A row without a name and an id has only plain entries, even if the name of a folder looks like one of Canvas' files.
- */
+/* A row without a name and an id has only plain entries, even if a folder is named like one of Canvas' files. */
 struct export_name
 gradebook_origin(struct arena *arena, const json_t *marks)
 {

@@ -155,8 +155,7 @@ platform_book_is_exempt(const char *cell)
 	return strcasecmp(cell, "EX") == 0 || strcasecmp(cell, "N/A") == 0;
 }
 
-/* Blackboard's titles and Moodle's worksheet say what a column takes. In the other formats only its grades show that.
- */
+/* Blackboard's titles and Moodle's worksheet say what a column takes. Otherwise only its grades show that. */
 static void
 check_takes_points(const struct platform_book *book, const struct format *format, const char *path)
 {
@@ -176,9 +175,8 @@ check_takes_points(const struct platform_book *book, const struct format *format
 
 		if (!platform_book_is_exempt(cell) && name_match(arena, "^[a-z]", cell) != NULL)
 			errx(EXIT_ARGUMENTS,
-			    "%s:%d: the column \"%s\" has the grade '%s', so it is graded on a scale: grade it by "
-			    "points, "
-			    "and export it again",
+			    "%s:%d: the column \"%s\" has the grade '%s', so it is graded on a scale: "
+			    "grade it by points, and export it again",
 			    path, row->line, name_shown(arena, title), name_shown(arena, cell));
 	}
 }

@@ -2,12 +2,11 @@
  * The gradebook that a learning platform has exported: whose row is which, and where the grades go. Each format has a
  * row of titles, and then a row for each student:
  *
- * Canvas	Student, ID, SIS User ID, SIS Login ID, Section, and "Lab 1 (123)" for each assignment. Rows without an
- *		ID follow the titles, and one of them has the points that are possible.
- * Moodle	An assignment's grading worksheet: Identifier ("Participant 12"), Full name, Grade, Maximum Grade, and
- *Group if groups hand it in. Or the course's grades: First name, Last name, ID number, Email address, "Assignment: Lab
- *1 (Real)". Blackboard	Last Name, First Name, Username, Student ID, and "Lab 1 [Total Pts: 100 Score] |123" for each
- *column.
+ * - Canvas: Student, ID, SIS User ID, SIS Login ID, Section, and "Lab 1 (123)" for each assignment. Rows without an ID
+ *   follow the titles, and one of them has the points that are possible.
+ * - Moodle's grading worksheet: Identifier ("Participant 12"), Full name, Grade, Maximum Grade, and perhaps Group.
+ * - Moodle's gradebook: First name, Last name, ID number, Email address, and "Assignment: Lab 1 (Real)".
+ * - Blackboard: Last Name, First Name, Username, Student ID, and "Lab 1 [Total Pts: 100 Score] |123" for each column.
  */
 #ifndef PLATFORM_BOOK_H
 #define PLATFORM_BOOK_H
