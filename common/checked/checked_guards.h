@@ -3,8 +3,7 @@
  * reads the arguments first, where the sanitizer sees it. eddy gives each such call the guard's name in the object
  * file.
  *
- * Define GUARD(type, name, parameters, names, checks...) before you include this. `frees` among the checks says that
- * the function may free a value.
+ * Define GUARD(type, name, parameters, names, checks...) before you include this. guards.c defines the checks.
  */
 #define GUARD_PREFIX "checked_guard_"
 
@@ -35,20 +34,28 @@ GUARD(size_t, json_dumpb, (const json_t *value, char *text, size_t size, size_t 
 GUARD(int, json_integer_set, (json_t *value, json_int_t number), (value, number), reads(value))
 GUARD(int, json_string_set, (json_t *value, const char *text), (value, text), reads(value), frees())
 GUARD(int, json_object_set_new, (json_t *object, const char *key, json_t *value), (object, key, value),
-    reads(object), reads(value), frees())
-GUARD(int, json_object_update, (json_t *object, json_t *other), (object, other), reads(object), reads(other), frees())
-GUARD(int, json_object_del, (json_t *object, const char *key), (object, key), reads(object), frees())
-GUARD(int, json_object_clear, (json_t *object), (object), reads(object), frees())
-GUARD(int, json_array_append_new, (json_t *array, json_t *value), (array, value), reads(array), reads(value))
+    reads(object), takes(value), drops(json_object_get(object, key)))
+GUARD(int, json_object_set_new_nocheck, (json_t *object, const char *key, json_t *value), (object, key, value),
+    reads(object), takes(value), drops(json_object_get(object, key)))
+GUARD(int, json_object_iter_set_new, (json_t *object, void *member, json_t *value), (object, member, value),
+    reads(object), reads(member), takes(value), drops(json_object_iter_value(member)))
+GUARD(int, json_object_update, (json_t *object, json_t *other), (object, other),
+    reads(object), reads(other), replaces(object, other))
+GUARD(int, json_object_del, (json_t *object, const char *key), (object, key),
+    reads(object), drops(json_object_get(object, key)))
+GUARD(int, json_object_clear, (json_t *object), (object),
+    reads(object), frees(), release_items(json_is_object(object) ? object : NULL))
+GUARD(int, json_array_append_new, (json_t *array, json_t *value), (array, value), reads(array), takes(value))
 GUARD(int, json_array_insert_new, (json_t *array, size_t i, json_t *value), (array, i, value),
-    reads(array), reads(value))
+    reads(array), takes(value))
 GUARD(int, json_array_set_new, (json_t *array, size_t i, json_t *value), (array, i, value),
-    reads(array), reads(value), frees())
+    reads(array), takes(value), drops(json_array_get(array, i)))
 GUARD(int, json_array_extend, (json_t *array, json_t *other), (array, other), reads(array), reads(other))
-GUARD(int, json_array_remove, (json_t *array, size_t i), (array, i), reads(array), frees())
-GUARD(int, json_array_clear, (json_t *array), (array), reads(array), frees())
+GUARD(int, json_array_remove, (json_t *array, size_t i), (array, i), reads(array), drops(json_array_get(array, i)))
+GUARD(int, json_array_clear, (json_t *array), (array),
+    reads(array), frees(), release_items(json_is_array(array) ? array : NULL))
 /* clang-format on */
 #endif
 
 /* These have guards that need more than a row. */
-#define GUARD_OTHERS "json_delete", "json_pack", "json_unpack"
+#define GUARD_OTHERS "json_delete", "json_pack", "json_pack_ex", "json_vpack_ex", "json_unpack"

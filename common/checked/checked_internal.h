@@ -177,6 +177,9 @@ extern struct checked_failed_pack {
 	json_error_t error;
 } checked_failed_pack;
 
+/* Calls visit() for each JSON value among the arguments of json_pack(), up to any mistake in the format. */
+void checked_format_values(const char *format, va_list, void (*visit)(void *arg, json_t *, bool is_taken), void *arg);
+
 /* callbacks.c: the running wrapper gets the argument of a callback. Ends with an error if that is a message. */
 void checked_callback_note(const void *arg);
 /* Does the same for an RPC, and replaces all three, so that a reply is retired when its callback returns. */
@@ -193,6 +196,22 @@ void checked_read(const void *);
 void checked_guards_begin(void);
 /* Returns the site of the call of jansson that has freed a block, or NULL. */
 const char *checked_guards_freed_at(const void *start);
+
+/* Returns the place of a block in a table with so many. */
+static inline size_t
+checked_slot_of(const volatile void *start, size_t count)
+{
+	return (size_t)((uintptr_t)start * UINT64_C(0x9e3779b97f4a7c15) >> 32) % count;
+}
+
+/* takers.c: from now on, it remembers the calls that take over references. */
+void checked_takers_begin(void);
+/* A function takes over a reference to a value, which may be NULL. `caller` is its return address. */
+void checked_takers_add(const json_t *, const char *function, void *caller);
+/* A new block has this address. */
+void checked_takers_forget(const volatile void *start);
+/* Adds the calls that have taken over a block to the report of an error. */
+void checked_takers_tell(const void *start);
 
 /* leaks.c: warns of blocks to which nothing points. With a node, call it between turns, while no task exists. */
 void checked_leaks_find(void);

@@ -91,6 +91,7 @@ checked_on_bad_access(const char *kind, void *address)
 		checked_error(title_of(kind), "The address is at byte %td of an allocation of %zu bytes.",
 		    (char *)address - (char *)start, size);
 		tell_heap_caller(start, false);
+		checked_takers_tell(start);
 		tell_heap_caller(start, true);
 	} else if (name[0] != '\0') {
 		checked_error(title_of(kind), "The address is at byte %td of `%s`, which has %zu bytes.",

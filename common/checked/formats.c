@@ -101,6 +101,32 @@ read_letter(struct reader *r)
 	return false;
 }
 
+void
+checked_format_values(const char *format, va_list arguments, void (*visit)(void *, json_t *, bool), void *arg)
+{
+	struct reader r = {.at = format};
+	va_list rest;
+
+	va_copy(rest, arguments);
+	while (format != NULL && read_letter(&r)) {
+		/* NOLINTBEGIN(bugprone-branch-clone): the types differ */
+		if (r.type == CHECKED_JSON)
+			visit(arg, va_arg(rest, json_t *), r.letter == 'o');
+		else if (r.type == CHECKED_TEXT)
+			(void)va_arg(rest, const char *);
+		else if (r.type == CHECKED_INT)
+			(void)va_arg(rest, int);
+		else if (r.type == CHECKED_DOUBLE)
+			(void)va_arg(rest, double);
+		else if (r.letter == 'I')
+			(void)va_arg(rest, json_int_t);
+		else
+			(void)va_arg(rest, size_t);
+		/* NOLINTEND(bugprone-branch-clone) */
+	}
+	va_end(rest);
+}
+
 /* ---- types ------------------------------------------------------------------- */
 
 static bool

@@ -29,12 +29,13 @@ static atomic_flag frees_lock = ATOMIC_FLAG_INIT;
 static struct freed *
 slot_for(const volatile void *start)
 {
-	return &frees_seen[((uintptr_t)start * UINT64_C(0x9e3779b97f4a7c15) >> 32) % FREES];
+	return &frees_seen[checked_slot_of(start, FREES)];
 }
 
 static void
-on_malloc(const volatile void *, size_t)
+on_malloc(const volatile void *start, size_t)
 {
+	checked_takers_forget(start);
 }
 
 /* A thread must not spin while the simulator has stopped another one. So it rather leaves a block unknown. */
@@ -52,6 +53,7 @@ void
 checked_guards_begin(void)
 {
 	frees_seen = checked_own_memory(FREES * sizeof(*frees_seen));
+	checked_takers_begin();
 	checked_process.sanitizer->watch_heap(on_malloc, on_free);
 }
 
@@ -113,53 +115,149 @@ reads_all(const json_t *value)
 	reads_nested((json_t *)(uintptr_t)value, path, 0);
 }
 
+/* ---- giving up references ----------------------------------------------------------- */
+
+/*
+ * jansson would drop a container's references where the sanitizer cannot see it. So the guards get references of their
+ * own to the items, and drop those themselves, after they have read each item.
+ */
+
+static void destroy(json_t *);
+
+static json_t *
+held(json_t *value)
+{
+	reads(value);
+	return json_incref(value);
+}
+
+static void
+release(json_t *value)
+{
+	reads(value);
+	if (value != NULL && value->refcount != (size_t)-1 && JSON_INTERNAL_DECREF(value) == 0)
+		destroy(value);
+}
+
+/* Replaces each item of an array or an object by null. */
+static void
+release_items(json_t *container)
+{
+	for (size_t i = 0; i < json_array_size(container); i++) {
+		json_t *item = held(json_array_get(container, i));
+
+		json_array_set_new(container, i, json_null());
+		release(item);
+		reads(container);
+	}
+	for (void *at = json_object_iter(container); at != NULL; at = json_object_iter_next(container, at)) {
+		json_t *item = held(json_object_iter_value(at));
+
+		json_object_iter_set_new(container, at, json_null());
+		release(item);
+		reads(container);
+	}
+}
+
+static void
+destroy(json_t *value)
+{
+	release_items(value);
+	json_delete(value);
+}
+
+/* Returns a new array with the values that an update of an object replaces. */
+static json_t *
+held_for_update(const json_t *object, json_t *other)
+{
+	json_t *replaced = json_array(), *item;
+	const char *key;
+
+	json_object_foreach (other, key, item) {
+		reads(item);
+		json_array_append_new(replaced, held(json_object_get(object, key)));
+	}
+	return replaced;
+}
+
 /* ---- the guards --------------------------------------------------------------------- */
 
-#define GUARD(type, name, parameters, names, ...) \
-	type checked_guard_##name parameters;     \
-	type checked_guard_##name parameters      \
-	{                                         \
-		type result;                      \
-		__VA_ARGS__;                      \
-		result = name names;              \
-		call.is_running = false;          \
-		return result;                    \
+/* The function gives up its reference to a value. It may be NULL. */
+#define drops(value) (frees(), dropped = held(value))
+/* It gives up the references to the values that those of `other` replace. */
+#define replaces(object, other) (frees(), dropped = held_for_update(object, other))
+/* It takes over the program's reference to a value. */
+#define takes(value) (reads(value), checked_takers_add(value, function, __builtin_return_address(0)))
+
+#define GUARD(type, name, parameters, names, ...)              \
+	type checked_guard_##name parameters;                  \
+	type checked_guard_##name parameters                   \
+	{                                                      \
+		[[maybe_unused]] const char *function = #name; \
+		json_t *dropped = NULL;                        \
+		type result;                                   \
+		__VA_ARGS__;                                   \
+		result = name names;                           \
+		release(dropped);                              \
+		call.is_running = false;                       \
+		return result;                                 \
 	}
 
 #include "checked_guards.h"
 
 void checked_guard_json_delete(json_t *);
 json_t *checked_guard_json_pack(const char *format, ...);
+json_t *checked_guard_json_pack_ex(json_error_t *, size_t flags, const char *format, ...);
+json_t *checked_guard_json_vpack_ex(json_error_t *, size_t flags, const char *format, va_list);
 int checked_guard_json_unpack(json_t *, const char *format, ...);
 
 void
 checked_guard_json_delete(json_t *value)
 {
 	frees();
-	json_delete(value);
+	destroy(value);
 	call.is_running = false;
 }
 
-/* Only the result shows which arguments are values. Deeper ones are read when they are sent. */
+static void
+on_packed(void *caller, json_t *value, bool is_taken)
+{
+	reads(value);
+	if (is_taken)
+		checked_takers_add(value, "json_pack", caller);
+}
+
 json_t *
 checked_guard_json_pack(const char *format, ...)
 {
 	va_list arguments;
-	const char *key;
-	json_t *value, *item;
-	size_t i;
+	json_t *value;
 
 	va_start(arguments, format);
+	checked_format_values(format, arguments, on_packed, __builtin_return_address(0));
 	value = json_vpack_ex(NULL, 0, format, arguments);
 	va_end(arguments);
-	reads(value);
-	if (strpbrk(format, "[{") == NULL) /* another thread may be changing what it contains */
-		return value;
-	json_array_foreach (value, i, item)
-		reads(item);
-	json_object_foreach (value, key, item)
-		reads(item);
 	return value;
+}
+
+json_t *
+checked_guard_json_pack_ex(json_error_t *error, size_t flags, const char *format, ...)
+{
+	va_list arguments;
+	json_t *value;
+
+	va_start(arguments, format);
+	checked_format_values(format, arguments, on_packed, __builtin_return_address(0));
+	value = json_vpack_ex(error, flags, format, arguments);
+	va_end(arguments);
+	return value;
+}
+
+json_t *
+checked_guard_json_vpack_ex(json_error_t *error, size_t flags, const char *format, va_list arguments)
+{
+	checked_format_values(format, arguments, on_packed, __builtin_return_address(0));
+	return json_vpack_ex(error, flags, format, arguments);
 }
 
 int
