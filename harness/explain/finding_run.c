@@ -14,16 +14,54 @@ is_set(const struct value *map, const char *key)
 	return value_get(map, key) != NULL && value_equal(value_get(map, key), &value_true);
 }
 
+/* See harness/run/judge/flood_result.h. */
+static void
+tell_growth(struct finding *finding, const struct value *flood)
+{
+	const struct value *first = value_get(flood, "first"), *last = value_get(flood, "last");
+	const struct trace *trace = finding->transcript->trace;
+	struct arena *arena = finding->arena;
+
+	finding_printf(finding, title,
+	    SENTENCE("message-grows message",
+		"The message %s kept growing, so eddy ended the run early and could not check it"),
+	    words_value(arena, evidence_field(flood, "type")));
+	finding_printf(finding, seen,
+	    SENTENCE("message-grew bytes time node last-bytes last-time requested",
+		"The longest message had %" PRId64 " bytes at %s. Then %s sent one of %" PRId64 " bytes at %s. "
+		"All requests of the clients together had only %" PRId64 " bytes."),
+	    evidence_number(first, "bytes"), words_time(arena, evidence_number(first, "time")),
+	    evidence_text(flood, "sender"), evidence_number(last, "bytes"),
+	    words_time(arena, evidence_number(last, "time")), evidence_number(flood, "requested-bytes"));
+	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+		if (m->id >= evidence_number(first, "id") && !trace_is_client(trace, m->src) &&
+		    value_equal(evidence_field(m->body, "type"), evidence_field(flood, "type"))) {
+			finding_message(finding, m);
+			finding->is_of_traffic = true;
+			return;
+		}
+}
+
 static bool
 find_message_limit(struct finding *finding, const struct evidence *evidence)
 {
-	const struct value *budget = value_get(evidence->results, "budget");
+	const struct value *budget = value_get(evidence->results, "budget"), *flood = value_get(budget, "flood");
 
 	if (!is_set(budget, "too-many-messages?"))
 		return false;
+	if (value_get(flood, "last") != NULL) {
+		tell_growth(finding, flood);
+		return true;
+	}
 	finding->title = SENTENCE(
 	    "too-many-messages", "The run had too many messages, so eddy ended it early and could not check it");
 	finding_of_traffic(finding);
+	if (flood != NULL)
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena,
+			SENTENCE("messages-pile-up count",
+			    "They were sent faster than they were delivered, and in the end %" PRId64 " were waiting."),
+			evidence_number(flood, "waiting")));
 	if (value_get(budget, "limit") != NULL)
 		finding->seen = words_join(finding->arena, finding->seen, "\n",
 		    arena_printf(finding->arena,

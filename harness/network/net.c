@@ -506,13 +506,16 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 		if (fault != NET_EARLY)
 			return fault;
 	}
-	if (!packet_fits(to, packet_size(from->src.length + to->dest.length + length + 1)))
+	if (!packet_fits(to, packet_size(from->src.length + to->dest.length + length + 1)) ||
+	    (net->is_flooded && from->is_node))
 		return NET_FLOODED;
 	now = loop_now(net->loop);
 	packet = packet_make(net, now, from, to, body, length);
 	packet_sent(to, packet, now);
 	if (net->storms != NULL)
 		storm_sent(packet, to);
+	if (net->floods != NULL)
+		flood_sent(net, packet);
 	if (fault == NET_EARLY)
 		packet_push(&to->late, packet);
 	else

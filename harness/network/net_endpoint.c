@@ -232,6 +232,7 @@ net_free(struct net *net)
 	RB_FOREACH_SAFE (endpoint, endpoint_tree, &net->endpoints, next)
 		endpoint_free(net, endpoint);
 	storm_free(net->storms);
+	free(net->floods);
 	packet_pool_free(&net->pool);
 	message_log_free(&net->message_log);
 	invariants_free(&net->invariants);

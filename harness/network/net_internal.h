@@ -3,7 +3,7 @@
  * addresses, net_fault.c applies partitions, loss, duplicates and delays, net_intercept.c takes
  * back messages that are under way, net_down.c keeps messages for nodes that are down, and
  * net_hold.c keeps them for the controlled scheduler. net_link.c keeps them in order. storm.c
- * follows what causes what.
+ * follows what causes what, and flood.c watches the size of the traffic.
  */
 #ifndef NET_INTERNAL_H
 #define NET_INTERNAL_H
@@ -133,6 +133,9 @@ struct net {
 	struct endpoint *handler;   /* its receiver */
 	bool frozen;                /* by storm_freeze() */
 
+	struct flood_watch *floods; /* NULL: nobody watches for them; from malloc(3) */
+	bool is_flooded;            /* that watch has found one */
+
 	struct ip_host *hosts; /* of all nodes, or of none */
 	size_t host_count;
 
@@ -221,7 +224,14 @@ void link_free_all(struct endpoint *dest);
 void storm_sent(struct packet *, struct endpoint *dest);
 /* Takes note that a message of a cascade is no longer under way. */
 void storm_forget(struct net *, const struct packet *);
+/* Returns how many repeats of repeats are under way. It is 0 in real time, and without a watch. */
+uint64_t storm_repeats_under_way(const struct net *);
 /* Frees the watch, after all messages. NULL is allowed. */
 void storm_free(struct storm_watch *);
+
+/* ---- flood.c --------------------------------------------------------------- */
+
+/* Takes note of a new message, while floods are watched for. */
+void flood_sent(struct net *, const struct packet *);
 
 #endif

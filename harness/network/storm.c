@@ -324,6 +324,12 @@ storm_forget(struct net *net, const struct packet *packet)
 	w->spare = c;
 }
 
+uint64_t
+storm_repeats_under_way(const struct net *net)
+{
+	return net->storms != NULL ? net->storms->echoes : 0;
+}
+
 void
 storm_has_other_cause(struct net *net)
 {

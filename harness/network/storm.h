@@ -8,7 +8,7 @@
  *
  * A storm needs a proof: in one chain of causes, a message has come back unchanged, and has caused the same again. A
  * token that circles by design does that too, in one endless cascade. In a storm the repeats multiply, or ever more
- * cascades are endless. Any other flood only reaches the limit on messages.
+ * cascades are endless. Any other flood only reaches a limit, such as those of flood.h.
  */
 #ifndef STORM_H
 #define STORM_H

@@ -40,6 +40,7 @@
 enum trial {
 	TRIAL_PASSED = 64, /* or has no verdict */
 	TRIAL_CUT,
+	TRIAL_FLOODED,
 	TRIAL_INVALID,
 	TRIAL_ERROR_IN_C,
 	TRIAL_STACK_IS_FULL,
@@ -84,6 +85,8 @@ trial_of(struct run *run)
 		return TRIAL_NOT_STARTED;
 	if (run->crashed)
 		return ending_is_endless_turn(mishap->ending.kind) ? TRIAL_HUNG : TRIAL_CRASHED;
+	if (run->cut == CUT_MESSAGES && run->flood != NULL)
+		return TRIAL_FLOODED;
 	if (run->cut == CUT_WORK)
 		return TRIAL_CUT;
 	failure_of_run(failure, run);
@@ -167,15 +170,16 @@ static enum checked_outcome
 count_trial(enum trial trial)
 {
 	const bool has_run = trial == TRIAL_PASSED || trial == TRIAL_INVALID;
+	const bool is_cut = trial == TRIAL_CUT || trial == TRIAL_FLOODED;
 
 	if (tally != NULL && trial != TRIAL_LATE)
 		++*(has_run                      ? &tally->whole
-		    : trial == TRIAL_CUT         ? &tally->partly
+		    : is_cut                     ? &tally->partly
 		    : trial == TRIAL_NOT_STARTED ? &tally->not_started
 						 : &tally->broken_off);
 	if (has_run || trial == TRIAL_LATE)
 		return CHECKED_PASSES;
-	return trial == TRIAL_CUT ? CHECKED_PARTLY : CHECKED_CANNOT;
+	return is_cut ? CHECKED_PARTLY : CHECKED_CANNOT;
 }
 
 /* Maelstrom would only see a memory error that makes the program crash. */
@@ -234,6 +238,20 @@ try_plain(struct comparison *c)
 	return c->plain_trial;
 }
 
+/* Large values are very slow in the checked build. So it leaves a flood early, if the plain run has one as well. */
+static enum trial
+try_checked(struct comparison *c, enum checked_extent extent)
+{
+	struct options wary = c->checked;
+	enum trial trial;
+
+	wary.test.is_wary_of_growth = true;
+	trial = try_run(&wary, extent);
+	if (trial == TRIAL_FLOODED && extent == CHECK_ALL && try_plain(c) != TRIAL_FLOODED)
+		return try_run(&c->checked, extent);
+	return trial;
+}
+
 /* A linked node that crashes leaves no run to show. */
 static enum checked_outcome
 compare_with_linked(struct comparison *c, enum checked_extent extent)
@@ -243,12 +261,12 @@ compare_with_linked(struct comparison *c, enum checked_extent extent)
 	enum trial trial;
 
 	*limit_s = MIN(given_s, SUSPECT_TURN_S);
-	trial = try_run(&c->checked, extent);
+	trial = try_checked(c, extent);
 	if (trial == TRIAL_HUNG && try_plain(c) == TRIAL_ENDED_EDDY)
 		return CHECKED_FAILS;
 	*limit_s = given_s;
 	if (trial == TRIAL_HUNG)
-		trial = try_run(&c->checked, extent);
+		trial = try_checked(c, extent);
 
 	if (trial == TRIAL_ERROR_IN_C || (trial == TRIAL_INVALID && try_plain(c) == TRIAL_PASSED))
 		return CHECKED_FAILS;
@@ -261,7 +279,7 @@ compare_with_linked(struct comparison *c, enum checked_extent extent)
 static enum checked_outcome
 compare_with_process(struct comparison *c, enum checked_extent extent)
 {
-	const enum trial trial = try_run(&c->checked, extent);
+	const enum trial trial = try_checked(c, extent);
 
 	if (trial == TRIAL_ERROR_IN_C ||
 	    (trial == TRIAL_STACK_IS_FULL && (try_plain(c) == TRIAL_CRASHED || try_plain(c) == TRIAL_NOT_STARTED)))

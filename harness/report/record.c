@@ -5,6 +5,7 @@
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
+#include "harness/run/budget.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/store/store.h"
 #include "harness/shell/variables.h"
@@ -73,6 +74,7 @@ record_of_run(struct record *record, const struct run *run, const struct test_op
 		record->reason = copy(&record->arena, workload_failure(test->workload));
 	} else if (run->cut != CUT_NONE && record_is_unknown(record)) {
 		record->cut = run->cut;
+		record->flood_cost = run->flood != NULL ? budget_flood_cost(&run->net) : 0;
 		record->reason = copy(&record->arena, results_unknown_reason(run->results));
 	}
 }

@@ -34,6 +34,7 @@ struct record {
 
 	/* What was tried. The record of a job lacks this. */
 	uint64_t messages;
+	uint64_t flood_cost; /* see budget_flood_cost(); 0: the run had no flood */
 	struct tried tried;
 
 	/* These are borrowed, and only the process that has made the record has them. Each may be NULL. */

@@ -15,6 +15,7 @@ static const struct member {
 	size_t offset;
 } members[] = {
     {"messages", COUNT, AT(messages)},
+    {"flood_cost", COUNT, AT(flood_cost)},
     {"operations", COUNT, AT(tried.operations)},
     {"successes", COUNT, AT(tried.successes)},
     {"refusals", COUNT, AT(tried.refusals)},

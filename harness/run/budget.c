@@ -108,15 +108,41 @@ budget_guard_end(void)
 #define PER_SECOND_LEAST   5000 /* a token that circles without a pause, at the default --transit */
 #define SCENARIO_FACTOR    50   /* a scenario may have lost the operations that gave its run room */
 
+/* The limits of a flood. */
+constexpr uint64_t WAIT_LEAST_MS = 100; /* a message usually waits for at most this time and some latencies */
+constexpr uint64_t WAIT_LATENCIES = 2;
+constexpr uint64_t REPEATS_PER_LINK = 40;
+constexpr uint64_t GROWTH_BYTES = 8 << 20;
+constexpr uint64_t GROWTH_BEYOND_REQUESTS = 16;
+constexpr uint64_t WARY_FACTOR = 64;
+constexpr uint64_t BYTES_PER_MESSAGE = 64; /* of a usual size */
+
+/* A flood is stored. With these weights, a series of linked nodes ends before it has stored about 40 MB. */
+constexpr uint64_t FLOOD_COST_PER_MESSAGE = 6;
+constexpr uint64_t FLOOD_BYTES_PER_COST = 20;
+
+static uint64_t
+links_of(const struct test_options *test)
+{
+	return (uint64_t)test->cluster.node_count * (uint64_t)test->cluster.node_count;
+}
+
+static uint64_t
+per_operation(const struct test_options *test)
+{
+	return PER_OPERATION + PER_OPERATION_LINK * links_of(test) + PER_OPERATION_PEER * (uint64_t)test->concurrency;
+}
+
+static uint64_t
+per_second(const struct test_options *test)
+{
+	return MAX(PER_SECOND_LINK * links_of(test), PER_SECOND_LEAST);
+}
+
 static uint64_t
 default_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
 {
-	const uint64_t links = (uint64_t)test->cluster.node_count * (uint64_t)test->cluster.node_count;
-	const uint64_t per_operation =
-	    PER_OPERATION + PER_OPERATION_LINK * links + PER_OPERATION_PEER * (uint64_t)test->concurrency;
-	const uint64_t seconds = (uint64_t)(time_ns / S_NS) + 1;
-
-	return AT_START + per_operation * operations + MAX(PER_SECOND_LINK * links, PER_SECOND_LEAST) * seconds;
+	return AT_START + per_operation(test) * operations + per_second(test) * ((uint64_t)(time_ns / S_NS) + 1);
 }
 
 uint64_t
@@ -134,6 +160,31 @@ budget_message_limit(const struct test_options *test, uint64_t operations, int64
 	    __builtin_mul_overflow(schedule->message_budget, BUDGET_MESSAGES_FACTOR, &of_budget))
 		return limit;
 	return MIN(limit, MAX(of_budget, BUDGET_MESSAGES_MIN));
+}
+
+/* Partitions only drop messages. Other faults and scenarios may hold up all messages of a run. */
+static uint64_t
+waiting_limit(const struct test_options *test, uint64_t operations, int64_t time_ns)
+{
+	const uint64_t wait_ms = WAIT_LEAST_MS + WAIT_LATENCIES * (uint64_t)test->latency.mean_ms;
+
+	if (test->schedule.operations != NULL)
+		return SCENARIO_FACTOR * default_limit(test, operations, time_ns);
+	if (test->nemesis.list != NULL || (test->nemesis.faults & ~FAULT_BIT(FAULT_PARTITION)) != 0)
+		return default_limit(test, operations, time_ns);
+	return AT_START + per_operation(test) / 2 * operations + per_second(test) * wait_ms / 1000;
+}
+
+struct flood_limits
+budget_flood_limits(const struct test_options *test, uint64_t operations, int64_t time_ns)
+{
+	const uint64_t given = test->schedule.message_limit, waiting = waiting_limit(test, operations, time_ns);
+	const uint64_t bytes = MAX(GROWTH_BYTES, MIN(given, UINT64_MAX / BYTES_PER_MESSAGE) * BYTES_PER_MESSAGE);
+
+	return (struct flood_limits){.waiting = MAX(waiting, given),
+	    .repeats = MAX(AT_START + REPEATS_PER_LINK * links_of(test), given),
+	    .bytes = test->is_wary_of_growth ? bytes / WARY_FACTOR : bytes,
+	    .beyond_requests = test->is_wary_of_growth ? 1 : GROWTH_BEYOND_REQUESTS};
 }
 
 uint64_t
@@ -154,6 +205,12 @@ budget_work(const struct test_options *test, uint64_t events, size_t starts)
 	const struct weights *us = node->simulator == NULL ? &linked : node->cooperative ? &cooperative : &traced;
 
 	return (us->run + us->start * (double)starts + us->event * (double)events) / 1e6;
+}
+
+uint64_t
+budget_flood_cost(const struct net_stats *net)
+{
+	return FLOOD_COST_PER_MESSAGE * net->all.sent + (net->server_bytes + net->client_bytes) / FLOOD_BYTES_PER_COST;
 }
 
 uint64_t

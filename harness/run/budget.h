@@ -7,6 +7,7 @@
 
 #include <stdint.h>
 
+#include "harness/network/flood.h"
 #include "harness/run/generator/generator.h"
 
 /* Without --message-limit, a run delivers at most so many times its --message-budget, or else the minimum. */
@@ -40,6 +41,9 @@ void budget_guard_end(void);
  */
 uint64_t budget_message_limit(const struct test_options *, uint64_t operations, int64_t time_ns);
 
+/* Returns the limits of a flood at such a moment, also for a run in real time. --message-limit can only raise them. */
+struct flood_limits budget_flood_limits(const struct test_options *, uint64_t operations, int64_t time_ns);
+
 /*
  * Returns how often a single turn may repeat its messages: the usual number, unless --message-limit has raised the
  * limit of the run. A replay with a lower limit of its own, or of a scenario, gets the same number as its run.
@@ -51,6 +55,8 @@ uint64_t budget_repeat_limit(const struct test_options *, uint64_t usual, uint64
  * takes with a usual node of its kind on a modest machine. It is an estimate, but always the same.
  */
 double budget_work(const struct test_options *, uint64_t events, size_t starts);
+/* Returns how many usual messages cost about as much as a run whose traffic was a flood (flood.h). */
+uint64_t budget_flood_cost(const struct net_stats *);
 /* Returns how many messages cost about so much of that work. */
 uint64_t budget_messages_for(const struct test_options *, double work);
 

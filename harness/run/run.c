@@ -33,6 +33,7 @@
 #include "harness/run/generator/generator.h"
 #include "harness/run/judge/budgets.h"
 #include "harness/run/judge/failure.h"
+#include "harness/run/judge/flood_result.h"
 #include "harness/run/judge/inspection.h"
 #include "harness/run/judge/no_reply.h"
 #include "harness/run/judge/proof.h"
@@ -150,6 +151,8 @@ on_failed(void *arg, int node, const char *why)
 	struct test *test = arg;
 	struct server *server = cluster_server(test->cluster, node);
 
+	if (test->run->flood != NULL)
+		return;
 	buffer_printf(&test->run->report, "node %s %s\n", test->options->cluster.nodes[node], why);
 	if (server != NULL)
 		server_tail(server, &test->run->report);
@@ -162,7 +165,7 @@ on_died(void *arg, struct server *server, const char *how)
 {
 	struct test *test = arg;
 
-	if (test->probing)
+	if (test->probing || test->run->flood != NULL)
 		return;
 	buffer_printf(&test->run->report, "node %s ended before the test did: %s\n", server_id(server), how);
 	server_tail(server, &test->run->report);
@@ -630,16 +633,41 @@ cut_short(struct test *test, enum run_cut cut)
 		buffer_append_string(&text, "--time-budget cut the run short ");
 	else if (cut == CUT_WORK)
 		buffer_append_string(&text, "the limit on its work cut the run short ");
+	else if (test->run->flood != NULL)
+		buffer_printf(
+		    &text, "%s cut the run short ", flood_subject(&test->run->history.arena, test->run->flood));
 	else
 		buffer_printf(&text, "the limit of %" PRIu64 " messages (--message-limit) cut the run short ",
 		    message_limit(test));
 	progress_describe(test->progress, &text);
-	if (cut == CUT_MESSAGES)
+	if (cut == CUT_MESSAGES && test->run->flood == NULL)
 		buffer_append_string(&text, ". `eddy test` has no such limit");
+	else if (cut == CUT_MESSAGES && loop_is_virtual(test->loop))
+		buffer_append_string(&text, ". A higher --message-limit gives it more room");
 	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
 	test->run->cut = cut;
 	buffer_free(&text);
 	end_early(test);
+}
+
+static struct flood_limits
+flood_limits(void *arg)
+{
+	const struct test *test = arg;
+
+	return budget_flood_limits(test->options, operations_so_far(test), loop_now(test->loop));
+}
+
+/* Nodes that send any more are killed. That is no crash of theirs, and no part of the run. */
+static void
+on_flood(void *arg, const struct flood *flood)
+{
+	struct test *test = arg;
+
+	test->run->flood = flood_result(&test->run->history.arena, flood, loop_now(test->loop) - elapsed(test));
+	net_message_log(test->net, NULL);
+	if (!test->ended && !test->probing)
+		cut_short(test, CUT_MESSAGES);
 }
 
 static void
@@ -657,7 +685,7 @@ on_poll(void *arg)
 {
 	struct test *test = arg;
 
-	if (interrupt_of_run() != 0)
+	if (interrupt_of_run() != 0 || test->run->flood != NULL)
 		end_early(test);
 	else if (net_stats(test->net)->all.received >= message_limit(test))
 		cut_short(test, CUT_MESSAGES);
@@ -703,6 +731,7 @@ on_ready(void *arg)
 	loop_trace(test->loop, "clock   operations begin: histories, explanations and scenarios count from here");
 	progress_generator(test->progress, test->generator);
 	storm_begin(test->net);
+	flood_begin(test->net);
 	jepsen_log_operations_begin(test->log, generator_progress(test->generator));
 	if (!loop_is_virtual(test->loop))
 		test->placement = placement_begin(test->loop);
@@ -1057,6 +1086,7 @@ run_phases(struct test *test)
 	announce_run(test);
 	if (o->scheduler == NULL)
 		storm_watch(test->net, o->cluster.node_count, &(struct storm_events){fault_free_for, on_storm, test});
+	flood_watch(test->net, o->cluster.node_count, &(struct flood_events){flood_limits, on_flood, test});
 	prepare_cluster(test, &setup);
 	if (real) {
 		test->cluster_options.node.directory = node_data_begin(test->run, &o->cluster);
@@ -1119,6 +1149,8 @@ result_of_cut(const struct test *test)
 	if (too_many && operations > 0)
 		result = check_with(arena, result, "msgs-per-op",
 		    value_int(arena, (int64_t)(test->run->net.servers.sent / operations)));
+	if (too_many && test->run->flood != NULL)
+		return check_with(arena, result, "flood", test->run->flood);
 	return too_many ? check_with(arena, result, "limit", value_int(arena, (int64_t)message_limit(test))) : result;
 }
 

@@ -29,7 +29,7 @@ struct mishap {
 	struct remains remains; /* of the node */
 };
 
-/* The budget that has cut a simulation short (budget.h). */
+/* The budget that has cut a run short (budget.h). */
 enum run_cut { CUT_NONE, CUT_TIME, CUT_MESSAGES, CUT_WORK };
 
 /* The outcome of a run. */
@@ -53,10 +53,11 @@ struct run {
 	struct protocol protocol;       /* the nodes' violations of the protocol */
 	struct claims claims;           /* a broken one has ended the run: the results have nothing else */
 	const struct value
-	    *storm;            /* NULL, or a message storm. In eddy's way it has ended the run, and the same holds */
-	enum run_cut cut;      /* the same again, and the verdict is unknown */
-	uint64_t late;         /* replies to closed clients that were excused, since faults may stall nodes */
-	const char *in_flight; /* a warning that a request to a service was in flight at the end, or NULL */
+	    *storm;       /* NULL, or a message storm. In eddy's way it has ended the run, and the same holds */
+	enum run_cut cut; /* the same again, and the verdict is unknown */
+	const struct value *flood; /* NULL, or the flood that was the reason for CUT_MESSAGES (flood_result.h) */
+	uint64_t late;             /* replies to closed clients that were excused, since faults may stall nodes */
+	const char *in_flight;     /* a warning that a request to a service was in flight at the end, or NULL */
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	uint64_t touching[FAULT_ROWS]; /* by kind: the faults that have touched a message, a node or a write */

@@ -69,6 +69,7 @@ struct test_options {
 	bool only_decides;          /* nothing happens off the record; test_silence() sets it */
 	const char *unchecked;      /* why a check cannot run, so that a pass would prove too little; NULL: all can */
 	double work_limit;          /* more work (budget_work()) cuts a simulation short; 0: there is no limit */
+	bool is_wary_of_growth;     /* messages that grow cut the run short much sooner, since each byte is costly */
 
 	/* What eddy shows and stores. */
 	bool log_net_send, log_net_recv;

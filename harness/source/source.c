@@ -42,6 +42,8 @@
 #define REPLY_WITHIN_NS  S_NS        /* and for POINT_ARRIVAL */
 #define REPLAY_SHARE     0.8         /* of the time that is left. The rest is for the pages */
 
+constexpr int EXAMPLE_NEIGHBOURS = 200; /* a flood is watched for this many messages on each side of an example */
+
 struct plan {
 	struct source_replay replay; /* first */
 	struct explanation *explanation;
@@ -347,6 +349,34 @@ watch_rows(struct plan *p)
 		r->follower.end_ns = INT64_MAX;
 }
 
+/* Returns when the message was sent that is so many before or after a time, or else the first or the last one. */
+static int64_t
+time_beside(const struct trace *trace, int64_t time_ns, ptrdiff_t messages)
+{
+	size_t place;
+
+	BISECT(place, 0, trace->message_count, trace->messages[place].sent_ns >= time_ns);
+	return trace->messages[MIN(MAX((ptrdiff_t)place + messages, 0), (ptrdiff_t)trace->message_count - 1)].sent_ns;
+}
+
+/* Where messages multiply, even a millisecond has too many steps. Each window keeps the moment that it is for. */
+static void
+narrow_windows(struct follower *f)
+{
+	f->end_ns = 0;
+	for (struct follower_window *w = f->windows; w < f->windows + f->window_count; w++) {
+		const int64_t moment = w->to_ns - f->slack_ns;
+		const int64_t from = time_beside(f->trace, moment, -EXAMPLE_NEIGHBOURS);
+		const int64_t to = time_beside(f->trace, moment, EXAMPLE_NEIGHBOURS);
+
+		if (from > f->trace->messages[0].sent_ns)
+			w->from_ns = MAX(w->from_ns, MIN(from, moment));
+		if (to < f->trace->messages[f->trace->message_count - 1].sent_ns)
+			w->to_ns = MIN(w->to_ns, MAX(to, moment));
+		f->end_ns = MAX(f->end_ns, w->to_ns);
+	}
+}
+
 /* Each millisecond of a storm has hundreds of steps. So it watches only the examples, and what leads to the first. */
 static void
 watch_only_examples(struct plan *p)
@@ -361,6 +391,7 @@ watch_only_examples(struct plan *p)
 	for (size_t i = 0; i < finding->message_count; i++)
 		follower_watch_message(f, finding->messages[i]);
 	follower_watch(f, first->src, first->sent_ns - EXPLANATION_SOON_NS / 2, first->sent_ns);
+	narrow_windows(f);
 }
 
 bool

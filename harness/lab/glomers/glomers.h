@@ -140,6 +140,8 @@ bool glomers_passes(const struct test_case *, const struct record *);
 bool glomers_has_violations(const struct value *results);
 /* Returns whether a limit on messages has ended the run. */
 bool glomers_has_too_many_messages(const struct record *);
+/* Returns the flood that has cut a run short (flood_result.h), or NULL. */
+const struct value *glomers_flood(const struct record *);
 /* Returns whether one of eddy's own limits has ended it, and no bound of the test. */
 bool glomers_lacks_verdict(const struct test_case *, const struct record *);
 /* Returns whether a run that no budget has ended has the verdict unknown. It neither passes nor fails a challenge. */

@@ -388,6 +388,7 @@ glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 	struct glomers_run real;
 
 	if ((simulated->record.results != NULL && !glomers_lacks_verdict(simulated->test, &simulated->record)) ||
+	    glomers_flood(&simulated->record) != NULL || /* it would flood the network in real time, too */
 	    (record_crash_is(&simulated->record, "by-itself") && evidence_number(crash, "operations") > 0))
 		return *simulated;
 	real = glomers_run_once(e, simulated->test, NULL, arena_printf(s->arena, "%s-real", simulated->folder),

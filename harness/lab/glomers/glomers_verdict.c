@@ -2,6 +2,7 @@
 
 #include "glomers.h"
 #include "harness/check/check.h"
+#include "harness/run/judge/flood_result.h"
 #include "harness/run/store/store.h"
 
 bool
@@ -24,11 +25,20 @@ glomers_has_too_many_messages(const struct record *run)
 	return value_get(run->results, "budget") != NULL;
 }
 
-/* Only a test with a bound on messages has a limit of its own. To reach any other limit of eddy's breaks no rule. */
+const struct value *
+glomers_flood(const struct record *run)
+{
+	return value_get(value_get(run->results, "budget"), "flood");
+}
+
+/*
+ * Only a test with a bound on messages has a limit of its own, which says nothing about their size. To reach any other
+ * limit of eddy's breaks no rule.
+ */
 bool
 glomers_lacks_verdict(const struct test_case *c, const struct record *run)
 {
-	return record_crash_is(run, STORE_UNDECIDED) ||
+	return record_crash_is(run, STORE_UNDECIDED) || value_get(glomers_flood(run), "last") != NULL ||
 	       (glomers_has_too_many_messages(run) && !case_has_flag(c, "--message-limit"));
 }
 
@@ -60,6 +70,9 @@ glomers_verdict_words(struct arena *arena, const struct test_case *c, const stru
 		return "did not end in time (--stage-limit)";
 	if (run->results == NULL)
 		return glomers_lacks_verdict(c, run) ? "has no verdict, since eddy had to stop a node" : "crashed";
+	if (glomers_lacks_verdict(c, run) && glomers_flood(run) != NULL)
+		return arena_printf(
+		    arena, "has no verdict, since %s cut it short", flood_subject(arena, glomers_flood(run)));
 	if (glomers_lacks_verdict(c, run))
 		return "has no verdict, since it reached the limit on messages (--message-limit N raises it)";
 	if (glomers_has_too_many_messages(run))

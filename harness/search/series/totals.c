@@ -129,7 +129,7 @@ totals_add(struct totals *totals, struct record *record)
 	}
 	count_if(record->cut != CUT_NONE, &totals->cut, record->seed);
 	count_if(record->cut == CUT_MESSAGES, &totals->outgrown, record->seed);
-	totals->outgrown_messages += record->cut == CUT_MESSAGES ? record->messages : 0;
+	totals->outgrown_messages += record->cut == CUT_MESSAGES ? record->messages + record->flood_cost : 0;
 	totals->unchecked += record->is_unchecked;
 	if (record->status != 0)
 		add_failure(totals, record);

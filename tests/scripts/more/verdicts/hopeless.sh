@@ -29,7 +29,7 @@ echoes() { "$eddy" sim echo ./hopeless.py --node-count 2 "$@"; }
 
 check 'a retry loop has no verdict' says 2 'sent [0-9]+ messages without waiting' echoes -- retries
 check 'has its line' marks RETRIES
-check 'a challenge fails for it' says 1 'FAILED' unwrapped "$eddy" glomers 1 ./hopeless.py -- retries
+check 'a challenge is not passed' says 1 'NO VERDICT.*a backlog of' unwrapped "$eddy" glomers 1 ./hopeless.py -- retries
 check 'in real time' test -e eddy-results/glomers/1-test-real
 check 'and keeps little of the flood' test "$(du -k -s eddy-results | cut -f 1)" -lt 60000
 check 'a loop that ends with its answer passes there' says 0 'PASSED' "$eddy" glomers 1 ./hopeless.py -- resends
