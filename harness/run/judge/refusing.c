@@ -31,6 +31,16 @@ is_listed(const char *const *names, const char *name)
 	return false;
 }
 
+/* Returns whether error 11 may mean that others hold what was asked for, even while no other request is in flight. */
+static bool
+has_shared_resource(const struct workload *workload)
+{
+	for (const char *const *f = workload->liveness.kinds; f != NULL && *f != NULL; f++)
+		if (workload_allows(workload, ERROR_TEMPORARILY_UNAVAILABLE, *f, false))
+			return is_listed(workload->liveness.collisions, "temporarily-unavailable");
+	return false;
+}
+
 /*
  * An answer such as "no such key" is about the state, and so is error 11 where it means that others hold what was
  * asked for. The checkers judge those. In a slow network, a node that gives up after a long try has timed out.
@@ -42,7 +52,7 @@ refusing_counts(
 	if (error == NULL || !error_is_named(error) || (waited_ns >= S_NS && no_reply_may_be_latency(options)))
 		return false;
 	if (strcmp(error, "temporarily-unavailable") == 0)
-		return !is_listed(workload->liveness.collisions, error);
+		return !has_shared_resource(workload);
 	return strcmp(error, "abort") == 0 || !is_listed(workload->liveness.answers, error);
 }
 

@@ -32,8 +32,8 @@ index index-by-document
 kafka kafka --key-count 2
 limit limit-bucket --time-limit 12
 lin-kv lin-kv
-lock lock-lease
-mapreduce mapreduce
+lock lock-lease --time-limit 12
+mapreduce mapreduce --time-limit 12
 members members-heartbeat --recovery 10
 or-set or-set
 pn-counter pn-counter
@@ -86,9 +86,10 @@ in_lab() {
 }
 
 # These runs mostly wait, so they run side by side. On a busy machine a spoiled one may be unknown, and so may a
-# correct one, which then gets further tries.
+# correct one, which then gets further tries. Dropping every other reply is left out: that proves a bug only if the
+# requests have found the cluster idle, which in real time depends on the machine.
 in_real() {
-	local way all=0
+	local way all=0 ways=${ways/every-other/}
 
 	for _ in 1 2 3; do
 		spoiled none test --store "real/$workload/none"
