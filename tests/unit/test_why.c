@@ -178,6 +178,7 @@ explain(const char *command)
 		parse(&line, COMMAND_SIM, words);
 		line.options.test.is_short = true; /* a kind of operation that never succeeds is not the bug here */
 		run_test(&run, &line.options.test);
+		run.never_succeeds = false;
 		if (run_exit_status(&run) != 0) {
 			out = open_memstream(&text, &length);
 			report_explain(&run, &line.options.test, &(struct report_context){0}, &screen);
