@@ -1,6 +1,6 @@
 /*
- * A node whose costs are known in advance, for tests/scripts/more/verdicts/figures.sh. Each node has registers and a
- *set of its own.
+ * A node whose costs are known in advance, for tests/scripts/more/evidence/figures.sh. Each node has registers and a
+ * set of its own.
  *
  *	write	stores 1000 characters, sends a note to each peer, and answers after 100 ms. 4 s later it sends one more
  *	read	gives error 20 after 300 ms if the key has no value. Otherwise the next node answers, after 40 ms

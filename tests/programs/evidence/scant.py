@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Cooperative nodes whose runs are easy to misjudge, for tests/scripts/more/verdicts/evidence.sh. The argument is a mode."""
+"""Cooperative nodes whose runs are easy to misjudge, for tests/scripts/more/evidence/. The argument is a mode."""
 import itertools
 import os
 import random

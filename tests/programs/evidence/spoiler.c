@@ -1,5 +1,5 @@
 /*
- * A proxy that spoils what a correct node tells its clients, for tests/scripts/more/verdicts/spoiled.sh:
+ * A proxy that spoils what a correct node tells its clients, for tests/scripts/more/evidence/spoiled.sh:
  *
  *	spoiler WAY NODE [ARGUMENT...]
  *	spoiler --list
