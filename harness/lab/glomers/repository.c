@@ -1,8 +1,6 @@
 /* Source is a program if it defines its language's entry point. Any other file is one if something can start it. */
 #include "repository.h"
 
-#include <sys/time.h>
-
 #include <fnmatch.h>
 #include <regex.h>
 
@@ -129,13 +127,19 @@ add_projects(struct reader *in, const char *folder)
 	}
 }
 
+static bool
+is_later(struct timespec a, struct timespec b)
+{
+	return a.tv_sec != b.tv_sec ? a.tv_sec > b.tv_sec : a.tv_nsec > b.tv_nsec;
+}
+
 /* Moves a time on to that of a file, and returns whether the file is newer. */
 static bool
 advance(struct timespec *time, const char *path)
 {
 	struct stat file;
 
-	if (stat(path, &file) == -1 || !timespeccmp(&file.st_mtim, time, >))
+	if (stat(path, &file) == -1 || !is_later(file.st_mtim, *time))
 		return false;
 	*time = file.st_mtim;
 	return true;
@@ -282,7 +286,7 @@ date_projects(struct reader *in)
 		}
 	}
 	for (struct project *p = in->projects; p != NULL; p = p->next)
-		p->is_stale = p->has_program && timespeccmp(&p->edited, &p->built, >);
+		p->is_stale = p->has_program && is_later(p->edited, p->built);
 }
 
 /* eddy cannot tell from which source a binary was built, so any source in its language takes its place. */
