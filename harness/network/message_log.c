@@ -71,7 +71,7 @@ goes_on(struct message_log *log, int64_t time_ns, const struct envelope *envelop
 {
 	if (log->ends_at_flood && !log->is_ended && log->begun && log->bytes + log->beside >= MESSAGE_LOG_FLOOD_BYTES &&
 	    (log->sent > MESSAGE_LOG_FLOOD_FACTOR * log->requests ||
-		log->server_bytes - log->longest > MESSAGE_LOG_FLOOD_FACTOR * log->client_bytes)) {
+		log->node_bytes - log->longest > MESSAGE_LOG_FLOOD_FACTOR * log->client_bytes)) {
 		fprintf(log->file, "{\"type\":\"gap\",\"time\":%" PRId64 ",\"id\":%" PRId64 "}\n",
 		    time_ns - log->origin, envelope->id);
 		log->is_ended = true;
@@ -145,8 +145,8 @@ message_log_sent(struct message_log *log, int64_t time_ns, const struct envelope
 	log->requests += envelope->src[0] == 'c';
 	if (envelope->src[0] == 'c' || envelope->dest[0] == 'c') {
 		log->client_bytes += envelope->length;
-	} else {
-		log->server_bytes += envelope->length;
+	} else if (envelope->src[0] == 'n' && envelope->dest[0] == 'n') {
+		log->node_bytes += envelope->length;
 		log->longest = MAX(log->longest, envelope->length);
 	}
 	tell(log, log->show_sent, "send", time_ns, envelope);

@@ -40,7 +40,7 @@
 
 /*
  * It is a flood once so much has been stored, and there have been so many messages for each one of a client, or so many
- * bytes between servers for each byte from or to a client.
+ * bytes between nodes for each byte from or to a client. Large values in a service are usual, and do not count.
  */
 #define MESSAGE_LOG_FLOOD_BYTES  ((size_t)36 << 20)
 #define MESSAGE_LOG_FLOOD_FACTOR 20
@@ -63,8 +63,8 @@ struct message_log {
 	bool ends_at_flood, is_ended;
 	size_t beside;         /* bytes that are stored in other files of the run */
 	size_t sent, requests; /* all messages, and those of clients */
-	size_t server_bytes, client_bytes;
-	size_t longest; /* of a message between servers; it does not count, since one message is no flood */
+	size_t node_bytes, client_bytes;
+	size_t longest; /* of a message between nodes; it does not count, since one message is no flood */
 
 	/* Until it is known when operations begin, lines wait in `early`. */
 	bool begun;
