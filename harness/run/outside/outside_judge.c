@@ -93,17 +93,19 @@ names_keys(const struct history *history)
 
 /* Each key is an object of its own. */
 static const struct value *
-ask_model_by_key(
-    const struct check_model *model, struct arena *arena, const struct history *history, struct check_options options)
+ask_model_by_key(const struct check_model *model, struct arena *arena, const struct history *history,
+    const struct check_options *options)
 {
 	const struct keyed_history keyed = audit_keys(arena, history, FUNCTIONS("key"));
+	struct independent each = {.check = model->check};
+	struct check_options for_keys = *options;
 
 	if (keyed.error != NULL)
 		return check_failed(arena, "some operations have a \"key\", and others have none");
 	if (model->keyed_check != NULL)
-		return model->keyed_check(arena, keyed.pairs, &options);
-	options.context = &(struct independent){.check = model->check};
-	return check_independent(arena, keyed.pairs, &options);
+		return model->keyed_check(arena, keyed.pairs, options);
+	for_keys.context = &each;
+	return check_independent(arena, keyed.pairs, &for_keys);
 }
 
 /* A short run may have no operations. That is for the model to judge, as in eddy's own workloads. */
@@ -118,7 +120,7 @@ ask_model(const struct outside *outside, struct arena *arena, const struct histo
 	if (why != NULL)
 		return check_failed(arena, "%s", why);
 	if (names_keys(history))
-		return ask_model_by_key(model, arena, history, *options);
+		return ask_model_by_key(model, arena, history, options);
 	if (model->check == NULL)
 		return model->keyed_check(arena, audit_one_key(arena, history), options);
 	return model->check(arena, history, options);

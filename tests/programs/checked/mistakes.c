@@ -81,6 +81,7 @@ MISTAKE(keeps_text)
 {
 	if (s->text != NULL && strcmp(s->text, "") == 0) /* named */
 		return;
+	/* cppcheck-suppress ignoredReturnValue ; eddy must find the mistake all the same */
 	node_unpack(n, m, "{s:s}", "echo", &s->text); /* named */
 }
 
@@ -201,6 +202,7 @@ MISTAKE(number_as_key)
 /* error: Unexpected end of format string */
 MISTAKE(open_bracket)
 {
+	/* cppcheck-suppress ignoredReturnValue ; eddy must find the mistake all the same */
 	node_unpack(n, m, "{s:o", "echo", &echo); /* named */
 }
 
@@ -213,6 +215,7 @@ MISTAKE(too_few)
 /* error: I needs a json_int_t by its address */
 MISTAKE(narrow_target)
 {
+	/* cppcheck-suppress ignoredReturnValue ; eddy must find the mistake all the same */
 	node_unpack(n, m, "{s:I}", "msg_id", &s->requests); /* named */
 }
 
