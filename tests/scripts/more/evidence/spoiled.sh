@@ -71,7 +71,7 @@ in_single() { simulated --seed 1; }
 in_sweep() { simulated --seeds 1..2 --jobs 1; }
 
 in_lab() {
-	local way number=1 flags="$flags --budget service-messages<=1000000" # without it, a lab allows no service
+	local way number=1 flags="$flags service-messages<=1000000" # without it, a lab allows no service
 
 	mkdir "lab-$workload" && cp "$root/tests/programs/evidence/spoiler.c" "lab-$workload/node.c" || return
 	echo 'week 1 Spoiled replies' >"lab-$workload/stages"
