@@ -50,6 +50,7 @@ static const struct kind {
     {"repeated-value", SEVERITY_SLIGHT},
     {"invented-commit", SEVERITY_SLIGHT},
     {"in-reply-to", SEVERITY_SLIGHT},
+    {"reply-twice", SEVERITY_SLIGHT},
     {RANKS_REFUSED, SEVERITY_SLIGHT},
     {RANKS_GIVEN_UP, SEVERITY_SLIGHT},
     {RANKS_UNCHECKED, SEVERITY_SLIGHT},

@@ -13,6 +13,7 @@
 #include "client.h"
 #include "encode.h"
 #include "harness/os/zeroed_array.h"
+#include "harness/value/sentence.h"
 #include "memory.h"
 
 struct client {
@@ -20,6 +21,7 @@ struct client {
 	int number;
 	struct endpoint *endpoint;
 	int64_t next_msg_id;
+	int64_t answered_id; /* the msg_id of the last request that got its reply in time; 0: none */
 
 	/* The request under way. */
 	bool waiting;
@@ -268,6 +270,11 @@ report_stray(struct client *client, const char *node, const struct value *body)
 		client_report(client, node, body,
 		    (struct breach){
 			.rule = "in-reply-to", .signature = buffer_string(&signature), .cause = buffer_string(&cause)});
+	else if (value_get(body, "in_reply_to")->integer == client->answered_id)
+		client_report(client, node, body,
+		    (struct breach){.rule = "reply-twice",
+			.cause = SENTENCE("reply-twice", "answered a request that already had its reply"),
+			.warning = true});
 	buffer_free(&signature);
 	buffer_free(&cause);
 }
@@ -315,6 +322,7 @@ receive(void *arg, const struct envelope *envelope)
 		report_stray(client, envelope->src, body);
 		return true;
 	}
+	client->answered_id = client->msg_id;
 	client_answer(client, body);
 	return true;
 }

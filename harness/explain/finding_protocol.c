@@ -60,7 +60,7 @@ promise_of(const struct evidence *evidence, const struct value *entry)
 		       "names.";
 	if (has_rule(entry, "reply"))
 		return "A reply is about what its request asked for, and returns only values that clients wrote.";
-	if (has_rule(entry, "in-reply-to"))
+	if (has_rule(entry, "in-reply-to") || has_rule(entry, "reply-twice"))
 		return "A node answers each request once, with the request's msg_id as in_reply_to.";
 	if (has_rule(entry, "late-reply"))
 		return "A node answers before the client times out, or not at all.";
