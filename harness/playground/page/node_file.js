@@ -3,7 +3,8 @@
 /** node.js is the code of the editor and the labs' helper in one file, which needs only Node.js. */
 
 const NODE_FILE_BEGIN = /^function main\(require\) \{( "use strict";)?\n/m; // earlier releases were strict
-const NODE_FILE_END = "\n} // The end of your code. The rest is the helper of eddy's labs.\n";
+const NODE_FILE_END = "\n/* The end of your code. The rest is the helper of eddy's labs. */ }\n";
+const EARLIER_END = "\n} // The end of your code. The rest is the helper of eddy's labs.\n";
 
 /** Returns the files of the helper by their names. Only a lab needs helper_preload.js. */
 const helperTexts = () => textsMatching(/\/lab-kit\/javascript\/(?!helper_preload)(.*)/);
@@ -19,7 +20,7 @@ const namesNodeFile = (scenario) => /^[ \t]*run\s.*--bin \.\/node\.js\s/m.test(`
  * @param {Challenge} challenge
  */
 function writeNodeFile(code, { name, workload }) {
-  const modules = [...helperTexts()].map(([file, text]) => `"./${file}"(require, module) {\n${text}},`);
+  const modules = [...helperTexts()].map(([file, text]) => `"./${file}": function (require, module) { ${text}},`);
   return `#!/usr/bin/env node
 // After chmod +x node.js, test it with either of these:
 //   eddy glomers ${name} ./node.js
@@ -36,15 +37,21 @@ ${code.replace(/^#!/, "//#!")}${NODE_FILE_END}
       require("vm").compileFunction(text, ["require", "module", "exports"], { filename })(require, main, main.exports);
     });
   }
-  const loaded = {};
-  function load(name) {
-    const file = name.replace(/(\\.js)?$/, ".js").replace(/^\\.\\/node\\.js$/, "./helper_demo.js");
-    if (!sources[file]) return require(name);
-    if (!loaded[file]) sources[file](load, (loaded[file] = {}));
-    return loaded[file].exports;
+  // Each part of the helper becomes a script with a name of its own. So errors and eddy tell its lines from yours.
+  function start(sources, require, main) {
+    const loaded = {};
+    function load(name) {
+      const file = name.replace(/(\\.js)?$/, ".js").replace(/^\\.\\/node\\.js$/, "./helper_demo.js");
+      if (!sources[file]) return require(name);
+      if (!loaded[file]) {
+        require("vm").runInThisContext(\`(\${sources[file]})\`, \`eddy\${file.slice(1)}\`)(load, (loaded[file] = {}));
+      }
+      return loaded[file].exports;
+    }
+    load("./helper.js");
+    main(Object.assign(load, require));
   }
-  load("./helper.js");
-  main(Object.assign(load, require));
+  process.nextTick(require("vm").runInThisContext(\`(\${start})\`, "eddy/helper_start.js"), sources, require, main);
 })({
 ${modules.join("\n")}
 });
@@ -56,7 +63,8 @@ ${modules.join("\n")}
  * @param {string} text
  */
 function readNodeFile(text) {
-  const [begin, end] = [NODE_FILE_BEGIN.exec(text), text.lastIndexOf(NODE_FILE_END)];
+  const begin = NODE_FILE_BEGIN.exec(text);
+  const end = Math.max(text.lastIndexOf(NODE_FILE_END), text.lastIndexOf(EARLIER_END));
   if (!begin || end < begin.index) return { code: text };
   const code = text.slice(begin.index + begin[0].length, end).replace(/^\/\/#!/, "#!");
   return { code, name: /eddy glomers (\w+)/.exec(text)?.[1] };

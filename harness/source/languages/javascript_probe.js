@@ -1,4 +1,4 @@
-// Tells eddy the stack at each write to stdout, and if it asks for them the lines that run (harness/source/probe.h).
+// Tells eddy the stack of each message to stdout, and if it asks for them the lines that run (harness/source/probe.h).
 "use strict";
 
 const fs = require("fs");
@@ -6,7 +6,12 @@ const fs = require("fs");
 const EDDY = 0x7edd0000;
 const FRAMES = 40;
 const FRAME = /^ +at (?:async )?(?:(.*?) \()?(?:file:\/\/)?(\/.*):(\d+):\d+\)?$/;
+const HELPER = /\/helper(_[a-z]+)?\.js$/; // of the labs
+const ENCODED_MAX = 10000;
 const writeSync = fs.writeSync;
+
+/** @type {Map<string, ReturnType<typeof frames>>} the stacks of the latest messages that became JSON, by that text */
+const encoded = new Map();
 
 let task = 0; // the number of the input on which the program works, while eddy gets the lines
 
@@ -31,10 +36,28 @@ function frames() {
   });
 }
 
-/** @param {unknown} text */
-function tell(text) {
-  writeSync(EDDY, JSON.stringify(["print", task, frames(), String(text)]));
+/**
+ * A library may keep messages, and write them when no line of the user runs. Then the stack of their encoding counts.
+ * @param {unknown} output
+ */
+function tell(output) {
+  const [text, stack] = [String(output), frames()];
+  const isDeferred = stack.every(([path]) => HELPER.test(String(path)));
+  for (const part of isDeferred ? text.split(/(?<=\n)/) : [text]) {
+    const sender = (isDeferred && encoded.get(part.trimEnd())) || stack;
+    writeSync(EDDY, JSON.stringify(["print", task, sender, part]));
+  }
 }
+
+JSON.stringify = new Proxy(JSON.stringify, {
+  apply(stringify, self, args) {
+    const text = Reflect.apply(stringify, self, args);
+    if (text === undefined || text[0] !== "{" || !text.includes('"dest":')) return text;
+    if (encoded.size === ENCODED_MAX) encoded.delete(String(encoded.keys().next().value));
+    encoded.set(text, frames());
+    return text;
+  },
+});
 
 fs.writeSync = (...args) => {
   if (args[0] === 1) tell(args[1]);

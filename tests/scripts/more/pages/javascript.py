@@ -2,6 +2,7 @@
 """The editor's code does the same in the page's interpreter and as a download. playground-javascript.sh runs it."""
 
 import json
+import re
 import subprocess
 import sys
 from functools import cache
@@ -145,6 +146,8 @@ def test_a_program_for_maelstroms_library():
 def test_downloads_open_again():
     text = download(DEMO).read_text()
     earlier = text.replace("function main(require) {", 'function main(require) { "use strict";')
+    earlier, count = re.subn(r"(?m)^/\* (The end of your code.*) \*/ }$", r"} // \1", earlier)
+    equal(count, 1)
     equal(with_node_file(f"{json.dumps([text, earlier])}.map(readNodeFile)"), [{"code": DEMO, "name": "1"}] * 2)
 
 
