@@ -9,6 +9,8 @@
 #include "fault_words.h"
 #include "harness/network/fault_kinds.h"
 #include "harness/value/digest.h"
+#include "harness/value/value_table.h"
+#include "single_words.h"
 
 #define BODY_BYTES 48
 
@@ -18,6 +20,8 @@ struct finder {
 	const struct finding *finding;
 	int64_t end_ns;
 	bool *is_overtaken; /* by the indices of messages: a later one on its link has arrived before it */
+	struct value_table
+	    bystanders; /* the values of other writes than the finding's, unless the failure needs them */
 	struct need *items;
 	size_t count, capacity;
 };
@@ -107,6 +111,73 @@ effect_words(const struct finder *f, const struct transcript_row *fault, const s
 	}
 }
 
+/* ---- messages about other values -------------------------------------------------------- */
+
+static bool
+is_needed(const struct cause_needs *needs, size_t row)
+{
+	for (size_t i = 0; i < needs->count; i++)
+		if (needs->rows[i] == row)
+			return true;
+	return false;
+}
+
+/* The finding's write has its value in some field of its request. Other writes have theirs in the same one. */
+static void
+find_bystanders(struct finder *f, const struct cause *cause)
+{
+	const struct finding_followed *followed = &f->finding->followed;
+	const struct trace_message *write;
+	const char *field = NULL;
+
+	if (followed->value == NULL || followed->write == NULL ||
+	    (write = f->t->rows[finding_row(f->finding, f->t, followed->write)].message) == NULL)
+		return;
+	for (size_t i = 0; i < trace_field_count(write); i++)
+		if (!trace_is_envelope(trace_field_name(write, i)->text) &&
+		    value_equal(trace_field(write, i), followed->value))
+			field = trace_field_name(write, i)->text;
+	for (size_t row = 1; field != NULL && row <= f->t->count; row++) {
+		const struct trace_message *m = f->t->rows[row].message;
+
+		if (m != NULL && f->t->rows[row].op != NULL && trace_type(m) == trace_type(write) &&
+		    value_get(m->body, field) != NULL && !is_needed(&cause->operations, row))
+			value_table_add(&f->bystanders, value_get(m->body, field));
+	}
+}
+
+static bool
+has_bystander(const struct finder *f, const struct value *whole)
+{
+	const bool has_items = whole->type == VALUE_MAP || value_is_sequence(whole);
+
+	for (size_t i = 0; has_items && i < whole->count; i++)
+		if (has_bystander(f, value_at(whole, i)))
+			return true;
+	return value_table_find(&f->bystanders, whole) != VALUE_TABLE_NONE;
+}
+
+/* Returns whether a message has such a value, but not that of the finding. A reply is about what its request has. */
+static bool
+is_about_bystander(const struct finder *f, const struct trace_message *message)
+{
+	const struct trace_message *const exchange[] = {message, transcript_entry(f->t, message)->request};
+	bool has_other = false;
+
+	for (size_t k = 0; k < 2 && f->bystanders.count > 0 && exchange[k] != NULL; k++) {
+		const struct trace_message *m = exchange[k];
+
+		for (size_t i = 0; i < trace_field_count(m); i++) {
+			if (trace_is_envelope(trace_field_name(m, i)->text))
+				continue;
+			if (evidence_contains(trace_field(m, i), f->finding->followed.value))
+				return false;
+			has_other |= has_bystander(f, trace_field(m, i));
+		}
+	}
+	return has_other;
+}
+
 /* ---- the messages of a fault ------------------------------------------------------------ */
 
 static bool *
@@ -129,7 +200,8 @@ find_overtaken(struct arena *arena, const struct trace *trace)
 
 /*
  * Names the first message of each type, and returns how many the fault has hit. Of delayed messages it takes only those
- * that were overtaken, if `wants_overtaken` says so.
+ * that were overtaken, if `wants_overtaken` says so. A message about another value is only counted, unless the fault
+ * was aimed at that message.
  */
 static size_t
 name_messages(struct finder *f, size_t number, bool wants_overtaken)
@@ -147,7 +219,8 @@ name_messages(struct finder *f, size_t number, bool wants_overtaken)
 		if (kind == NEED_FAULT || types.count == NEEDS_MESSAGES || f->t->entries[i].row == 0 ||
 		    transcript_is_background(f->t, f->t->entries[i].row) ||
 		    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a cause with a fault has this array */
-		    (kind == NEED_DELAYED && wants_overtaken && !f->is_overtaken[i]))
+		    (kind == NEED_DELAYED && wants_overtaken && !f->is_overtaken[i]) ||
+		    (single_form_of(fault->op) != FORM_MESSAGE && is_about_bystander(f, m)))
 			continue;
 		if ((*number_map_add(&types, digest_number(trace_type(m), kind), 0))++ == 0)
 			add(f, number, kind, m, effect_words(f, fault, m));
@@ -214,15 +287,6 @@ add_operation(struct finder *f, size_t number)
 		      : row->op->f);
 }
 
-static bool
-is_needed(const struct cause_needs *needs, size_t row)
-{
-	for (size_t i = 0; i < needs->count; i++)
-		if (needs->rows[i] == row)
-			return true;
-	return false;
-}
-
 struct needs
 needs_find(const struct transcript *t, const struct finding *finding, const struct cause *cause)
 {
@@ -232,8 +296,10 @@ needs_find(const struct transcript *t, const struct finding *finding, const stru
 	    .end_ns = finding_end(finding) < 0 ? INT64_MAX : finding_end(finding)};
 	struct needs needs = {0};
 
-	if (cause != NULL && cause->faults.count > 0)
+	if (cause != NULL && cause->faults.count > 0) {
 		f.is_overtaken = find_overtaken(f.arena, t->trace);
+		find_bystanders(&f, cause);
+	}
 	for (size_t row = 1; cause != NULL && row <= t->count; row++) {
 		if (t->rows[row].kind == TRANSCRIPT_FAULT && is_needed(&cause->faults, row))
 			add_fault(&f, row);
@@ -244,5 +310,6 @@ needs_find(const struct transcript *t, const struct finding *finding, const stru
 	for (; needs.count < f.count; needs.count++)
 		needs.items[needs.count] = f.items[needs.count];
 	free(f.items);
+	value_table_free(&f.bystanders);
 	return needs;
 }

@@ -5,6 +5,7 @@
 #include "explanation.h"
 #include "fault_words.h"
 #include "harness/value/bisect.h"
+#include "single_words.h"
 
 #define BODY_BYTES       72
 #define WHOLE_BODY_BYTES 1000
@@ -285,6 +286,21 @@ word_operation(struct wording *w, struct explanation_row *words)
 		note(w, "ends at %s", words_time(w->arena, end->time));
 }
 
+/* A fault of a single message names that message, if the trace has it. */
+static const char *
+word_fault(const struct wording *w)
+{
+	const struct op *op = w->row->op;
+	const struct trace *trace = w->t->trace;
+
+	if (single_form_of(op) == FORM_MESSAGE && single_message_id(op)->type == VALUE_INT)
+		for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
+			if (m->id == single_message_id(op)->integer)
+				return single_message_words(
+				    w->arena, op, abridge_message(&w->e->finding, m, BODY_BYTES));
+	return fault_words(w->arena, w->t->history, op);
+}
+
 /* Whether the row is a request that eddy has added to learn the state, and has marked with this key. */
 static bool
 is_question(const struct wording *w, const char *mark)
@@ -321,7 +337,7 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 	else if (row->kind == TRANSCRIPT_AFTERMATH)
 		words.what = row->op->value->text;
 	else
-		words.what = fault_words(w.arena, w.t->history, row->op);
+		words.what = word_fault(&w);
 	if (row->end != NULL && e->slice.left_out > 0)
 		note(&w, "until %s", words_time(w.arena, row->end->time));
 	words.notes = w.notes;

@@ -109,6 +109,13 @@ link_words(struct arena *arena, const struct value *deaf, const char *verb)
 }
 
 const char *
+single_message_words(struct arena *arena, const struct op *op, const char *message)
+{
+	return arena_printf(arena, "the network %s %s from %s to %s", interception_words(op), message,
+	    op->value->items[SRC]->text, op->value->items[DEST]->text);
+}
+
+const char *
 single_words(struct arena *arena, const struct op *op)
 {
 	const struct value *value = op->value;
@@ -121,9 +128,7 @@ single_words(struct arena *arena, const struct op *op)
 	case FORM_HEAL:
 		return link_words(arena, value->items[1], "heals");
 	case FORM_MESSAGE:
-		return arena_printf(arena, "the network %s message %s of those %s from %s to %s",
-		    interception_words(op), words_value(arena, value->items[NUMBER]),
-		    is(op, "release") ? "held" : "in flight", value->items[SRC]->text, value->items[DEST]->text);
+		return single_message_words(arena, op, "a message");
 	case FORM_TIMER:
 		return arena_printf(arena, "the clocks of %s skip %s, and its timer fires", value->items[0]->text,
 		    words_duration(arena, value->items[1]->integer));

@@ -28,6 +28,8 @@ const struct value *single_message_id(const struct op *);
 bool single_ends(const struct op *, const struct op *start);
 /* Returns a clause in the arena: "n1 resumes". For FORM_OTHER it returns NULL. */
 const char *single_words(struct arena *, const struct op *);
+/* The same for FORM_MESSAGE, with words for the message: "the network drops gossip {value: 7} from n0 to n1". */
+const char *single_message_words(struct arena *, const struct op *, const char *message);
 /* Returns "at 1.000 s has hit nothing: ..." about the first fault that has found nothing to act on, or NULL. */
 const char *single_missed(struct arena *, const struct history *);
 

@@ -161,10 +161,15 @@ end_words(struct following *f, const struct trail *trail)
 		    words_value(f->arena, carrier(f, m)));
 	if (trail->end == TRAIL_ARRIVED || f->other_fields.count > 0)
 		return NULL;
-	if (trail->end == TRAIL_ATTEMPTED)
+	if (trail->end == TRAIL_ATTEMPTED && m->dest == f->answer->src)
 		return arena_printf(f->arena,
 		    "Before the reply in row %zu, the last attempt to send %s to %s is row %zu.", read, value, dest,
 		    row);
+	if (trail->end == TRAIL_ATTEMPTED)
+		return arena_printf(f->arena,
+		    "Before the reply in row %zu, no message to %s contains %s. The last attempt to send it to another "
+		    "node that lacked it is row %zu.",
+		    read, trace_name(f->trace, f->answer->src), value, row);
 	if (!trace_is_inside(f->trace, m) && memchr(f->has_value + after, 1, f->trace->message_count - after) == NULL)
 		return arena_printf(
 		    f->arena, "Before the reply in row %zu, no message between nodes contains %s.", read, value);

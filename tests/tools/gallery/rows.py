@@ -464,6 +464,9 @@ class Explanation:
             r"Before the reply in row (\d+), no message between nodes contains (.+)\.": lambda read, value: not self.carriers(value, read),
             r"Before the reply in row (\d+), the last attempt to send (.+) to (\S+) is row (\d+)\.":
                 lambda read, value, node, number: in_row(sent_to(node, value, read)[-1:], node, number),
+            r"Before the reply in row (\d+), no message to (\S+) contains (.+)\. The last attempt to send it to another node "
+            r"that lacked it is row (\d+)\.":
+                lambda read, node, value, number: not sent_to(node, value, read) and in_row(self.carriers(value, read), None, number),
             r"Before the reply in row (\d+), no message to (\S+) contains (.+)\. It got as far as (\S+), in row (\d+)\.":
                 lambda read, node, value, last, number: not sent_to(node, value, read) and
                 (reached(value, last, number) or is_client(self.requests(number)[0].src)),

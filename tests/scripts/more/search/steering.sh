@@ -33,17 +33,18 @@ two_values() { scenario "$once --node-count 3" 'end 5' conclude 'op 1 0 broadcas
 
 two_values 'fault 0 cut n1 n2' 'fault 1.05 drop n0 n1 1'
 check 'the second message is dropped' tells 1 '<<missing-value value=8 node=n1>>' \
-	'drops message 1 of those in flight from n0 to n1'
+	'drops pass \{message: 8\} from n0 to n1'
 two_values 'fault 0 cut n1 n2' 'fault 0 pause n1' 'fault 2 hold n0 n1 0' 'fault 2 drop n0 n1 0' 'fault 3 resume n1'
 check 'messages to a paused node count, held ones do not' tells 1 '<<missing-value value=8 node=n1>>' 'n1 resumes' \
 	'releases all it holds'
 two_values 'fault 0 cut n1 n2' 'fault 1.05 copy n0 n1 0' 'fault 1.05 drop n0 n1 0' 'fault 3 release n0 n1 0'
-check 'a copy replaces its original' tells 0 'releases message 0 of those held'
+check 'a copy replaces its original' tells 0 'releases pass \{message: 7\} from n0 to n1'
 two_values 'fault 1.05 drop n0 n1 2' 'fault 2 kill n2' 'fault 2 timer n2'
 check 'lines without effect' tells 1 'nothing happens: there is no message 2' 'nothing happens: n2 has no timer'
 scenario '-w g-counter --node g-counter-seq-kv --node-count 1 --latency 100' 'end 3' conclude 'op 1 0 add 1' \
 	'fault 1.05 hold n0 seq-kv 0'
-check 'a message to a service is released in the end' tells 0 'holds back message 0' 'arrives at [3-6]\.[0-9]+ s'
+check 'a message to a service is released in the end' tells 0 'holds back [a-z]+ \{.* from n0 to seq-kv' \
+	'arrives at [3-6]\.[0-9]+ s'
 
 # ---- links and nodes --------------------------------------------------------
 
