@@ -227,8 +227,7 @@ present_link_shrunk(struct shown_run *shown)
 	if (store == NULL || shown->store == NULL || (original = latest_run(shown, store, "seed")) == NULL ||
 	    (shrunk = latest_run(shown, shown->store, "original-seed")) == NULL)
 		return;
-	if (!page_link_shrunk(arena_printf(&shown->arena, "%s/%s", store, original),
-		arena_printf(&shown->arena, "../../" STORED_TEST_SHRUNK "/%s", shrunk), &error))
+	if (!page_link_shrunk(store, original, shrunk, &error))
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
 }

@@ -170,6 +170,25 @@ window_of(const struct chart *chart, int64_t time)
 	return window < 0 ? 0 : window < WINDOWS ? (int)window : WINDOWS - 1;
 }
 
+/* Only neighbouring windows are joined. One without a neighbour gets a dot, and one with a negative value nothing. */
+static void
+draw_windows(struct chart *chart, struct pen pen, const double values[WINDOWS])
+{
+	for (int first = 0, end; first < WINDOWS; first = end + 1) {
+		for (end = first; end < WINDOWS && values[end] >= 0;)
+			end++;
+		if (end == first)
+			continue;
+		pen.dots = end == first + 1;
+		canvas_path_begin(chart->canvas, pen);
+		for (int w = first; w < end; w++)
+			canvas_path_point(chart->canvas,
+			    chart_x(chart, (int64_t)((w + 0.5) / WINDOWS * (double)chart->end)),
+			    chart_y(chart, values[w]));
+		canvas_path_end(chart->canvas);
+	}
+}
+
 static void
 draw_quantiles(struct panel *panel)
 {
@@ -185,10 +204,12 @@ draw_quantiles(struct panel *panel)
 
 	for (size_t q = 0; q < sizeof(quantiles) / sizeof(quantiles[0]); q++) {
 		const struct pen pen = {.ink = quantiles[q].ink};
+		double values[WINDOWS];
 
 		if (panel->number == 0)
 			name_line(chart, (int)q, quantiles[q].name, pen);
-		canvas_path_begin(chart->canvas, pen);
+		for (int w = 0; w < WINDOWS; w++)
+			values[w] = -1;
 		for (size_t i = 0, count = 0; i < history->count; i++) {
 			const struct op *op = &history->ops[i];
 			int window = window_of(chart, op->time);
@@ -199,12 +220,10 @@ draw_quantiles(struct panel *panel)
 			    (i + 1 < history->count && window_of(chart, history->ops[i + 1].time) == window))
 				continue;
 			qsort(sorted, count, sizeof(*sorted), by_number);
-			canvas_path_point(chart->canvas,
-			    chart_x(chart, (int64_t)((window + 0.5) / WINDOWS * (double)chart->end)),
-			    chart_y(chart, sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1]));
+			values[window] = sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1];
 			count = 0;
 		}
-		canvas_path_end(chart->canvas);
+		draw_windows(chart, pen, values);
 	}
 	free(sorted);
 }
@@ -264,15 +283,14 @@ chart_rate(const struct history *history, enum picture_format format, FILE *out)
 	for (size_t k = 0; k < count; k++) {
 		const struct pen pen = {.ink = ink_of(rates[k].type), .dashes = (int)(k % PEN_DASHES)};
 		char name[LABEL_MAX];
+		double values[WINDOWS];
 
 		snprintf(name, sizeof(name), "%s %s", rates[k].f, op_type_name(rates[k].type));
 		if (k < 6)
 			name_line(&chart, (int)k, name, pen);
-		canvas_path_begin(&canvas, pen);
 		for (int w = 0; w < WINDOWS; w++)
-			canvas_path_point(&canvas, chart_x(&chart, (int64_t)((w + 0.5) / WINDOWS * (double)chart.end)),
-			    chart_y(&chart, rates[k].counts[w] / window_s));
-		canvas_path_end(&canvas);
+			values[w] = rates[k].counts[w] / window_s;
+		draw_windows(&chart, pen, values);
 	}
 	canvas_end(&canvas);
 }

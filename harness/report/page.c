@@ -1,6 +1,7 @@
 /* Writes the text of the page, and the empty frames that the scripts in page/ fill. */
 #include "page.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
@@ -21,12 +22,15 @@
 #include "picture_draw.h"
 #include "record.h"
 #include "report.h"
+#include "store_index.h"
 #include "summary.h"
 #include "waterfall.h"
 
 #define PICTURES_OPEN 3 /* further ones are folded */
 
-#define SHRUNK_PLACE "<!-- shrunk -->" /* where page_link_shrunk() adds its link */
+#define TWIN_PLACE "<!-- twin -->" /* where page_link_shrunk() adds its link */
+
+constexpr size_t CHANGES_OPEN = 3; /* if the needs have more changes of variables, these are folded */
 
 static const char head[] = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\">"
 			   "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
@@ -64,6 +68,8 @@ static const char page_js[] = {
 #embed "page/diagram.js" suffix(, )
 #embed "page/source.js" suffix(, )
 #embed "page/inspector.js" suffix(, )
+#embed "page/summary.js" suffix(, )
+#embed "page/store.js" suffix(, )
 #embed "page/main.js" suffix(, )
     '\0'};
 
@@ -107,10 +113,60 @@ write_handler(const struct explanation *e, FILE *out)
 }
 
 static void
+write_place(const char *place, FILE *out)
+{
+	write_text(out, place != NULL && *place != '\0' ? place : NULL, " <span class=\"place\">", "</span>");
+}
+
+static void
+write_need(const struct need *need, bool is_open, FILE *out)
+{
+	if (need->changes == NULL) {
+		write_text(out, need->text, "<div>", "");
+		write_place(need->place, out);
+		fputs("</div>\n", out);
+		return;
+	}
+	write_text(out, need->text, is_open ? "<details open><summary>" : "<details><summary>", "");
+	write_place(need->place, out);
+	fputs("</summary>\n", out);
+	for (const struct explanation_change *change = need->changes; change != NULL; change = change->next) {
+		write_text(out, change->text, "<div class=\"code change\">", "");
+		write_place(change->place, out);
+		fputs("</div>\n", out);
+	}
+	fputs("</details>\n", out);
+}
+
+/* Each fault or operation is an item, with its row and all its lines. */
+static void
+write_needs(const struct needs *needs, FILE *out)
+{
+	size_t changes = 0;
+
+	if (needs->count == 0)
+		return;
+	for (size_t i = 0; i < needs->count; i++)
+		for (const struct explanation_change *c = needs->items[i].changes; c != NULL; c = c->next)
+			changes++;
+	fputs("<dt>Needs</dt><dd><ol>", out);
+	for (size_t i = 0; i < needs->count; i++) {
+		const struct need *need = &needs->items[i];
+
+		if (i == 0 || need[-1].row != need->row)
+			fprintf(out, "<li><span>row %zu</span> <div>", need->row);
+		write_need(need, changes <= CHANGES_OPEN, out);
+		if (i + 1 == needs->count || need[1].row != need->row)
+			fputs("</div></li>\n", out);
+	}
+	fputs("</ol></dd>\n", out);
+}
+
+static void
 write_explanation(const struct recording *r, FILE *out)
 {
 	fputs("<div class=\"explanation\"><dl id=\"needs\">", out);
-	write_lines(out, r->screen, SCREEN_NEED, "<dt>Needs</dt><dd class=\"code printed\">", "</dd>\n");
+	write_needs(&r->explanation->needs, out);
 	write_lines(out, r->screen, SCREEN_CAUSE, "<dt>Cause</dt><dd>", "</dd>\n");
 	fputs("</dl><div id=\"finding\">", out);
 	write_lines(out, r->screen, SCREEN_TITLE, "<h2>", "</h2>\n");
@@ -149,9 +205,9 @@ write_transcript(const struct recording *r, FILE *out)
 	size_t count, index = 0;
 	const struct screen_line *lines = screen_lines(&arena, r->screen, &count);
 
-	fputs("<div id=\"evidence\">", out);
 	if (r->explanation != NULL)
 		write_lines(out, r->screen, SCREEN_SOURCE, "<pre id=\"deciding\" class=\"code\">", "</pre>\n");
+	fputs("<div id=\"evidence\">", out);
 	write_lines(out, r->screen, SCREEN_EXTENT, "<p>", "</p>\n");
 	fputs("<div id=\"transcript\" class=\"code\">\n", out);
 	for (const struct screen_line *line = lines; line < lines + count; line++) {
@@ -262,6 +318,22 @@ write_commands(const struct recording *r, FILE *out)
 	arena_free(&arena);
 }
 
+/* A run of a store is in WORKLOAD/TIME, and a shrunk one may be in INDEX_SHRUNK/WORKLOAD/TIME. See page/store.js. */
+static void
+write_store_links(const struct recording *r, FILE *out)
+{
+	struct arena arena = {};
+	bool is_nested;
+
+	if (r->workload == NULL || !has_file(r, "test.json"))
+		return;
+	is_nested = r->original_seed != NULL &&
+		    fnmatch(arena_printf(&arena, "*/" INDEX_SHRUNK "/%s/*", r->workload->name), r->folder, 0) == 0;
+	write_text(out, r->workload->name, "<nav id=\"store\" data-workload=\"", "\">" TWIN_PLACE);
+	fprintf(out, " <a id=\"list\" href=\"%s../../index.html\">All runs</a></nav>", is_nested ? "../" : "");
+	arena_free(&arena);
+}
+
 /* The parts are in the order of a terminal's screen. */
 static void
 write_first_screen(const struct recording *r, const struct page_extent *extent, FILE *out)
@@ -278,7 +350,9 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 	}
 	fprintf(out, "</h1>\n<p class=\"verdict %s\">", verdict);
 	markup_text(out, r->verdict);
-	fputs("</p>" SHRUNK_PLACE "</header>\n", out);
+	fputs("</p>", out);
+	write_store_links(r, out);
+	fputs("</header>\n", out);
 	if (recording_verdict(r) == VERDICT_VALID)
 		write_text(out, record_warnings_of(&arena, r->results), "<div id=\"warnings\">", "</div>\n");
 	write_text(out, r->figures, "<div id=\"figures\">", "</div>\n");
@@ -409,24 +483,39 @@ page_is_in(const char *path)
 	return is_page;
 }
 
-/* The link goes through a symbolic one, since a browser may have come to the page by `latest`. */
-bool
-page_link_shrunk(const char *folder, const char *shrunk, struct buffer *error)
+/* Puts a link into the page of a folder, if there is one. */
+static bool
+add_link(struct arena *arena, const char *folder, const char *link, struct buffer *error)
 {
-	struct arena arena = {0};
-	struct buffer text = {0};
+	struct buffer text = {};
 	const char *place;
 	bool is_done = true;
 
-	if (file_read(&text, arena_printf(&arena, "%s/report.html", folder), FILE_READ_ALL) &&
-	    (place = strstr(buffer_string(&text), SHRUNK_PLACE)) != NULL)
-		is_done =
-		    output_link(arena_printf(&arena, "%s/shrunk", folder), shrunk, error) &&
-		    output_text(folder, "report.html",
-			arena_printf(&arena, "%.*s<a id=\"shrunk\" href=\"shrunk/report.html\">The shrunk run</a>%s",
-			    (int)(place - text.bytes), text.bytes, place + strlen(SHRUNK_PLACE)),
-			error);
+	if (file_read(&text, arena_printf(arena, "%s/report.html", folder), FILE_READ_ALL) &&
+	    (place = strstr(buffer_string(&text), TWIN_PLACE)) != NULL)
+		is_done = output_text(folder, "report.html",
+		    arena_printf(
+			arena, "%.*s%s%s", (int)(place - text.bytes), text.bytes, link, place + strlen(TWIN_PLACE)),
+		    error);
 	buffer_free(&text);
+	return is_done;
+}
+
+/* Only the original gets a symbolic link, since a second one would make a cycle. */
+bool
+page_link_shrunk(const char *store, const char *original, const char *shrunk, struct buffer *error)
+{
+	struct arena arena = {};
+	const char *folder = arena_printf(&arena, "%s/%s", store, original);
+	const bool is_done =
+	    output_link(arena_printf(&arena, "%s/shrunk", folder),
+		arena_printf(&arena, "../../" INDEX_SHRUNK "/%s", shrunk), error) &&
+	    add_link(&arena, folder, "<a id=\"shrunk\" href=\"shrunk/report.html\">The shrunk run</a>", error) &&
+	    add_link(&arena, arena_printf(&arena, "%s/" INDEX_SHRUNK "/%s", store, shrunk),
+		arena_printf(
+		    &arena, "<a id=\"original\" href=\"../../../%s/report.html\">The original run</a>", original),
+		error);
+
 	arena_free(&arena);
 	return is_done;
 }

@@ -14,9 +14,9 @@ void page_write(const struct scene *, FILE *);
 /* Returns whether a file is such a page, and not something else of the same name. */
 bool page_is_in(const char *path);
 /*
- * Makes the page in a run's folder link to that of its shrunk run. `shrunk` is that run's folder, relative to this one.
- * Returns false, with one line in `error`, if a file cannot be written. A folder without a page stays as it is.
+ * Makes the pages of a run and of its shrunk run link to each other. Both are given as WORKLOAD/TIME, in the store and
+ * in its INDEX_SHRUNK. Returns false, with one line in `error`, if a file cannot be written.
  */
-bool page_link_shrunk(const char *folder, const char *shrunk, struct buffer *error);
+bool page_link_shrunk(const char *store, const char *original, const char *shrunk, struct buffer *error);
 
 #endif

@@ -1,6 +1,8 @@
 /* Says which file gets what. */
 #include "pages.h"
 
+#include <dirent.h>
+#include <fnmatch.h>
 #include <unistd.h>
 
 #include "charts.h"
@@ -101,6 +103,24 @@ pages_write(const struct recording *r, const char *directory, struct buffer *err
 	good = good && write_pictures(&scene, directory, error) && write_waterfall(r->costs, directory, error);
 	scene_free(&scene);
 	return good && write_charts(r->history, PICTURE_SVG, directory, error);
+}
+
+bool
+pages_cancel(const char *directory, struct buffer *error)
+{
+	struct arena arena = {};
+	DIR *entries = opendir(directory);
+	FILE *out;
+
+	for (const struct dirent *entry; entries != NULL && (entry = readdir(entries)) != NULL;)
+		if (fnmatch("*.svg", entry->d_name, 0) == 0 || fnmatch("*.html", entry->d_name, 0) == 0)
+			unlink(arena_printf(&arena, "%s/%s", directory, entry->d_name));
+	if (entries != NULL)
+		closedir(entries);
+	arena_free(&arena);
+	if ((out = output_open(directory, "report.html")) != NULL)
+		index_write_cancelled(directory, out);
+	return output_close(out, directory, "report.html", error);
 }
 
 /* Elle has a folder for each kind of anomaly. The pictures are missing where Graphviz is. */

@@ -11,8 +11,13 @@
  */
 bool pages_write(const struct recording *, const char *directory, struct buffer *error);
 /*
- * The same for the further files that Maelstrom's guide names: the three charts as PNG, independent/ (key_folders.h),
- * and the links elle/KIND/0.svg to elle/KIND.svg, and log to node-logs.
+ * Replaces these pages and pictures by a report.html which says that the run was cancelled. Its process may have been
+ * ended while it wrote them. It reports failure alike.
+ */
+bool pages_cancel(const char *directory, struct buffer *error);
+/*
+ * Like pages_write(), for the further files that Maelstrom's guide names: the three charts as PNG, independent/
+ * (key_folders.h), and the links elle/KIND/0.svg to elle/KIND.svg, and log to node-logs.
  */
 bool pages_write_as_maelstrom(const struct recording *, const char *directory, struct buffer *error);
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "harness/check/check.h"
+#include "harness/explain/words.h"
 #include "harness/maelstrom/maelstrom_run.h"
 #include "harness/os/file_read.h"
 #include "harness/run/store/store.h"
@@ -27,13 +28,13 @@
 
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" "
-    "content=\"width=device-width, initial-scale=1\"><link rel=\"icon\" href=\"data:,\"><title>eddy: "
-    "runs</title>\n<style>:root{color-scheme:light dark}"
+    "content=\"width=device-width, initial-scale=1\"><link rel=\"icon\" href=\"data:,\">\n"
+    "<style>:root{color-scheme:light dark}"
     "body{font:16px/1.5 system-ui,sans-serif;max-width:70rem;margin:0 auto;padding:0 "
     "1rem}div{overflow-x:auto}td:first-child{white-space:nowrap}"
     ".shrunk td:first-child{padding-left:1.5rem}td,th{text-align:left;"
     "padding:.15rem .8rem .15rem 0;vertical-align:top}.valid{color:#2878b8}.invalid{color:#d04050}.unknown{color:"
-    "#c08000}</style></head>\n<body><h1>Runs</h1>\n";
+    "#c08000}</style>";
 
 /* ---- test.json ----------------------------------------------------------------------- */
 
@@ -290,7 +291,7 @@ write_runs(FILE *out, const char *store, const glob_t *found, bool is_served)
 		runs[i] = read_run(&arena, found->gl_pathv[i], found->gl_pathv[i] + strlen(store) + 1, is_served);
 	for (struct listed *run = runs; run < end; run++)
 		run->original = find_original(run, end);
-	fputs(head, out);
+	fprintf(out, "%s<title>eddy: runs</title></head>\n<body><h1>Runs</h1>\n", head);
 	if (found->gl_pathc > INDEX_RUNS)
 		fprintf(out, "<p>The newest %d of %zu.</p>\n", INDEX_RUNS, (size_t)found->gl_pathc);
 	fputs("<div><table><tr><th>Time</th><th>Workload</th><th>Seed</th><th>Node</th><th>Verdict</th>"
@@ -315,6 +316,26 @@ index_serve(const char *store, FILE *out)
 	find_runs(store, (const char *const[]){RUN, RUNS, "/" INDEX_SHRUNK RUNS, NULL}, &runs);
 	write_runs(out, store, &runs, true);
 	globfree(&runs);
+}
+
+void
+index_write_cancelled(const char *folder, FILE *out)
+{
+	struct arena arena = {};
+	const struct listed run = read_run(&arena, folder, "", false);
+
+	fputs(head, out);
+	write_between(out, "<title>", run.workload, ": cancelled</title></head>\n");
+	write_between(out, "<body><h1>", words_join(&arena, run.workload, ": ", run.node), "</h1>\n");
+	fputs("<p class=\"verdict\"><b>Cancelled:</b> the sweep ended without counting this run, so it has no verdict. "
+	      "Its "
+	      "files may be incomplete.</p>\n",
+	    out);
+	if (*run.seed != '\0')
+		write_between(out, "<p id=\"repeat\">To judge it, repeat the command with <code>--seed ", run.seed,
+		    "</code> in place of <code>--seeds</code>.</p>\n");
+	fputs("<p><a id=\"list\" href=\"../../index.html\">All runs</a></p></body></html>\n", out);
+	arena_free(&arena);
 }
 
 /* Several runs may end at once: each writes a file of its own, which then takes the place of the list. */

@@ -26,6 +26,8 @@ bool index_write(const char *store, struct buffer *error);
  * take the place of the store.
  */
 void index_serve(const char *store, FILE *);
+/* Writes the page of a run that the list calls cancelled. */
+void index_write_cancelled(const char *folder, FILE *);
 /* Finds the folders of all runs in the store but the shrunk ones, the newest first. Free them with globfree(3). */
 void index_find_runs(const char *store, glob_t *runs);
 

@@ -337,17 +337,21 @@ summary_subject(struct arena *arena, const struct test_options *test)
 	return arena_printf(arena, "%s on the workload %s", test->program_name, test->workload->name);
 }
 
+const char *
+summary_remark(struct arena *arena, const struct summary *s)
+{
+	if (s->results != NULL && results_overlooked(arena, s->results) != NULL)
+		return " for Maelstrom, but not for eddy";
+	return s->has_doubts ? ", with warnings" : "";
+}
+
 void
 summary_print(const struct summary *s)
 {
 	struct arena arena = {0};
-	const bool is_overlooked = s->results != NULL && results_overlooked(&arena, s->results) != NULL;
 
-	screen_print_verdict(s->subject, s->has_doubts ? SCREEN_DOUBTFUL : SCREEN_GOOD, "VALID",
-	    is_overlooked   ? " for Maelstrom, but not for eddy"
-	    : s->has_doubts ? ", with warnings"
-			    : "",
-	    stdout);
+	screen_print_verdict(
+	    s->subject, s->has_doubts ? SCREEN_DOUBTFUL : SCREEN_GOOD, "VALID", summary_remark(&arena, s), stdout);
 	putchar('\n');
 	if (!s->has_doubts) {
 		print_promises(&arena, s);

@@ -43,6 +43,9 @@ const char *summary_subject(struct arena *, const struct test_options *);
 const char *summary_figures(struct arena *, const struct summary *);
 const char *summary_measures(struct arena *, const struct summary *);
 
+/* Returns what follows "VALID" in its headline, which may be nothing. */
+const char *summary_remark(struct arena *, const struct summary *);
+
 /* Prints it on stdout. */
 void summary_print(const struct summary *);
 

@@ -9,6 +9,7 @@ const PASSING_MAX = 60; // of more arrows that neither begin nor end in view, no
 const CHARACTER = 6.7; // pixels, at most
 const OUTPUT_MIN = 250; // pixels of the column of output; the inspector and a tooltip have the whole lines
 const NUMBERS = rows.length > 0 ? 36 : 0; // the width of the column with the numbers of rows
+const GUTTER = 4; // beside those numbers
 const OUTPUT_INDENT = 32; // for the name of the node
 
 /**
@@ -46,6 +47,8 @@ class Diagram {
     this.gap = 0;
     this.lanesEnd = 0; // where the column of output begins
     this.width = 0;
+    /** @type {Element | undefined} The heading of the rows' numbers. */
+    this.corner = undefined;
     this.scroller.addEventListener("scroll", () => this.redraw());
   }
 
@@ -73,8 +76,11 @@ class Diagram {
     lanes.forEach((name, lane) =>
       draw(names, "text", { class: "name", x: this.x(lane), y: 15, "text-anchor": "middle" }, name),
     );
-    if (NUMBERS) draw(names, "text", { class: "heading", x: NUMBERS, y: 15, "text-anchor": "end" }, "row");
     if (hasOutput) draw(names, "text", { class: "heading", x: this.lanesEnd + 6, y: 15 }, "printed by the nodes");
+    this.corner = NUMBERS ? draw(names, "g", {}) : undefined;
+    if (!this.corner) return;
+    draw(this.corner, "rect", { class: "corner", width: NUMBERS + GUTTER, height: NAMES_ROW });
+    draw(this.corner, "text", { class: "heading", x: NUMBERS, y: 15, "text-anchor": "end" }, "row");
   }
 
   /**
@@ -119,7 +125,7 @@ class Diagram {
       scroller.scrollTop = Math.min(block.top - TEXT_ROW, block.bottom - share * height);
     }
     const x = this.x(block?.step.lane ?? CLIENTS);
-    if (x < scroller.scrollLeft || x > scroller.scrollLeft + scroller.clientWidth)
+    if (x < scroller.scrollLeft + NUMBERS + GUTTER || x > scroller.scrollLeft + scroller.clientWidth)
       scroller.scrollLeft = x - scroller.clientWidth / 2;
     if (block?.output.some(({ found, style }) => found || style.includes("told"))) scroller.scrollLeft = this.width;
     this.redraw();
@@ -249,16 +255,24 @@ class Diagram {
       if (!step.fault && !step.timeout && !step.lost && !step.got)
         draw(this.drawing, "circle", { class: "dot", cx: this.x(step.lane), cy: start, r: 2.5 });
       for (const one of words) this.drawWords(one);
-      for (const [at, { row: number, style }] of new Map(words.map((one) => [one.y, one]))) {
-        const attributes = {
-          class: `row${style.includes("told") ? " told" : ""}`,
-          x: NUMBERS,
-          y: at,
-          "text-anchor": "end",
-        };
-        if (number > 0) draw(this.drawing, "text", attributes, String(number));
-      }
       for (const one of output) this.drawOutput(step.lane, one);
+    }
+  }
+
+  /**
+   * The numbers of the rows stay at the left edge of the view, and cover what is scrolled below them.
+   * @param {Block[]} blocks
+   */
+  drawNumbers(blocks) {
+    const left = this.scroller.scrollLeft;
+    this.corner?.setAttribute("transform", `translate(${left})`);
+    if (NUMBERS && left > 0) this.shade("corner", left, NUMBERS + GUTTER, 0, this.layout.height);
+    for (const { words } of blocks) {
+      for (const [y, { row, style }] of new Map(words.map((one) => [one.y, one]))) {
+        const classes = `row${style.includes("told") ? " told" : ""}`;
+        const attributes = { class: classes, x: left + NUMBERS, y, "text-anchor": "end" };
+        if (row > 0) draw(this.drawing, "text", attributes, String(row));
+      }
     }
   }
 
@@ -269,15 +283,15 @@ class Diagram {
     this.drawing.replaceChildren();
     this.drawBackground();
     this.drawArrows(top, bottom);
-    this.drawSteps(
-      blocks.slice(
-        countWhile(blocks, (block) => block.bottom < top),
-        countWhile(blocks, (block) => block.top <= bottom),
-      ),
+    const inView = blocks.slice(
+      countWhile(blocks, (block) => block.bottom < top),
+      countWhile(blocks, (block) => block.top <= bottom),
     );
+    this.drawSteps(inView);
     for (const fold of folds.filter(({ y }) => y >= top && y <= bottom)) {
       const text = draw(this.drawing, "text", { class: "folded", x: this.x(1) + 8, y: fold.y }, fold.text);
       text.addEventListener("click", () => this.unfold(fold));
     }
+    this.drawNumbers(inView);
   }
 }

@@ -29,9 +29,12 @@ function linkedRow() {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** Brings the witnesses into view: their rows, and their bars in the picture of a history. */
+/** Brings the marked line and the witnesses into view: their rows, and their bars in the picture of a history. */
 function showWitnesses() {
   if (document.querySelector("#transcript .witness")) pinWitnesses(byId("evidence"), byId("transcript"));
+  fitSummary();
+  keepFindingInView();
+  showMarkedLine();
   const tracks = document.querySelector(".tracks");
   const bars = [...document.querySelectorAll(".tracks .told")].map((bar) => bar.getBoundingClientRect());
   if (!tracks || bars.length === 0) return;
@@ -48,14 +51,15 @@ function keepWitnessesInView() {
     if (width !== innerWidth) showWitnesses();
     width = innerWidth;
   }).observe(document.documentElement);
+  window.addEventListener("resize", fitSummary);
 }
 
-/** A frame would hide a dropped file from the playground around it. */
+/** A frame would hide dropped files from the playground around it. */
 function passOnDrops() {
   document.addEventListener("dragover", (event) => event.preventDefault());
   document.addEventListener("drop", (event) => {
     event.preventDefault();
-    parent.postMessage(event.dataTransfer?.files[0], "*");
+    parent.postMessage([...(event.dataTransfer?.files ?? [])], "*");
   });
 }
 

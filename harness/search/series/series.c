@@ -11,6 +11,7 @@
 #include "harness/os/os.h"
 #include "harness/os/status_line.h"
 #include "harness/os/trouble.h"
+#include "harness/report/pages.h"
 #include "harness/report/record_json.h"
 #include "harness/report/store_index.h"
 #include "harness/run/budget.h"
@@ -176,14 +177,20 @@ cancel_folders(const struct series *s)
 {
 	const struct test_options *test = &s->options->test;
 	struct buffer error = {0};
+	struct arena arena = {};
 	bool has_any = false;
 
-	for (size_t i = 0; i < AHEAD_MAX && test->store != NULL && error.length == 0; i++)
-		if (*s->folders->names[i] != '\0')
-			has_any |= store_cancel(test, s->folders->names[i], &error);
+	for (size_t i = 0; i < AHEAD_MAX && test->store != NULL && error.length == 0; i++) {
+		const char *name = s->folders->names[i];
+
+		if (*name != '\0' && store_cancel(test, name, &error))
+			has_any |= pages_cancel(
+			    arena_printf(&arena, "%s/%s/%s", test->store, test->workload->name, name), &error);
+	}
 	if (error.length > 0 || (has_any && !index_write(test->store, &error)))
 		fprintf(stderr, "eddy: %s\n", buffer_string(&error));
 	buffer_free(&error);
+	arena_free(&arena);
 }
 
 bool

@@ -14,6 +14,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
+from urllib.parse import unquote
 
 from browsers import ENTER
 from play_page import Page, in_firefox, poll, run_in_chromium
@@ -244,7 +245,102 @@ def test_a_request_without_a_reply_links_to_its_handler(page: Page) -> None:
     assert any("in handle_echo" in file for file in page.browser.sees("#source .file")), page.text("#source")
 
 
+def sees_all_needs(page: Page, count: int) -> None:
+    """Each line of each item is in the window, and each row in it is a link."""
+    lines = "#needs li > span, #needs li > div > div, #needs summary"
+    poll(lambda: len(page.browser.sees(lines)) == len(page.each(lines)), lambda: str(page.browser.sees(lines)))
+    equal(len(page.each("#needs li")), count)
+    equal(page.each("#needs ol a"), re.findall(r"row \d+", page.text("#needs ol")))
+    equal(page.text("#needs").lower().count("needs"), 1)
+
+
+def test_all_that_figure_8_needs_is_in_view(page: Page) -> None:
+    for name in ("raft.py", "turns.py"):
+        shutil.copy(ROOT / "tests/programs/search" / name, name)
+    bug = ROOT / "tests/broken/raft/commits-old-term"
+    subprocess.run(["patch", "-s", "raft.py", f"{bug}.patch"], check=True)
+    screen = eddy("sim", "--replay", f"{bug}.scenario", "--bin", "./raft.py", "--store", "store", status=1)
+    needs = json.loads(Path("store/latest/explanation.json").read_text())["needs"]
+    rows = sorted({need["row"] for need in needs})
+    assert len(rows) > 5, needs
+    show(page, "store/latest/report.html")
+    sees_all_needs(page, len(rows))
+    has_finding(page, screen)
+    has_witnesses_in_view(page)
+    for place, row in enumerate(rows):
+        page.browser.click_at(*page.aim("#needs li > span a", "", place))
+        assert step(page).endswith(f"(row {row})"), step(page)
+    page.browser.click_on("#needs summary")
+    page.wait("document.querySelector('#needs [open] .change')")
+    assert page.browser.sees("#needs [open] .change")
+    page.browser.resize(1280, 560)  # now the list is too long, and must neither be cut nor hide the finding
+    show(page, "store/latest/report.html")
+    has_witnesses_in_view(page)
+    equal(page.each("#needs, .summary", "scrollHeight"), page.each("#needs, .summary", "clientHeight"))
+    page.browser.resize(1280, 800)
+    with page.playing("store/latest"):
+        page.seek(1e5)
+        with page.diagram():
+            page.wait("document.querySelector('#needs ol a')")
+            equal(page.each("#needs, .summary", "scrollHeight"), page.each("#needs, .summary", "clientHeight"))
+            sees_all_needs(page, len(page.each("#needs li")))
+
+
+def test_a_large_cluster_has_one_victim_and_its_row_numbers(page: Page) -> None:
+    """In a line, a lost message keeps the value from all nodes behind it."""
+    run = "run -w broadcast --node broken:broadcast-once --node-count 25 --topology line --latency 10 --seed 1"
+    file = written("file", f"format 3\n{run}\nconclude\nfault 0 cut n15 n16\nop 1 0 broadcast 777\nend 2\n")
+    eddy("sim", file, *WHOLE, status=1)
+    show(page, "store/latest/report.html")
+    victim = found(r"at (n\d+)$", page.text(".explanation h2"))
+    assert victim != "n16", "the lost message must be for another node"
+    (trail,) = [text for text in page.each("#finding dt", "nextSibling.textContent") if "attempt" in text]
+    equal(re.findall(r"\bn\d+", trail), [victim])
+    assert page.each("#scroller", "scrollLeft")[0] > 0
+    left = page.each("#scroller", "getBoundingClientRect().left")[0]
+    numbers = page.each("#diagram .row, #names .corner + text", "getBoundingClientRect().left")
+    assert len(numbers) > 1 and all(left <= edge < left + 40 for edge in numbers), (left, numbers)
+
+
+def test_a_shrunk_run_opens_at_its_line_and_leads_back(page: Page) -> None:
+    def follow(link: str) -> Path:
+        page.browser.click_on(link)
+        return Path(unquote(page.browser.run("location.pathname"))).resolve()
+
+    eddy("sim", "broadcast", ROOT / ONCE, *LOSSY, "--seed", "1", *SHRUNK, status=1)
+    original, shrunk = Path("store/latest").resolve(), Path("store/minimised/latest").resolve()
+    shortcuts = ("minimised/latest", "minimised/broadcast/latest", "latest/shrunk", "broadcast/latest/shrunk")
+    for folder in (shrunk, original / "shrunk", *(Path("store", name).absolute() for name in shortcuts)):
+        for link, target in (("#original", original / "report.html"), ("#list", Path("store/index.html").resolve())):
+            page.browser.open((folder / "report.html").as_uri())
+            equal(follow(link), target)
+    for folder in (original, Path("store/current").absolute()):
+        page.browser.open((folder / "report.html").as_uri())
+        equal(follow("#list"), Path("store/index.html").resolve())
+    show(page, shrunk / "report.html")
+    assert page.each("#deciding", "scrollHeight") > page.each("#deciding", "clientHeight")
+    lost = found(r"\((row \d+)\)$", step(page))
+    assert any("node_send" in line or lost in line for line in page.browser.sees("#deciding .marked"))
+    has_witnesses_in_view(page)
+    for store, folder in (("store", "minimised/latest"), ("store/broadcast", original.name)):
+        with served(store) as address:
+            page.browser.open(f"{address}{folder}/report.html")
+            page.browser.click_on("#list")
+            equal(page.text("h1"), "Runs")
+
+
 # ---- a pass
+
+
+def test_the_latency_chart_has_gaps_without_operations(page: Page) -> None:
+    """The final reads come ten seconds after all other operations."""
+    eddy("sim", "broadcast", "broadcast", "--rate", "100", "--time-limit", "5", "--seed", "1", *WHOLE)
+    show(page, "store/latest/report.html")
+    paths = page.each("#charts [aria-label*=succeeded] path.ok", "getAttribute('d')")
+    stretches = [[float(x) for x in re.findall(r"[ML]([\d.]+)", path)] for path in paths]
+    steps = [right - left for stretch in stretches if len(stretch) > 2 for left, right in zip(stretch, stretch[1:])]
+    assert steps and max(steps) < 15, paths
+    assert any(len(stretch) == 1 and stretch[0] > 800 for stretch in stretches), paths
 
 
 def test_a_pass_begins_with_its_figures(page: Page) -> None:
@@ -302,6 +398,22 @@ def test_the_list_has_seeds_verdicts_and_warnings(page: Page) -> None:
         said = found(r"broadcast: (INVALID|UNKNOWN|VALID.*)", screen)
         words = said.lower() if said in ("INVALID", "UNKNOWN", "VALID") else "valid, with warnings"
         equal((node, verdict), (Path(ONCE).name, words))
+
+
+def test_a_cancelled_run_has_a_whole_page_that_says_so(page: Page) -> None:
+    sweep = [*LOSSY, "--seeds", "40", "--failures", "2", "--jobs", "4", "--minimise=false", "--store", "store"]
+    eddy("sim", "broadcast", "broken:broadcast-once", *sweep, status=1)
+    show(page, "store/index.html")
+    runs = list(zip(page.each("tr:has(td)", "innerText.split('\\t')"), page.each("td:first-child a", "href")))
+    assert any(cells[4] == "cancelled" for cells, _ in runs), runs
+    for cells, address in runs:
+        if cells[4] == "cancelled" or address.endswith(".html"):
+            page.browser.open(address)
+            assert page.text(".verdict").lower().startswith(cells[4].split(",")[0]), (cells, page.text("body"))
+            page.browser.click_on("#list")
+            equal(page.text("h1"), "Runs")
+    for file in (*Path("store").glob("*/2*/*.html"), *Path("store").glob("*/2*/*.svg")):
+        assert file.read_text().rstrip().endswith(("</html>", "</svg>")), file
 
 
 def has_a_run_of_maelstrom(page: Page) -> None:
