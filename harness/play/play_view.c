@@ -6,20 +6,25 @@
 
 #include "array.h"
 #include "handlers.h"
+#include "harness/explain/abridge.h"
 #include "harness/explain/fault_words.h"
 #include "harness/explain/single_words.h"
 #include "harness/explain/words.h"
+#include "harness/run/faults/single_fault.h"
 #include "harness/run/run.h"
 #include "harness/run/spectator.h"
 #include "harness/value/excerpt.h"
 #include "memory.h"
 #include "play_internal.h"
+#include "queued.h"
 #include "traffic.h"
 #include "writes.h"
 
 #define ANSWER_BYTES   ((size_t)2 << 20) /* then the period ends early */
 #define ENTRIES_BEFORE 40                /* of the history, from before the period */
 #define VALUE_MAX      2000              /* bytes */
+
+constexpr size_t NAMED_BODY_BYTES = 48; /* of a message that a fault names */
 
 /* A node or a service. */
 struct speaker {
@@ -37,6 +42,12 @@ struct view {
 	int64_t from, to, origin, time_told;
 	bool is_full;
 	struct traffic traffic;
+	struct queued_lines queued;
+	struct number_map
+	    aimed_at; /* by the ids of messages that a single fault may have hit: the index of their words */
+	const char **aimed_words;
+	size_t aimed_capacity;
+	struct arena arena;
 	size_t entries_told;
 	struct speaker *speakers;
 	size_t speaker_count, speaker_capacity;
@@ -176,6 +187,18 @@ is_news(const struct history *history, const struct op *op)
 	       (fault_is_start(op) || single_is_stop(op) || (fault_is_stop(op) && ends_a_fault(history, op)));
 }
 
+static const char *
+words_of_fault(struct view *v, const struct op *op)
+{
+	struct arena *arena = &v->answer->arena;
+	uint64_t id;
+
+	if (single_form_of(op) != FORM_MESSAGE ||
+	    !number_map_has(&v->aimed_at, id = (uint64_t)single_message_id(op)->integer))
+		return fault_words(arena, v->world.history, op);
+	return single_message_words(arena, op, v->aimed_words[*number_map_add(&v->aimed_at, id, 0)]);
+}
+
 static void
 tell_entry(struct view *v, const struct op *op)
 {
@@ -186,7 +209,33 @@ tell_entry(struct view *v, const struct op *op)
 	} else if (is_news(v->world.history, op)) {
 		answer_begin(a, "fault");
 		answer_number(a, "time", v->origin + op->time);
-		answer_text(a, "text", fault_words(&a->arena, v->world.history, op));
+		answer_text(a, "text", words_of_fault(v, op));
+		answer_end(a);
+	}
+}
+
+/* Tells the messages that have waited in a startup queue during the period. */
+static void
+tell_waits(struct view *v)
+{
+	struct answer_writer *a = v->answer;
+
+	for (size_t i = 0; i < v->queued.count; i++) {
+		const struct queued_line *line = &v->queued.lines[i];
+		const char *json = arena_printf(&a->arena, "{%s", line->text);
+		const char *error;
+		const struct value *message;
+
+		if (line->left < v->origin + v->from)
+			continue;
+		message = json_read(&a->arena, &json, json + strlen(json), &error);
+		answer_begin(a, "wait");
+		answer_number(a, "from", line->written - v->origin);
+		if (line->left != INT64_MAX)
+			answer_number(a, "to", line->left - v->origin);
+		answer_text(a, "src", line->node);
+		answer_text(a, "dest", evidence_text(message, "dest"));
+		answer_text(a, "kind", traffic_kind(&a->arena, value_get(message, "body")));
 		answer_end(a);
 	}
 }
@@ -329,6 +378,48 @@ on_stored(void *arg, int64_t now, const char *service, const char *key, const ch
 	buffer_free(&state);
 }
 
+/* Returns whether the scenario has a fault of a single message on this link, and at this moment. */
+static bool
+may_be_aimed_at(const struct view *v, const struct envelope *e, int64_t now)
+{
+	const struct fault_list *listed = v->test->nemesis.list;
+
+	for (size_t i = 0; listed != NULL && i < listed->count; i++) {
+		const struct single_fault *single = listed->events[i].single;
+
+		if (single != NULL && single->verb->object == SINGLE_MESSAGE &&
+		    listed->events[i].time == now - v->origin && strcmp(single->src, e->src) == 0 &&
+		    strcmp(single->dest, e->dest) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The history has only the id of such a message. */
+static void
+keep_words(struct view *v, const struct envelope *e)
+{
+	const size_t count = v->aimed_at.count;
+	const char *at = e->body;
+	const char *error;
+	struct trace_message m = {.body = json_read(&v->arena, &at, at + e->length, &error)};
+
+	if (m.body == NULL || m.body->type != VALUE_MAP ||
+	    (size_t)*number_map_add(&v->aimed_at, (uint64_t)e->id, (int64_t)count) != count)
+		return;
+	m.type = evidence_text(m.body, "type");
+	ARRAY_GROW(v->aimed_words, count, v->aimed_capacity);
+	v->aimed_words[count] = abridge_message(&(struct finding){.arena = &v->arena}, &m, NAMED_BODY_BYTES);
+}
+
+static void
+on_queued(void *arg, int64_t now, const char *node, const char *line, size_t length)
+{
+	struct view *v = arg;
+
+	queued_note_line(&v->queued, now, node, line, length);
+}
+
 static void
 on_message(void *arg, const struct envelope *envelope, struct net_happening happening)
 {
@@ -339,6 +430,10 @@ on_message(void *arg, const struct envelope *envelope, struct net_happening happ
 	/* If a linked node ends the process before the period, the page learns about when that was. */
 	if (v->spectator.looks_away && happening.now >= v->time_told + S_NS)
 		tell_time(v, "passed", happening.now);
+	if (happening.fate != FATE_SENT && happening.fate != FATE_RECEIVED &&
+	    may_be_aimed_at(v, envelope, happening.now))
+		keep_words(v, envelope);
+	queued_note_message(&v->queued, envelope, happening);
 	traffic_note(&v->traffic, envelope, happening);
 	end_if_full(v);
 }
@@ -365,6 +460,10 @@ view_free(struct view *v)
 	}
 	free(v->speakers);
 	traffic_free(&v->traffic);
+	queued_free(&v->queued);
+	number_map_free(&v->aimed_at);
+	free(v->aimed_words);
+	arena_free(&v->arena);
 }
 
 void
@@ -384,9 +483,10 @@ play_view(struct play_request *r)
 		traffic_begin(&v.traffic, r->answer);
 	test_silence(r->test, TEST_NEEDS_VERDICT);
 	r->test->spectator = &v.spectator;
-	r->test->onlooker =
-	    (struct net_onlooker){.see = on_sight, .follow = on_message, .stored = on_stored, .arg = &v};
+	r->test->onlooker = (struct net_onlooker){
+	    .see = on_sight, .follow = on_message, .stored = on_stored, .queued = on_queued, .arg = &v};
 	run_test(&run, r->test);
+	tell_waits(&v);
 	answer_begin(r->answer, v.spectator.has_left ? "more" : "over");
 	answer_number(r->answer, "time", v.spectator.has_left ? run.duration_ns - 1 : run.duration_ns);
 	answer_text(r->answer, "crashed", run.crashed ? run.mishap.node : NULL);

@@ -6,14 +6,8 @@
 #include "array.h"
 #include "harness/explain/finding.h"
 
-struct queued_line {
-	const char *node, *text; /* `text` is as in struct envelope */
-	size_t length;
-	int64_t written, id;
-};
-
-static void
-on_queued(void *arg, int64_t now, const char *node, const char *line, size_t length)
+void
+queued_note_line(void *arg, int64_t now, const char *node, const char *line, size_t length)
 {
 	struct queued_lines *q = arg;
 
@@ -21,21 +15,30 @@ on_queued(void *arg, int64_t now, const char *node, const char *line, size_t len
 	q->lines[q->count++] = (struct queued_line){.node = arena_copy(&q->arena, node, strlen(node)),
 	    .text = arena_copy(&q->arena, line + 1, length - 1),
 	    .length = length - 1,
-	    .written = now};
+	    .written = now,
+	    .left = INT64_MAX,
+	    .id = -1};
 }
 
 static void
-note_sending(struct queued_lines *q, const struct envelope *e)
+leave(struct queued_lines *q, size_t index, int64_t now)
 {
-	for (size_t i = q->sent; i < q->count; i++) {
-		struct queued_line line = q->lines[i];
+	struct queued_line line = q->lines[index];
 
-		if (line.length != e->text_length || memcmp(line.text, e->text, line.length) != 0)
-			continue;
-		line.id = e->id;
-		memmove(&q->lines[q->sent + 1], &q->lines[q->sent], (i - q->sent) * sizeof(line));
-		q->lines[q->sent++] = line;
-		return;
+	line.left = now;
+	memmove(&q->lines[q->left_count + 1], &q->lines[q->left_count], (index - q->left_count) * sizeof(line));
+	q->lines[q->left_count++] = line;
+}
+
+static void
+note_sending(struct queued_lines *q, const struct envelope *e, int64_t now)
+{
+	for (size_t i = q->left_count; i < q->count; i++) {
+		if (q->lines[i].length == e->text_length && memcmp(q->lines[i].text, e->text, e->text_length) == 0) {
+			q->lines[i].id = e->id;
+			leave(q, i, now);
+			return;
+		}
 	}
 }
 
@@ -52,33 +55,30 @@ is_init(const struct envelope *e)
 
 /* The queue of a killed node is lost. */
 static void
-note_restart(struct queued_lines *q, const char *node)
+note_restart(struct queued_lines *q, const char *node, int64_t now)
 {
-	size_t kept = q->sent;
-
-	for (size_t i = q->sent; i < q->count; i++)
-		if (strcmp(q->lines[i].node, node) != 0)
-			q->lines[kept++] = q->lines[i];
-	q->count = kept;
+	for (size_t i = q->left_count; i < q->count; i++)
+		if (strcmp(q->lines[i].node, node) == 0)
+			leave(q, i, now);
 }
 
-static void
-on_message(void *arg, const struct envelope *e, struct net_happening happening)
+void
+queued_note_message(void *arg, const struct envelope *e, struct net_happening happening)
 {
 	struct queued_lines *q = arg;
 
-	if (happening.fate != FATE_SENT || q->sent == q->count)
+	if (happening.fate != FATE_SENT || q->left_count == q->count)
 		return;
 	if (is_init(e))
-		note_restart(q, e->dest);
+		note_restart(q, e->dest, happening.now);
 	else
-		note_sending(q, e);
+		note_sending(q, e, happening.now);
 }
 
 struct net_onlooker
 queued_onlooker(struct queued_lines *q)
 {
-	return (struct net_onlooker){.follow = on_message, .queued = on_queued, .arg = q};
+	return (struct net_onlooker){.follow = queued_note_message, .queued = queued_note_line, .arg = q};
 }
 
 const struct value *
@@ -87,9 +87,12 @@ queued_source(struct queued_lines *q, int64_t origin)
 	struct value *source = value_collection(&q->arena, VALUE_MAP);
 	struct value *senders = value_collection(&q->arena, VALUE_VECTOR);
 
-	for (size_t i = 0; i < q->sent; i++) {
-		struct value *sender = value_collection(&q->arena, VALUE_MAP);
+	for (size_t i = 0; i < q->left_count; i++) {
+		struct value *sender;
 
+		if (q->lines[i].id == -1)
+			continue;
+		sender = value_collection(&q->arena, VALUE_MAP);
 		value_put_int(&q->arena, sender, "message", q->lines[i].id);
 		value_put_int(&q->arena, sender, "queued", q->lines[i].written - origin);
 		value_push(&q->arena, senders, sender);

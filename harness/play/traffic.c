@@ -31,9 +31,8 @@ static const struct {
     [FATE_RELEASED] = {"release", 0},
 };
 
-/* A message that carries a list of messages is named after the first of them: "prepare in channel". */
-static const char *
-kind_of(struct arena *arena, const struct value *body)
+const char *
+traffic_kind(struct arena *arena, const struct value *body)
 {
 	const char *inner = "";
 
@@ -51,7 +50,7 @@ add_content(struct answer_writer *a, const struct envelope *e)
 	excerpt_text(&body, e->body, e->length, BODY_MAX);
 	answer_text(a, "src", e->src);
 	answer_text(a, "dest", e->dest);
-	answer_text(a, "kind", kind_of(&a->arena, json_read(&a->arena, &at, at + e->length, &error)));
+	answer_text(a, "kind", traffic_kind(&a->arena, json_read(&a->arena, &at, at + e->length, &error)));
 	answer_text(a, "body", words_take(&a->arena, &body));
 }
 

@@ -21,4 +21,10 @@ void traffic_note(struct traffic *, const struct envelope *, struct net_happenin
 void traffic_begin(struct traffic *, struct answer_writer *);
 void traffic_free(struct traffic *);
 
+/*
+ * Returns the kind of a message with this body, which may be NULL. One that carries a list of messages is named after
+ * the first of them: "prepare in channel".
+ */
+const char *traffic_kind(struct arena *, const struct value *body);
+
 #endif

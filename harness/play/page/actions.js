@@ -3,6 +3,7 @@
 /** The panel under the picture. It offers what can be done to the selected node, link or message. */
 
 const MORE_TIME = 60 * SECOND;
+const WHY_MESSAGES_WAIT = "Dotted messages wait for up to 2 s, until a new node knows that their receiver exists.";
 /** The parameters are those of the fault `lie`: its permille and its tactic (harness/network/liar.h). */
 const LIES = [
   { name: "Garble", parameters: [1000, 0], title: "It changes or withholds its messages" },
@@ -270,8 +271,10 @@ class Actions {
     const outage = { dead: [], paused: [], cuts: [], lying: [], ...lastAt(film.outages, now), type: "", time: 0 };
     const spared = film.flightsAt(now).filter((one) => selected && film.escapesCut(one, now));
     const names = [...spared, flight].map((one) => one && [this.nameOf(one), heldSince(one, now)]);
-    const facts = [scenario, selected, takesClicks, JSON.stringify([outage, this.offers, names])];
-    refill(byId("actions"), facts, () => [...this.content(flight), this.forSpared(spared)]);
+    const hasWaits = film.waitsAt(now).length > 0;
+    const facts = [scenario, selected, takesClicks, hasWaits, JSON.stringify([outage, this.offers, names])];
+    const waiting = () => (hasWaits ? html("div", "row waiting", WHY_MESSAGES_WAIT) : "");
+    refill(byId("actions"), facts, () => [...this.content(flight), this.forSpared(spared), waiting()]);
     this.drawnFor = scenario;
     if (this.offeredFor === scenario || this.isAsking) return;
     this.offeredFor = scenario;

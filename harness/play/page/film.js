@@ -22,6 +22,9 @@
  * @typedef {{ type: "ready" | "passed" | "more" | "over", time: number, crashed?: string }} Boundary
  * @typedef {Sending | Fate | Remark | Outage | NextTimer | Liar | Operation | Fault | Boundary} FilmLine
  *
+ * A message in the startup queue of its sender (common/node.h). Without `to` it is still there when the period ends.
+ * @typedef {{ from: number, to?: number, src: string, dest: string, kind: string }} Wait
+ *
  * One copy of a message on its way. `switches` are the times at which it is held, released, held again and so on.
  * @typedef {{ key: string, message: Sending, from: number, to: number, lost?: string, switches: number[] }} Flight
  */
@@ -68,6 +71,8 @@ class Film {
     this.turns = [];
     /** @type {EnteredFunction[]} */
     this.functions = [];
+    /** @type {Wait[]} */
+    this.waits = [];
     /** @type {Map<number, Flight[]>} */
     this.copies = new Map();
     /** @type {Map<string, Remark[]>} */
@@ -133,6 +138,17 @@ class Film {
   /** @param {number} time */
   flightsAt(time) {
     return this.flights.filter(({ from, to }) => from <= time && time < to);
+  }
+
+  /**
+   * Returns the first waiting message on each way. Those of a killed node are lost.
+   * @param {number} time
+   */
+  waitsAt(time) {
+    const present = this.waits.filter(
+      ({ from, to = Infinity, src }) => from <= time && time < to && this.statusAt(src, time) !== "killed",
+    );
+    return [...new Map(present.reverse().map((wait) => [`${wait.src} ${wait.dest}`, wait])).values()].reverse();
   }
 
   /**

@@ -1,5 +1,16 @@
 // @ts-check
 
+/**
+ * Returns a name that a browser keeps, and that a shell takes for neither a flag nor a hidden file. The hash keeps two
+ * runs apart, or the browser would rename the second one.
+ * @param {Cluster} cluster
+ * @param {string | undefined} hash
+ */
+function scenarioName({ program, workload }, hash) {
+  const words = (program.split("/").pop() ?? "").match(/\w+/g) ?? workload.match(/\w+/g) ?? [];
+  return `${[...words, hash?.slice(0, 8) ?? "run"].join("-")}.scenario`;
+}
+
 /** One scenario on the page, with all that draws it. Each new picture is also an event "moment" on the document. */
 class Session {
   /**
@@ -88,11 +99,11 @@ class Session {
   }
 
   async save() {
-    const played = await this.played();
+    const played = await this.referee.subject(await this.played());
     const { file, failure, hash } = await this.background.judge(played);
     const isPart = played.events.length < this.player.scenario.events.length;
     const rest = isPart ? "Later events are left out: go to the end to save them, too. " : "";
-    const name = `${this.player.cluster.program.replace(/[^\w.-]/g, "-")}.scenario`;
+    const name = scenarioName(this.player.cluster, hash);
     const comments = hash ? `${failure && `# ${failure}\n`}# hash ${hash}\n` : "";
     downloadFile(name, `${comments}${file}# at ${timeInFile(Math.max(this.player.now, 0))}\n`);
     this.saved = this.player.scenario;
@@ -129,7 +140,7 @@ class Session {
    * @param {number} [row]
    */
   async showDiagram(row) {
-    const report = await this.background.report(await this.played());
+    const report = await this.background.report(await this.referee.subject(await this.played()));
     const body = `<body data-time="${Math.floor(this.player.now / 1000)}" data-row="${row ?? ""}">`;
     if (this.isClosed) return;
     this.showCluster(false);

@@ -29,7 +29,7 @@
  * @typedef {{ text: string }} Said
  * @typedef {{
  *   cluster: Cluster, offer: Offer, verdict: Verdict, event: Said, file: Said, report: Said, error: Said, crash: Said,
- *   turn: RecordedTurn, function: EnteredFunction,
+ *   turn: RecordedTurn, function: EnteredFunction, wait: Wait,
  * }} AnswerLines
  */
 
@@ -108,7 +108,8 @@ class Simulator {
   async view(scenario, from, to) {
     const answer = await this.ask(`view ${Math.max(from, 0)} ${Math.max(to, 0)}`, scenario);
     const film = new Film(/** @type {FilmLine[]} */ (answer.lines.filter((line) => "time" in line)), from);
-    return Object.assign(film, { turns: answer.all("turn"), functions: answer.all("function") });
+    const waits = answer.all("wait");
+    return Object.assign(film, { turns: answer.all("turn"), functions: answer.all("function"), waits });
   }
 
   /**

@@ -5,7 +5,7 @@
  * graph.js, places.js, clients.js and legend.js.
  */
 
-const LAYERS = ["wires", "links", "traces", "clients", "nodes", "flights"]; // from the bottom
+const LAYERS = ["wires", "links", "traces", "clients", "nodes", "waits", "flights"]; // from the bottom
 const LANE = 13; // from a link to the messages on it
 const SPACING = 26; // between two messages in a lane
 const TICK = SECOND / 10; // a timer that is no longer would only flicker
@@ -236,6 +236,23 @@ class Stage {
     }
   }
 
+  /** A message in a startup queue stays beside its sender. */
+  drawWaits() {
+    const waits = this.player.film.waitsAt(this.player.now).slice(0, FLIGHTS_SHOWN);
+    refill(byId("waits"), waits, () =>
+      waits.map((wait) => {
+        const { letters, tint } = this.legend.badgeOf(wait.kind);
+        const group = draw(byId("waits"), "g", { class: tint, transform: movedTo(this.places.along(wait, 0, LANE)) });
+        this.legend.addSign("waits", "M0 -6a6 6 0 1 0 .01 0z", "waits in the startup queue");
+        draw(group, "title", {}, `${wait.kind} from ${wait.src} to ${wait.dest} waits in the startup queue`);
+        draw(group, "circle", { r: 14, class: "body" });
+        draw(group, "text", { class: letters.length > 3 ? "long" : "" }, letters);
+        draw(group, "text", { class: "note", y: 23 }, "waits");
+        return group;
+      }),
+    );
+  }
+
   /** Shows the messages that were just lost, or have arrived too fast for the eye. */
   drawTraces() {
     const { film, now, afterglow } = this.player;
@@ -257,6 +274,7 @@ class Stage {
     if (!areSame(texts, this.graph.texts)) this.graph = new Graph(this.graph.nodes, texts);
     for (const update of this.updates) update();
     this.drawFlights();
+    this.drawWaits();
     this.drawTraces();
     this.drawNewServices();
   }

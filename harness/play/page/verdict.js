@@ -1,11 +1,19 @@
 // @ts-check
 
 /**
- * Keeps the checker's verdict in view. It is always that of a whole run: the one that ends if nothing more is done.
+ * Keeps the checker's verdict in view. It is always that of a whole run: the one that ends now. If that has no
+ * violation, the rest of the scenario is judged, too, so that a failure which lies ahead never looks like a pass.
  * Each new verdict is also an event "verdict" on the document.
  */
 
 const VERDICT_REST_MS = 500; // between two verdicts while time passes
+const SLOW_REST_MS = 300; // if the rest of a run takes longer to judge, the page says so meanwhile
+
+/**
+ * @param {Scenario} scenario
+ * @param {Scenario} played its beginning
+ */
+const hasLaterEvents = (scenario, played) => played.mainEvents.length < scenario.mainEvents.length;
 
 class Referee {
   /**
@@ -19,6 +27,30 @@ class Referee {
     this.judged = {};
     this.isAsking = false;
     this.restsUntil = 0;
+    /** @type {WeakMap<Scenario, Promise<Verdict>>} Those of whole scenarios. */
+    this.outcomes = new WeakMap();
+  }
+
+  /**
+   * Returns the verdict of a scenario's whole run. One that is too long for the simulator has an obstacle.
+   * @param {Scenario} scenario
+   */
+  outcomeOf(scenario) {
+    const undecided = (/** @type {unknown} */ error) => ({ fails: false, failure: "", obstacle: messageOf(error) });
+    const outcome = this.outcomes.get(scenario) ?? this.simulator.judge(scenario, "explain").catch(undecided);
+    this.outcomes.set(scenario, outcome);
+    return outcome;
+  }
+
+  /**
+   * Returns the run that the verdict is about. It ends now, unless the clicks so far make it fail only after that, as
+   * when a cut link has yet to lose a message.
+   * @param {Scenario} played
+   */
+  async subject(played) {
+    const { scenario } = this.player;
+    if (played === scenario || hasLaterEvents(scenario, played)) return played;
+    return !(await this.outcomeOf(scenario)).fails || (await this.simulator.judge(played)).fails ? played : scenario;
   }
 
   /** Whether the verdict on the page is that of the present moment. */
@@ -30,9 +62,9 @@ class Referee {
   /**
    * @param {Verdict} verdict
    * @param {Scenario} run
-   * @param {boolean} isWhole
+   * @param {string} fails the beginning of the headline
    */
-  showFailure({ title, seen, printed, caveat, missed }, run, isWhole) {
+  showFailure({ title, seen, printed, caveat, missed }, run, fails) {
     const { lacksDisks, claimsKills } = this.player.cluster;
     const kills = run.events.some(({ line }) => /^fault\s+\S+\s+(start\s+)?kill\s/.test(line));
     const sentences = [
@@ -41,7 +73,6 @@ class Referee {
       missed,
       kills && lacksDisks && claimsKills && "A node was killed without --data-dir, so it lost its state.",
     ];
-    const fails = isWhole ? "The run fails" : "If the run ends here, it fails";
     showVerdict("invalid", `✗ ${fails}: ${title}`, sentences, printed);
   }
 
@@ -61,6 +92,41 @@ class Referee {
     else showVerdict("valid", `✓ ${headline}`, []);
   }
 
+  /**
+   * Shows the verdict of a run that has no violation up to the present, and returns the one that counts for a puzzle.
+   * @param {Verdict} verdict
+   * @param {Verdict} outcome of the whole scenario
+   * @param {Scenario} scenario
+   * @param {Scenario} played
+   */
+  showOutlook(verdict, outcome, scenario, played) {
+    if (outcome.fails && !hasLaterEvents(scenario, played)) {
+      this.showFailure(outcome, scenario, "If you do nothing more, the run fails");
+      return outcome;
+    }
+    const doubt = outcome.missed ?? (outcome.obstacle && `The reason: ${outcome.obstacle.replace(/\.$/, "")}.`);
+    if (outcome.fails) {
+      const sentences = ["Nothing has failed yet. Press Play to watch them.", verdict.missed];
+      showVerdict("invalid", `✗ The later events fail: ${outcome.title}`, sentences);
+    } else if (doubt && !verdict.missed && !verdict.obstacle) {
+      showVerdict("unknown", "? The rest of the run has no verdict", ["Nothing has failed yet.", doubt]);
+    } else {
+      this.showOther(verdict, false);
+    }
+    return verdict;
+  }
+
+  /**
+   * As outcomeOf(), but the last verdict does not stay on the page for long.
+   * @param {Scenario} scenario
+   * @param {() => boolean} isWanted
+   */
+  async awaitOutcome(scenario, isWanted) {
+    const tell = () => isWanted() && showVerdict("open", "No violation so far", ["Checking the rest of the run…"]);
+    const timer = setTimeout(tell, SLOW_REST_MS);
+    return this.outcomeOf(scenario).finally(() => clearTimeout(timer));
+  }
+
   /** @param {() => boolean} isWanted whether the page still shows this player */
   async update(isWanted) {
     const { scenario, now, isPlaying, isOver } = this.player;
@@ -72,13 +138,15 @@ class Referee {
       const [run, isWhole] = [this.player.played, isOver || now >= scenario.end];
       await nextFrame();
       const verdict = await this.simulator.judge(run, "explain");
+      const outcome = isWhole || verdict.fails ? undefined : await this.awaitOutcome(scenario, isWanted);
       if (!isWanted()) return;
       if (isWhole && verdict.duration) this.player.endings.set(run, verdict.duration + this.player.film.beginning);
       const wrong = verdict.wrong?.map((one) => ({ ...one, isJoint: verdict.isJoint }));
       if (wrong || this.player.wrong.length > 0) this.player.wrong = wrong ?? [];
-      if (verdict.fails) this.showFailure(verdict, run, isWhole);
-      else this.showOther(verdict, isWhole);
-      document.dispatchEvent(new CustomEvent("verdict", { detail: verdict }));
+      if (verdict.fails) this.showFailure(verdict, run, isWhole ? "The run fails" : "If the run ends here, it fails");
+      else if (isWhole) this.showOther(verdict, isWhole);
+      const detail = outcome ? this.showOutlook(verdict, outcome, scenario, run) : verdict;
+      document.dispatchEvent(new CustomEvent("verdict", { detail }));
     } catch (error) {
       if (isWanted()) showVerdict("unknown", "? No verdict", [messageOf(error)]);
     } finally {

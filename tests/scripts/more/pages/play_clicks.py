@@ -6,14 +6,14 @@ from __future__ import annotations
 import re
 import shutil
 import sys
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from unittest import SkipTest
 
 from browsers import END, HOME
 from play_node import LARGE, MARKUP
-from play_page import Page, labelled, run_in_chromium
-from playing import ROOT, contains, eddy, equal, replays, written
+from play_page import Page, labelled, poll, run_in_chromium
+from playing import ROOT, attempt, contains, eddy, equal, found, hash_in, replays, written
 
 QUIET = "--node-count 3 --latency 100 --rate 0 --time-limit 60 --seed 1 --strict".split()
 BROADCAST = [*QUIET, "-w", "broadcast", "--topology", "total"]
@@ -266,11 +266,62 @@ def test_find_a_failure(page: Page) -> None:
         before = page.save()
         page.click("#search")
         page.await_text("#message", "Found a failure")
-        contains(page.verdict(), "No violation so far")
+        contains(page.verdict(), "✗ The later events fail: <<missing-value>>")
+        equal(page.each("#verdict", "className"), ["invalid"])
         equal(page.save().read_text(), before.read_text())
         page.browser.press("#time", END)
         contains(page.verdict(), "✗ The run fails")
         replays(page.save(), "workload:lost-at-some")
+
+
+def test_a_saved_file_has_the_name_that_its_command_needs(page: Page) -> None:
+    """Both files go into one folder, where a browser would rename the second if it had the name of the first."""
+    shutil.copy(ROOT / "docs/tutorial/steps/3.2/broadcast-plain.c", "mine.c")
+    page.chromium.download_to(Path.cwd())
+    with page.playing(*BROADCAST, "--node", "./mine.c"):
+        for value in ("7", "8"):
+            page.complete("n0", "broadcast", value)
+            page.click("#save")
+            page.await_text("#message", ": eddy sim ")
+            message = page.text("#message")
+            page.click("#dismiss")
+            name = found(r": eddy sim (.*)", message)
+            poll(lambda: Path(name).exists() and Path(name).stat().st_size, lambda: f"no {name}")
+            equal(hash_in(attempt("sim", name).stdout), hash_in(message))
+
+
+def test_a_failure_ahead_is_never_green(page: Page) -> None:
+    with page.playing(*ONCE):
+        page.on_node("n2", "Cut n0", "Cut n1")
+        page.ask("n0", "broadcast", "7")
+        contains(page.verdict(), "✗ If you do nothing more, the run fails: <<missing-value value=7 node=n2>>")
+        with page.diagram():
+            contains(page.text(".explanation h2"), "<<missing-value value=7 node=n2>>")
+        replays(page.save(), "workload:lost-at-some")
+        page.on_node("n2", "Heal n0")
+        contains(page.verdict(), "✓ No violation so far")
+
+
+def test_an_edit_shows_whether_the_later_events_still_fail(page: Page) -> None:
+    source = Path(shutil.copy(ROOT / "docs/tutorial/steps/3.2/broadcast-plain.c", "mine.c"))
+    events = "fault 1 cut n0 n1\nop 2 0 broadcast 7\nfault 3 heal n0 n1\nend 5\n"
+    with page.playing(written("file", f"format 3\nrun -w broadcast --node mine.c --node-count 2\nconclude\n{events}")):
+        contains(page.verdict(), "✗ The later events fail")
+        for text, headline in (
+            (source.read_text() + "/* a comment */\n", "✗ The later events fail"),
+            ((ROOT / "docs/tutorial/steps/3.3/broadcast-plain.c").read_text(), "No violation so far"),
+        ):
+            page.browser.run("window.isOld = true")
+            source.write_text(text)
+            poll(lambda: has_reloaded(page), lambda: page.text("body"))
+            contains(page.verdict(), headline)
+        assert "fail" not in page.verdict()
+
+
+def has_reloaded(page: Page) -> bool:
+    with suppress(RuntimeError):  # the page may go while the script runs
+        return bool(page.browser.run("!window.isOld && document.querySelector('#notice:not([hidden])')"))
+    return False
 
 
 # ---- other people's programs
@@ -351,7 +402,7 @@ def test_a_linked_node_that_aborts_ends_it_too(page: Page) -> None:
     written("node.c", "#include <assert.h>\n" + source.replace("json_t *value;", 'json_t *value; assert(!"planted");'))
     with page.playing(written("file", 'format 2\nrun -w echo --node node.c\nop 20 0 echo "x"\nend 60\n')):
         page.seek(19)
-        contains(page.verdict(), "No violation so far")
+        contains(page.verdict(), "✗ The later events fail")
         page.seek(0)
         page.seek(50)
         equal(page.now(), 20)

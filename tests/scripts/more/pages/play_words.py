@@ -91,6 +91,48 @@ def test_only_the_wrong_answer_is_red_and_only_real_faults_end(page: Page) -> No
             assert "n0 ✓ read [7]" in history(page, ".ok")
 
 
+def test_a_fault_names_its_message(page: Page) -> None:
+    flags = "--node-count 2 --latency 100 --rate 0 --time-limit 60".split()
+    with page.playing("-w", "broadcast", "--node", "broken:broadcast-once", *flags):
+        page.complete("n0", "broadcast", "41")
+        page.on_flight("n0 to n1", "Drop")
+        words = "the network drops pass {message: 41} from n0 to n1"
+        for seconds in (0.5, 30):  # the second film begins after the fault
+            page.seek(seconds)
+            equal(history(page, ".fault"), [words])
+        with page.diagram():
+            contains(page.text("#transcript"), words)
+
+
+def test_the_needs_leave_out_messages_about_other_values(page: Page) -> None:
+    """n2 is killed before it passes 41 on. The kill also loses 42 on its way to n2, which gets that from n0 later."""
+    head = "format 3\nrun -w broadcast --node broadcast-plain --node-count 3 --latency 100 --seed 1\nconclude\n"
+    events = "op 3 2 broadcast 41\nfault 3.001 kill n2\nop 4 0 broadcast 42\nend 6\n"
+    with page.playing(written("file", head + events)):
+        page.browser.press("#time", END)
+        contains(page.verdict(), "<<missing-value value=41>>")
+        with page.diagram():
+            page.wait("document.querySelector('#needs ol')")
+            rows = {row.split()[0]: row for row in (row.lstrip("> ") for row in page.each("#transcript button"))}
+            assert any("42" in row and "lost (killed)" in row for row in rows.values()), rows
+            contains(page.text("#needs ol"), "n2 is killed")
+            equal([link for link in page.each("#needs ol a") if "42]" in rows[link.split()[1]]], [])
+
+
+def test_a_message_in_the_startup_queue_is_seen_to_wait(page: Page) -> None:
+    head = "format 3\nrun -w g-counter --node g-counter-plain --node-count 3 --latency 100 --seed 1\nconclude\n"
+    with page.playing(written("file", f"{head}op 0 0 add 2\nend 9\n")):
+        for seconds in (1.2, 1.9):  # the second film begins after the message was written
+            page.seek(5)
+            page.seek(seconds)
+            assert "n2 to n1" in page.text("#waits title"), page.text("#waits title")
+            assert "waits" in page.browser.sees("#waits .note")
+            contains(page.browser.sees("#actions .waiting")[0], "wait for up to 2 s")
+        page.seek(2.05)
+        equal(page.each("#waits g, #actions .waiting"), [])
+        assert "n2 to n1" in page.flights()
+
+
 def test_the_diagram_notes_the_startup_queue(page: Page) -> None:
     """n2 hears nothing of n1 at first. If it is killed, what it has queued for n1 is never sent."""
     head = "format 2\nrun -w g-counter --node g-counter-plain --node-count 3 --latency 100 --seed 1\nconclude\n"
