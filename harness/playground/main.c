@@ -21,6 +21,8 @@
 #include "harness/os/trouble.h"
 #include "harness/play/answer.h"
 #include "harness/play/play.h"
+#include "harness/report/summary.h"
+#include "harness/run/workload/workload.h"
 #include "harness/scenario/scenario.h"
 #include "harness/value/json_blocks.h"
 #include "script.h"
@@ -94,6 +96,18 @@ exercise(const char *answer_path, const char *test)
 	return 0;
 }
 
+/* Returns the workload of Maelstrom that has the transactions of the judging model, or NULL. It has further rules. */
+static const char *
+workload_for_model(struct arena *arena, const struct judgement *judgement)
+{
+	const struct workload *workload;
+
+	if (judgement->name == NULL || judgement->is_workload)
+		return NULL;
+	workload = workload_find(arena_printf(arena, "txn-%s", judgement->name));
+	return workload != NULL ? workload->name : NULL;
+}
+
 static void
 tell_history(void *arg, const char *path, const struct judgement *judgement, const struct check_run *run)
 {
@@ -106,7 +120,15 @@ tell_history(void *arg, const char *path, const struct judgement *judgement, con
 		value_put_string(&a->arena, usual, models.usual[i].name,
 		    value_string(&a->arena, verdict_name(models.usual[i].verdict)));
 	answer_text(a, "verdict", verdict_name(verdict_of(judgement->results)));
+	if (verdict_of(judgement->results) == VERDICT_VALID) {
+		const struct summary summary = summary_of_history(judgement->history, judgement->results, NULL, NULL);
+
+		answer_text(a, "remark", summary_remark(&a->arena, &summary));
+	}
+	answer_text(a, "workload", workload_for_model(&a->arena, judgement));
 	answer_text(a, "model", models.judged);
+	answer_value(
+	    a, "isAssumed", value_bool(run->flags == NULL && !check_has_flag(&run->options, "consistency-models")));
 	answer_text(a, "words", models.words);
 	answer_value(a, "usual", usual);
 	if (verdict_of(judgement->results) == VERDICT_INVALID) {

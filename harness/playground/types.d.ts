@@ -1,6 +1,7 @@
 // What engine.js and worker.js say to each other, and what worker.js uses of emscripten's runtime.
 type PlayJob = { head: string; request: string };
-type CheckJob = { bytes: Uint8Array; name: string; flags: string[] };
+type DroppedFile = { name: string; bytes: Uint8Array };
+type CheckJob = DroppedFile & { flags: string[]; others?: DroppedFile[] };
 type ExerciseJob = { track: string; test?: number };
 type Job = PlayJob | CheckJob | ExerciseJob;
 type JobResult = { status: number; text: string; answer?: string };

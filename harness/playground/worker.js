@@ -83,10 +83,11 @@ function play(eddy, job, printed) {
  * @returns {JobResult}
  */
 function check(eddy, job, printed) {
-  const name = job.name.replace(/[/\0]|^-|^\.*$/g, "_"); // it must not be taken for a folder or a flag
+  // A name must not be taken for a folder or a flag.
+  const nameOf = (/** @type {DroppedFile} */ { name }) => name.replace(/[/\0]|^-|^\.*$/g, "_");
   eddy.FS.chdir("/tmp");
-  eddy.FS.writeFile(name, job.bytes);
-  const status = runMain(eddy, ["check", "/answer", ...job.flags, name], printed);
+  for (const file of [...(job.others ?? []), job]) eddy.FS.writeFile(nameOf(file), file.bytes);
+  const status = runMain(eddy, ["check", "/answer", ...job.flags, nameOf(job)], printed);
   const answer = new TextDecoder().decode(eddy.FS.readFile("/answer"));
   return { status, text: printed.map((line) => `${line}\n`).join(""), answer };
 }

@@ -75,7 +75,8 @@ class Interpreter {
     } catch (error) {
       // The browser's own stack may end before that of QuickJS.
       const what = error instanceof CodeStopped ? error.message : String(error);
-      const stopped = new CodeStopped([what, ...this.#places()].join("\n    at "));
+      const places = this.#places();
+      const stopped = new CodeStopped([what, ...(places.length > 0 ? places : ["an unknown line"])].join("\n    at "));
       throw Object.assign(stopped, { log: this.printed[1].slice(0, STOPPED_LOG_MAX) });
     }
   }

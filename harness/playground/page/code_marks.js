@@ -1,15 +1,24 @@
 // @ts-check
 
-/** Points at lines of the code that was tested. A line keeps its marks and links when the user's edits move it. */
+/**
+ * Points at lines of the code that was tested. Marks and links follow the text of a line when the user's edits move it.
+ * If all of that text is replaced, they stay with the line.
+ *
+ * @typedef {{ line: CodeLine, text?: CodeRange }} Statement
+ */
 
 const LINE_MARGIN = 60; // pixels that stay in view around such a line
 const EXCEPTION = /^(?! +at )(.*)\n\s*at (?:node\.js:(\d+)$|an unknown line)/gm;
 
 class CodeMarks {
-  /** @type {CodeLine[]} By their numbers at the time of the test, from 0. */
-  #lines = [];
-  /** @type {Map<HTMLElement, CodeLine>} */
+  /** @type {Statement[]} By the numbers of their lines at the time of the test, from 0. */
+  #statements = [];
+  /** @type {Map<HTMLElement, Statement>} */
   #links = new Map();
+  /** @type {Statement | undefined} The one to which a link has led. */
+  #chosen;
+  /** @type {CodeLine | undefined} */
+  #highlighted;
   /** @type {{ clear(): void } | undefined} */
   #exception;
 
@@ -18,47 +27,89 @@ class CodeMarks {
     this.view = view;
     view.on("change", () => {
       this.#hideException();
-      for (const [link, line] of this.#links) this.#label(link, line);
+      for (const statement of this.#links.values()) this.#track(statement);
+      for (const [link, statement] of this.#links) this.#label(link, statement);
+      this.#highlight(this.#chosen);
     });
   }
 
   /** Removes all marks. From now on, numbers mean the lines of the code as it is now. */
   reset() {
     this.#hideException();
-    for (const line of this.#links.values()) this.view.removeLineClass(line, "background");
+    this.#highlight(undefined);
+    for (const { text } of this.#links.values()) text?.clear();
     this.#links.clear();
     this.renumber();
   }
 
   /** The same, but it keeps the marks and links that exist. */
   renumber() {
-    this.#lines = Array.from({ length: this.view.lineCount() }, (_, i) => this.view.getLineHandle(i));
+    const linked = new Set(this.#links.values());
+    this.view.operation(() => {
+      for (const statement of this.#statements) if (!linked.has(statement)) statement.text?.clear();
+      this.#statements = Array.from({ length: this.view.lineCount() }, (_, index) => this.#statementAt(index));
+    });
+  }
+
+  /**
+   * @param {number} index of its line
+   * @returns {Statement}
+   */
+  #statementAt(index) {
+    const line = this.view.getLineHandle(index);
+    const [from, to] = [line.text.search(/\S/), line.text.length].map((ch) => ({ line: index, ch }));
+    return { line, text: from.ch < 0 ? undefined : this.view.markText(from, to) };
+  }
+
+  /**
+   * Notes the line to which a statement has moved. If its text is gone, it takes the new text of that line.
+   * @param {Statement} statement
+   */
+  #track(statement) {
+    const index = this.#indexOf(statement);
+    if (index === null) return;
+    if (statement.text?.find()) statement.line = this.view.getLineHandle(index);
+    else Object.assign(statement, this.#statementAt(index));
+  }
+
+  /**
+   * Returns the index of the line on which a statement begins now, or null if it is gone.
+   * @param {Statement | undefined} statement
+   */
+  #indexOf(statement) {
+    if (!statement) return null;
+    return statement.text?.find()?.from.line ?? this.view.getLineNumber(statement.line);
   }
 
   /**
    * @param {HTMLElement} link
-   * @param {CodeLine} line
+   * @param {Statement} statement
    */
-  #label(link, line) {
-    const index = this.view.getLineNumber(line);
+  #label(link, statement) {
+    const index = this.#indexOf(statement);
     link.hidden = index === null;
     if (index !== null) setText(link, `line ${index + 1}`);
   }
 
-  /** @param {CodeLine} line */
-  #scrollTo(line) {
-    const index = this.view.getLineNumber(line);
+  /** @param {Statement | undefined} statement */
+  #highlight(statement) {
+    const index = this.#indexOf((this.#chosen = statement));
+    if (this.#highlighted) this.view.removeLineClass(this.#highlighted, "background", "sender");
+    this.#highlighted = index === null ? undefined : this.view.getLineHandle(index);
+    if (this.#highlighted) this.view.addLineClass(this.#highlighted, "background", "sender");
+  }
+
+  /** @param {Statement | undefined} statement */
+  #scrollTo(statement) {
+    const index = this.#indexOf(statement);
     if (index !== null) this.view.scrollIntoView({ line: index, ch: 0 }, LINE_MARGIN);
   }
 
   /** @param {HTMLElement} chosen one of the links */
   #follow(chosen) {
-    const target = this.#links.get(chosen);
-    for (const [link, line] of this.#links) {
-      link.setAttribute("aria-pressed", String(link === chosen));
-      this.view[line === target ? "addLineClass" : "removeLineClass"](line, "background", "sender");
-    }
-    if (target) this.#scrollTo(target);
+    for (const link of this.#links.keys()) link.setAttribute("aria-pressed", String(link === chosen));
+    this.#highlight(this.#links.get(chosen));
+    this.#scrollTo(this.#chosen);
   }
 
   /**
@@ -66,11 +117,11 @@ class CodeMarks {
    * @param {number} number
    */
   linkTo(number, title = "Show the line that has sent this message") {
-    const line = this.#lines[number - 1];
-    if (!line) return "";
+    const statement = this.#statements[number - 1];
+    if (!statement) return "";
     const link = button("", () => this.#follow(link), title);
-    this.#links.set(link, line);
-    this.#label(link, line);
+    this.#links.set(link, statement);
+    this.#label(link, statement);
     return link;
   }
 
@@ -85,11 +136,11 @@ class CodeMarks {
    */
   showException(printed) {
     const [, message, number] = [...printed.matchAll(EXCEPTION)].pop() ?? [];
-    const line = this.#lines[Number(number) - 1];
-    const index = line ? this.view.getLineNumber(line) : null;
+    const statement = this.#statements[Number(number) - 1];
+    const index = this.#indexOf(statement);
     if (index === null) return;
     this.#hideException();
     this.#exception = this.view.addLineWidget(index, html("p", "exception", `Line ${index + 1}: ${message.trim()}`));
-    this.#scrollTo(line);
+    this.#scrollTo(statement);
   }
 }

@@ -2,6 +2,11 @@
 type CodePlace = { line: number; ch?: number };
 type CodeLine = { text: string }; // it stays the same object when edits move it
 
+interface CodeRange {
+  find(): { from: CodePlace; to: CodePlace } | undefined; // nothing if all its text was deleted
+  clear(): void;
+}
+
 interface CodeDocument {
   getValue(): string;
   setValue(text: string): void;
@@ -19,6 +24,8 @@ interface CodeView extends CodeDocument {
   lineCount(): number;
   getLineHandle(line: number): CodeLine;
   getLineNumber(line: CodeLine): number | null;
+  markText(from: CodePlace, to: CodePlace): CodeRange;
+  operation(work: () => void): void;
   addLineClass(line: CodeLine, where: "background", name: string): void;
   removeLineClass(line: CodeLine, where: "background", name?: string): void;
   addLineWidget(line: number, element: Element): { clear(): void };

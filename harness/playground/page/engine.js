@@ -54,9 +54,10 @@ class Engine {
    * @param {Uint8Array} bytes of the history's file
    * @param {string} name
    * @param {string[]} flags
+   * @param {DroppedFile[]} [others] the files beside it
    */
-  check(bytes, name, flags) {
-    return this.#enqueue({ bytes, name, flags }, CHECK_LIMIT_S);
+  check(bytes, name, flags, others) {
+    return this.#enqueue({ bytes, name, flags, others }, CHECK_LIMIT_S);
   }
 
   /**

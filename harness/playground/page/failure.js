@@ -108,7 +108,7 @@ class FailureView {
     );
     breakAtCommas(list);
     pinWitnesses(list, list);
-    for (const text of byId("exam-finding").querySelectorAll("p, .rows .dim")) linkRows(text);
+    for (const text of byId("exam-finding").querySelectorAll("p, .cause, .rows .dim")) linkRows(text);
     if (printed) this.marks.showException(printed);
   }
 }

@@ -7,7 +7,8 @@
 
 // The interpreter counts steps, and stops most loops long before this. One step can be slow, though, such as a sort.
 const TURN_LIMIT_S = 30;
-const ENDLESS_LOOP = `An endless loop? Your code did not return within ${TURN_LIMIT_S} s, and was stopped.`;
+const ENDLESS_LOOP =
+  `An endless loop? Your code did not return within ${TURN_LIMIT_S} s, and was stopped.\n    at an unknown line`;
 
 /** @typedef {{ status?: (text: string) => void, preview?: (line: string) => void }} JobWatcher */
 

@@ -17,6 +17,7 @@ import time
 import urllib.error
 import urllib.request
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -174,9 +175,9 @@ class Chromium(Browser):
     def download_to(self, folder: Path) -> None:
         self.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
 
-    def drop(self, file: Path, x: int = 200, y: int = 200) -> None:
-        """Drags a file onto the page."""
-        dragged = {"items": [], "files": [str(file)], "dragOperationsMask": 1}
+    def drop(self, file: Path, x: int = 200, y: int = 200, others: Sequence[Path] = ()) -> None:
+        """Drags a file onto the page, and the others along with it."""
+        dragged = {"items": [], "files": [str(one) for one in (file, *others)], "dragOperationsMask": 1}
         for step in ("dragEnter", "dragOver", "drop"):
             self.devtools("Input.dispatchDragEvent", type=step, x=x, y=y, data=dragged)
 

@@ -9,6 +9,7 @@ import sys
 from functools import partial
 from urllib.parse import unquote
 
+from browsers import ENTER
 from editor import IS_WRITING, VIEW, await_player, code_in, download, load, packed, paste, result, solution, type_over
 from play_page import PLAYGROUND, Page, poll, run_in_chromium
 from playing import ROOT, contains, eddy, equal
@@ -130,6 +131,21 @@ def test_a_failure_keeps_code_rows_and_log_on_one_screen(page: Page) -> None:
     with page.diagram():
         poll(lambda: page.browser.sees("#transcript .witness"), lambda: "no witness comes into view")
         equal(len(page.browser.sees("#transcript .witness")), 2)
+
+
+def test_a_link_follows_its_statement(page: Page) -> None:
+    begin(page, "3b")
+    paste(page, GOSSIPS_ONCE)
+    equal(result(page), "FAILED")
+    page.browser.click_on(".rows .wrong")
+    for place, keys, line in (("ch: 2", "other() {}," + ENTER, 15), ("ch: 0", ENTER, 16), ("ch: null", ENTER, 16)):
+        page.browser.run(f"[{VIEW}.focus(), {VIEW}.setCursor({{ line: {marked(page)[0] - 1}, {place} }})]")
+        page.browser.keys(keys)
+        equal((marked(page), page.each(".rows .wrong + button")[0]), ([line], f"line {line}"))
+        contains(code_in(page).splitlines()[line - 1], "read_ok")
+    type_over(page, code_in(page).splitlines()[15].strip(), "read: null,")
+    equal(marked(page), [16])
+    assert page.each("#exam-finding pre.cause a"), page.text("#exam-finding")
 
 
 def test_a_short_run_is_explained_while_the_whole_test_runs(page: Page) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import sys
 import threading
 import zlib
@@ -200,6 +201,50 @@ def test_mistakes_are_named(page: Page) -> None:
     page.browser.click("Stop")
     contains(page.text("#exam-result"), "stopped")
     assert page.browser.run("'terminated' in window")
+
+
+def test_a_loop_that_is_stopped_by_the_clock_says_that_its_line_is_unknown(page: Page) -> None:
+    """The page's seconds pass twenty times as fast."""
+    load(page, f"{PLAYGROUND}#exercise=echo")
+    paste(page, echo_with("for (const zeros = Array(1e6).fill(0); ; ) zeros.join();"))
+    page.browser.run("void (setInterval = new Proxy(setInterval, { apply: (set, _, [f, ms]) => set(f, ms / 20) }))")
+    equal(result(page), "FAILED")
+    contains(page.text("#exam-finding pre"), "within 30 s, and was stopped.\n    at an unknown line")
+
+
+def test_a_crash_in_a_timer_has_its_line_and_a_replay_that_fails(page: Page) -> None:
+    for challenge, name in (("1", "1"), ("6a", "6a"), ("6b", "6b-6c")):
+        workload = "echo" if challenge == "1" else "txn-rw-register"
+        load(page, f"{PLAYGROUND}#exercise={workload}&challenge={challenge}")
+        code = solution(name) + "const t = 0; setInterval(() => { t = 1; }, 100);"
+        paste(page, code)
+        equal(result(page), "FAILED")
+        contains(page.text(".exception"), f"Line {len(code.splitlines())}: TypeError")
+        assert page.each("#exam-finding .rows li"), page.text("#exam-finding")
+        page.browser.click_on("#watch-run")
+        await_player(page)
+        contains(page.verdict(), "✗ The run fails")
+        contains(page.text("#printed"), "TypeError")
+
+
+def test_a_download_shows_only_the_lines_of_its_author(page: Page) -> None:
+    load(page, f"{PLAYGROUND}#exercise=echo")
+    for statement in ('helper.reply(src, body, { type: "echo_ok", echo: "wrong" });', "body.no.such;", "let lost;"):
+        paste(page, echo_with(statement))
+        lines = download(page).read_text().splitlines()
+        first, last = lines.index(HELPER.strip()) + 1, lines.index("} });") + 1
+        screen = eddy("glomers", "1", "./node.js", "--search", "0", status=1)
+        named = [int(a or b) for a, b in re.findall(r"node\.js:(\d+)|^ +(\d+) [*. ]* ?\|", screen, re.MULTILINE)]
+        assert named and all(first <= number <= last for number in named), screen
+        contains(screen, f"| {statement}")
+
+
+def test_a_second_reply_has_the_warning_of_the_terminal(page: Page) -> None:
+    load(page, f"{PLAYGROUND}#exercise=echo")
+    paste(page, echo_with('helper.reply(src, body, { type: "echo_ok", echo: body.echo });' * 2))
+    equal(result(page), "PASSED, but with a warning")
+    contains(page.text("#exam-tests .warned"), "<<reply-twice>>")
+    contains(eddy("glomers", "1", download(page), "--search", "0"), "<<reply-twice>>")
 
 
 # ---- the code of a link

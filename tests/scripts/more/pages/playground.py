@@ -8,6 +8,7 @@ import json
 import sys
 import zlib
 from contextlib import closing
+from pathlib import Path
 
 from browsers import ARROW_RIGHT, END, ENTER, TAB
 from play_page import PLAYGROUND, Page, in_firefox, labelled, run_in_chromium
@@ -60,6 +61,34 @@ def lose_a_broadcast(page: Page) -> None:
 def test_lose_a_broadcast(page: Page) -> None:
     lose_a_broadcast(page)
     hand_in(page, "lose-a-broadcast")
+
+
+def test_cuts_solve_a_puzzle_as_soon_as_drops_do(page: Page) -> None:
+    begin(page, "lose-a-broadcast")
+    page.on_node("n2", "Cut n0", "Cut n1")
+    assert not is_solved(page)
+    page.ask("n0", "broadcast", "41")
+    assert is_solved(page), page.verdict()
+    replays(page.save(), "workload:lost-at-some")
+
+
+def test_the_tour_begins_at_any_node(page: Page) -> None:
+    for target in ("node n0", "node n1", "clients of n1"):
+        begin(page, "drop-a-message")
+        contains(page.text("#tour"), "1/6")
+        page.click(f"{labelled(target)} :is(rect, .body)")
+        contains(page.text("#tour"), "2/6")
+        page.act("broadcast")
+        contains(page.text("#tour"), "3/6")
+
+
+def test_an_invalid_request_is_refused(page: Page) -> None:
+    run = "run -w txn-rw-register --node txn-rw-register-plain --node-count 1 --seed 1"
+    page.load(f"{PLAYGROUND}#" + link_to(f"format 3\n{run}\nend 5\n"))
+    page.ask("n0", "txn", "[[:w :x 1]]")
+    page.await_text("#message", "The request was not sent: ")
+    contains(page.text("#message"), "For example: txn")
+    equal(page.events(), [])
 
 
 def test_one_offset_twice(page: Page) -> None:
@@ -271,11 +300,39 @@ def test_a_dropped_history_is_checked(page: Page) -> None:
         page.click("#checker [method=dialog] button")
 
 
+def test_a_dropped_history_gets_the_model_of_its_run(page: Page) -> None:
+    def drop(*files: Path) -> None:
+        page.load(f"{PLAYGROUND}#puzzle=drop-a-message")
+        page.chromium.drop(files[0], others=files[1:])
+        page.await_text("#checked", "history.edn: ")
+
+    run = ROOT / "tests/golden/txn-list-append/si-at-si"
+    drop(run / "command", run / "results.edn", run / "history.edn")
+    equal((page.text("#checked"), page.each("#model-menu", "value")), ("history.edn: valid", ["snapshot-isolation"]))
+    drop(run / "history.edn")
+    equal(page.text("#checked"), "history.edn: which consistency model did the run use?")
+    equal((page.text("#result"), page.each("#history-page iframe")), ("", []))
+    page.browser.click_on("#model-menu [value=snapshot-isolation]")
+    page.await_text("#checked", "history.edn: valid")
+
+    for flag, verdict in (("--consistency-models snapshot-isolation", "valid"), ("", "invalid")):
+        command = f"lein run test -w txn-list-append --bin node.py {flag}"
+        drop(written("jepsen.log", f"INFO jepsen.core: Command line:\n{command}\n"), run / "history.edn")
+        equal(page.text("#checked"), f"history.edn: {verdict}")
+        contains(" ".join(page.text("#result").split()), "with the flags of its run")
+
+    drop(ROOT / "tests/golden/txn-rw-register/internal/history.edn")
+    page.browser.click_on("#model-menu [value=read-committed]")
+    page.await_text("#checked", "history.edn: valid for Maelstrom, but not for eddy")
+    contains(page.text("#result"), "VALID for Maelstrom, but not for eddy")
+    equal(page.each("#flags", "value"), ["-w txn-rw-register"])
+
+
 def test_a_dropped_scenario_opens(page: Page) -> None:
     begin(page, "lose-a-broadcast")
     page.chromium.drop(PUZZLES["two-leaders"])
     page.await_text("#program", "election-raft")
-    contains(page.verdict(), "No violation so far")
+    contains(page.verdict(), "✗ The later events fail")
     equal(page.each("#puzzle", "hidden"), [True])
     page.browser.press("#time", END)
     contains(page.verdict(), "✗ The run fails")

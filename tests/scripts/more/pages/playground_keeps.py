@@ -54,8 +54,10 @@ def test_planted_bugs_have_the_verdicts_of_the_terminal(page: Page) -> None:
 def judges_by_another_model(page: Page) -> None:
     page.load(PLAYGROUND)
     page.browser.press("#file", str(READ_COMMITTED))
+    page.await_text("#checked", "history.edn: which consistency model")
+    page.browser.click_on("#model-menu [value=strict-serializable]")
     page.await_text("#checked", "history.edn: invalid")
-    contains(page.browser.sees("#models")[0], "strict-serializable, which eddy assumes")
+    contains(page.browser.sees("#models")[0], "model is strict-serializable.")
     contains(page.text("#models"), "keeps read-committed")
     assert page.browser.sees("#model-menu")
     options = page.each("#model-menu option")
@@ -64,10 +66,11 @@ def judges_by_another_model(page: Page) -> None:
     for option in options[1:]:
         sign, model = option.split()
         verdict = "valid" if sign == "✓" else "invalid"
-        eddy("check", "-c", model, READ_COMMITTED, status=int(sign == "✗"))
+        eddy("check", "-w", "txn-rw-register", "-c", model, READ_COMMITTED, status=int(sign == "✗"))
         page.browser.click_on(f"#model-menu [value={model}]")
         page.await_text("#models", f"model is {model}.")
-        equal(page.text("#checked"), f"history.edn: {verdict}")
+        remark = " for Maelstrom, but not for eddy" if "VALID for Maelstrom" in page.text("#result") else ""
+        equal(page.text("#checked"), f"history.edn: {verdict}{remark}")
         equal(bool(page.each("#history-page iframe")), sign == "✗")
 
 

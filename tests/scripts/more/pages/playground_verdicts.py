@@ -144,10 +144,11 @@ def test_a_reload_shows_the_code_that_was_edited_after_a_run(page: Page) -> None
 def opens_a_history(page: Page) -> None:
     page.load(PLAYGROUND)
     page.browser.press("#file", str(READ_COMMITTED))
+    page.await_text("#checked", "history.edn: which consistency model")
+    models = page.each("#model-menu :enabled", "value")
+    page.browser.click_on("#model-menu :enabled")
     page.await_text("#checked", "history.edn: invalid")
     equal(page.browser.sees("#checker [method=dialog] button"), ["Close"])
-    models = page.each("#model-menu option", "value")
-    page.browser.click_on("#model-menu option")
     if isinstance(page.browser, Firefox):  # after its driver has clicked on an option, the menu lacks the focus
         page.each("#model-menu", "focus()")
     for model in models[1:]:
@@ -164,6 +165,8 @@ def test_a_history_may_be_dropped_on_any_picture(page: Page) -> None:
     page.load(PLAYGROUND)
     page.seek(0)
     page.chromium.drop(READ_COMMITTED, *page.aim("#stage", "", 0))
+    page.await_text("#checked", "history.edn: which consistency model")
+    page.browser.click_on("#model-menu :enabled")
     page.await_text("#checked", "history.edn: invalid")
     with page.frame("#history-page iframe"):
         poll(lambda: page.browser.sees(".tracks .told"), lambda: "no picture")
