@@ -11,7 +11,6 @@
  */
 #include "core.h"
 #include "record_line.h"
-#include "wire_direct.h"
 
 constexpr size_t KEPT_BYTES = (size_t)1 << 20; /* a larger buffer is freed after its turn */
 
@@ -125,43 +124,6 @@ enum node_file_end
 node_file_end(const struct node *node)
 {
 	return node->storage.end;
-}
-
-struct decoded *
-wire_direct_next_record(struct node *node)
-{
-	struct storage *storage = &node->storage;
-	struct record_line line;
-
-	storage->is_wanted = true;
-	if (storage->at >= storage->loaded.length || node->failed)
-		return NULL;
-	line = record_line_next(&storage->loaded, &storage->at);
-	if (decode_body_lazily(&storage->record, line.json, line.json_length))
-		return &storage->record;
-	node_fail(node, "a record is no JSON, though its checksum is right: %.*s",
-	    line.length < 200 ? (int)line.length : 200, line.start);
-	return NULL;
-}
-
-json_t *
-node_next_record(struct node *node)
-{
-	struct storage *storage = &node->storage;
-	struct decoded *decoded;
-	json_t *record, *added;
-
-	if (storage->added_at < json_array_size(storage->added))
-		return json_array_get(storage->added, storage->added_at++);
-	if ((decoded = wire_direct_next_record(node)) == NULL)
-		return NULL;
-	record = decoded_body(decoded);
-	if ((added = migration_apply(node->program, record)) != NULL) {
-		if (storage->added == NULL)
-			storage->added = json_array();
-		json_array_append_new(storage->added, added);
-	}
-	return record;
 }
 
 /* A program that has not read the records of an earlier format has no claim to them, so their file stays unnamed. */

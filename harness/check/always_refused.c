@@ -66,9 +66,9 @@ always_refused_judge(struct arena *arena, const struct history *history, const s
 			continue;
 		series->is_reported = true;
 		named_error_tell(arena, error, series->first, op,
-		    SENTENCE("kind-always-refused kind from to count",
-			"No %s succeeded from %.3f s to %.3f s, although "
-			"there was no fault. %zu failed or had no answer."),
-		    op->f, named_error_seconds(series->first), named_error_seconds(op), series->count);
+		    SENTENCE("kind-always-refused kind from to excuse count",
+			"No %s succeeded from %.3f s to %.3f s, %s. %zu failed or had no answer."),
+		    op->f, named_error_seconds(series->first), named_error_seconds(op), fault_free_words(history),
+		    series->count);
 	}
 }

@@ -2,6 +2,7 @@
 #include "fault_free.h"
 
 #include "harness/network/fault_kinds.h"
+#include "harness/value/sentence.h"
 
 #include <string.h>
 
@@ -35,6 +36,15 @@ fault_free_is_disturbed_by(const struct op *op)
 	if ((fault = fault_of_function(op->f)) != NULL)
 		return strcmp(op->f, fault->start_f) == 0;
 	return fault_stops_one(op->f) || strncmp(op->f, "start-", strlen("start-")) == 0;
+}
+
+const char *
+fault_free_words(const struct history *history)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (!op_is_client(&history->ops[i]))
+			return SENTENCE("no-fault-explains", "and no fault explains it");
+	return SENTENCE("there-was-no-fault", "although there was no fault");
 }
 
 /* Returns the bit of the fault that a function of the nemesis begins or ends, and sets `ends`. 0: nothing lasts. */

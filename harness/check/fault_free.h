@@ -36,5 +36,10 @@ bool fault_free_has_spread(const struct fault_free *, const struct op *first, co
 
 /* Returns whether the operation injects a fault. */
 bool fault_free_is_disturbed_by(const struct op *);
+/*
+ * Returns the clause that follows a failure which no fault excuses. A fault that excuses nothing may still be in force,
+ * so it says "although there was no fault" only of a history without a nemesis.
+ */
+const char *fault_free_words(const struct history *);
 
 #endif

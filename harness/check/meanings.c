@@ -25,7 +25,7 @@ static const struct meaning shared[] = {
     {"eddy/left-behind", "Elements that a final read lacks, although another one returned them."},
     {"eddy/overlooked", "A broken promise that Jepsen's checker does not see, beside its verdict."},
     {"eddy/unused", "Fields of operations that no checker has read."},
-    {"eddy/unanswered", "The first operation that timed out although no fault was in force."},
+    {"eddy/unanswered", "The first time-out of an operation that no fault explains."},
     {"eddy/warned", "The warnings that --fail-on can explain, each with its kind and its witnesses."},
     {"eddy/warning", "What the verdict does not tell."},
     {"eddy/warning-kinds", "The kind of each line of that warning, if it has one."},
@@ -120,11 +120,11 @@ static const struct meaning shared[] = {
     {"strong-snapshot-isolation-cycle-exists", "Some cycle of transactions rules out strong-snapshot-isolation."},
 
     /* Errors of nodes that do too little. */
-    {"always-refused", "One kind of operation kept failing while there was no fault."},
+    {"always-refused", "One kind of operation kept failing, and no fault explains it."},
     {"invented-read", "A read returned a value that nobody had written."},
     {"own-write-unseen", "A client did not see its own write."},
-    {"refused-request", "Valid requests were refused while there was no fault."},
-    {"unseen-write", "A write was still not seen after a long time without faults."},
+    {"refused-request", "Valid requests were refused, and no fault explains it."},
+    {"unseen-write", "A write was still not seen after the nodes had a long time to catch up."},
 
     /* Reasons why there is no verdict. */
     {"cycle-search-timeout", "The search for cycles took too long and was given up, so there may be more anomalies."},

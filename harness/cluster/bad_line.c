@@ -2,6 +2,10 @@
 #include "bad_line.h"
 
 #include "encode.h"
+#include "harness/value/sentence.h"
+#include "harness/value/text/json_read.h"
+
+#define CANNOT_BE_READ "printed-a-message-that-cannot-be-read"
 
 /* Returns the first character from `at` on that is not blank, or 0. */
 static char
@@ -32,6 +36,15 @@ bad_line_empty(struct buffer *cause, const char *before, size_t length)
 	    .cuts_off = true};
 }
 
+/* Returns whether a line is correct JSON as far as it goes, but ends too early. */
+static bool
+is_unfinished(const char *line, const char *end)
+{
+	struct json_reader reader = {.end = end};
+
+	return json_skip(&reader, line) == NULL && !reader.is_over_limit && first_character(reader.fault, end) == '\0';
+}
+
 struct breach
 bad_line_unreadable(struct buffer *cause, const char *line, size_t length, const char *why)
 {
@@ -48,8 +61,13 @@ bad_line_unreadable(struct buffer *cause, const char *line, size_t length, const
 		breach.rule = "stdout";
 		breach.signature = "printed-other-text";
 		buffer_append_string(cause, "printed other text, but stdout is for messages only: log to stderr");
+	} else if (is_unfinished(line, end)) {
+		breach.signature = CANNOT_BE_READ;
+		buffer_append_string(
+		    cause, SENTENCE("unfinished-line", "ended a line in the middle of a message: a message "
+						       "must be on one line, not spread over several"));
 	} else {
-		breach.signature = "printed-a-message-that-cannot-be-read";
+		breach.signature = CANNOT_BE_READ;
 		buffer_printf(cause, "printed a message that cannot be read: %s%s", why,
 		    first_character(brace + 1, end) == '\'' ? "; JSON needs double quotes" : "");
 	}

@@ -24,8 +24,7 @@ static const struct advice {
 	"In a lab, or with --no-files, a node cannot write files. A lab's TASKS.md shows how to store a record, and "
 	"how to print."},
     {FACT, .key = "first-read",
-	"No client had written there before this read. If the node keeps data outside its memory, that may be left "
-	"from an earlier test."},
+	"If the node keeps data outside its memory, this value may be left from an earlier test."},
     {FACT, .key = "too-short", "Run it again with a higher --time-limit or --rate."},
     {FACT, .key = "late-service",
 	"This is a race in Maelstrom, so run the test again. A node avoids it if it has no request to a service in "

@@ -1,4 +1,4 @@
-/* A downtime begins when the nemesis reports its result, and ends when the nemesis begins to undo it. */
+/* A downtime lasts from when the nemesis begins to inject its fault, until it begins to undo that. */
 #include "downtimes.h"
 
 #include <sys/param.h>
@@ -46,7 +46,7 @@ downtimes_of(struct arena *arena, const struct history *history)
 			if (node->type == VALUE_STRING && (is_pause || value_is_keyword(result, "killed")))
 				all.items[all.count++] = (struct downtime){.node = node->text,
 				    .is_pause = is_pause,
-				    .from = op->time,
+				    .from = fault_intent_of(history, op)->time,
 				    .to = end_of(history, op, node)};
 		}
 	return all;

@@ -7,7 +7,7 @@
 struct downtime {
 	const char *node;
 	bool is_pause;    /* otherwise the node was killed */
-	int64_t from, to; /* the fault was in force at least between these times; INT64_MAX: it never ended */
+	int64_t from, to; /* INT64_MAX: it never ended */
 };
 
 struct downtimes {

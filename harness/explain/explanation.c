@@ -207,6 +207,7 @@ finding_value(struct arena *arena, const struct explanation *e)
 	put_value(arena, map, "witnesses", ops);
 	put_value(arena, map, "wrong", finding->wrong != NULL ? value_int(arena, finding->wrong->index) : NULL);
 	put_value(arena, map, "followed", followed_value(arena, &finding->followed));
+	put_text(arena, map, "rule", finding->rule);
 	put_text(arena, map, "printed", finding->printed);
 	put_value(arena, map, "unanswered", unanswered_value(arena, e));
 	put_value(arena, map, "silent", request_value(arena, &e->transcript, finding->silent));

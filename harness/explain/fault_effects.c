@@ -21,6 +21,31 @@ fault_hits(const struct trace *trace, const struct transcript_row *fault, int en
 	return target_of(trace, fault, endpoint) != NULL;
 }
 
+/* Each form of a fault has the names of its nodes as strings. */
+static bool
+names_node(const struct value *value, const char *node)
+{
+	const bool is_map = value->type == VALUE_MAP;
+
+	for (size_t i = 0; is_map && i + 1 < value->count; i += 2) {
+		const struct value *how = value->items[i + 1];
+
+		if (names_node(how, node) ||
+		    (value_is_string(value->items[i], node) && (how->type != VALUE_SET || how->count > 0)))
+			return true;
+	}
+	for (size_t i = 0; i < evidence_length(value); i++)
+		if (names_node(evidence_item(value, i), node))
+			return true;
+	return value_is_string(value, node);
+}
+
+bool
+fault_involves(const struct op *start, const char *node)
+{
+	return node == NULL || strcmp(start->f, FAULT_BARE_START) == 0 || names_node(start->value, node);
+}
+
 static bool
 hits_either_end(const struct trace *trace, const struct transcript_row *fault, const struct trace_message *m)
 {
@@ -46,6 +71,14 @@ static int64_t
 end_of(const struct transcript_row *fault)
 {
 	return fault->end != NULL ? fault->end->time : INT64_MAX;
+}
+
+int64_t
+fault_end_ns(const struct transcript_row *fault)
+{
+	const struct fault *kind = fault_of_function(fault->op->f);
+
+	return fault->end == NULL && kind != NULL && kind->stop_f == NULL ? fault->op->time : end_of(fault);
 }
 
 static bool

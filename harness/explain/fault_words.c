@@ -68,6 +68,16 @@ fault_targets(const struct op *op)
 	return op->value->type == VALUE_VECTOR && op->value->count == 2 ? op->value->items[1] : op->value;
 }
 
+const struct op *
+fault_intent_of(const struct history *history, const struct op *outcome)
+{
+	const struct op *intent = outcome->process == PROCESS_NEMESIS ? op_partner(history, outcome) : NULL;
+
+	if (intent == NULL || intent > outcome || intent->time < 0 || intent->time > outcome->time)
+		return outcome;
+	return strcmp(intent->f, outcome->f) == 0 ? intent : outcome;
+}
+
 bool
 fault_is_stop(const struct op *op)
 {

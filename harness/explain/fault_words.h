@@ -16,6 +16,11 @@ const struct history *fault_name_bare(struct arena *, const struct history *);
 
 /* Whether an operation says that a fault has begun at some node or link. */
 bool fault_is_start(const struct op *);
+/*
+ * Returns the operation in which the nemesis has announced this outcome, or else the operation itself. The fault takes
+ * effect somewhere between the two, and Maelstrom may need more than a second for a kill.
+ */
+const struct op *fault_intent_of(const struct history *, const struct op *outcome);
 /* Whether it stops the faults of some kind. There may be none to stop. */
 bool fault_is_stop(const struct op *);
 /* Whether its value is a clause that says what a kill has done to a node's files. */

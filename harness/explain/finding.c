@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 
+#include "fault_words.h"
 #include "harness/value/bisect.h"
 #include "transcript.h"
 
@@ -276,7 +277,8 @@ evidence_kill(const struct evidence *evidence, const char *node, int64_t from_ns
 
 	for (const struct op *op = h->ops + h->count; op-- > h->ops;)
 		if (op->process == PROCESS_NEMESIS && strcmp(op->f, "kill") == 0 && from_ns <= op->time &&
-		    op->time <= to_ns && (node == NULL || value_is_keyword(value_get(op->value, node), "killed")))
+		    fault_intent_of(h, op)->time <= to_ns &&
+		    (node == NULL || value_is_keyword(value_get(op->value, node), "killed")))
 			return op;
 	return NULL;
 }

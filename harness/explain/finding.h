@@ -71,6 +71,7 @@ struct finding {
 		const char *consequence;             /* a clause: "no read ever succeeded"; NULL: it has none */
 	} unanswered;
 	const struct trace_message *silent; /* from this request on, its node answers nothing; NULL: there is none */
+	bool is_slow;                       /* as in the evidence */
 
 	/* The rest is for failures that are not in the history, such as a crash or a protocol violation. */
 	const struct trace_message *messages[FINDING_MESSAGES]; /* further witnesses */
@@ -86,6 +87,7 @@ struct finding {
 	const char *stray, *stray_node; /* a line on stdout that `seen` quotes, and who wrote it; NULL: none */
 	const char *printed;            /* lines that a node wrote, such as a traceback */
 	const char *survived; /* a clause that quotes the error or warning in them, if the node ran on; or NULL */
+	const char *rule;     /* the kind (ranks.h) of the protocol violation that it tells; NULL: it tells none */
 	const char *fact;     /* its key in the table of advice.c */
 };
 
@@ -99,6 +101,9 @@ struct evidence {
 	/* What the test asked for. A stored run does not tell: then both are zero. */
 	const struct check_options *check;
 	bool ignores_stats;  /* the verdict does not demand a success of each kind of operation */
+	bool is_slow;        /* the test's latency may keep a correct node from meeting a request's deadline */
+	bool is_real;        /* the nodes ran in real time, so eddy does not know what data they began with */
+	bool lacks_output;   /* some of what the nodes printed is unknown, so they may have broken a rule more often */
 	const char *anomaly; /* of several anomalies of transactions, tell the one with this name; NULL: any */
 };
 
@@ -180,7 +185,7 @@ bool evidence_timed_out(const struct op *);
 bool evidence_is_refusal(const struct evidence *, const struct op *);
 /* When it was invoked. */
 int64_t evidence_began(const struct evidence *, const struct op *);
-/* The last kill of a node (NULL: of any node) between two times, or NULL. */
+/* The last kill of a node (NULL: of any node) that was in progress at any moment between two times, or NULL. */
 const struct op *evidence_kill(const struct evidence *, const char *node, int64_t from_ns, int64_t to_ns);
 
 /* The value under a key of a map, or else nil. */

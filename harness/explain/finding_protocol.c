@@ -98,20 +98,22 @@ tell_entry(struct finding *finding, const struct evidence *evidence, const struc
 {
 	const char *node = evidence_text(entry, "node"), *line = evidence_text(entry, "line");
 	const struct trace_message *reply = find_reply(finding->transcript->trace, entry);
+	const int64_t count = evidence_number(entry, "count");
 
 	finding_printf(finding, title, "%s %s", node, evidence_text(entry, "cause"));
 	finding->promised = promise_of(evidence, entry);
-	if (evidence_number(entry, "count") > 1)
-		finding_printf(
-		    finding, seen, "%s broke this rule %lld times.", node, (long long)evidence_number(entry, "count"));
-	else
-		finding_printf(finding, seen, "%s broke this rule once.", node);
+	finding_printf(finding, seen, SENTENCE("broke-rule node times", "%s broke this rule %s%s."), node,
+	    evidence->lacks_output ? "at least " : "",
+	    count > 1 ? words_count(finding->arena, (size_t)count, "time") : "once");
 	finding->printed = line;
+	finding->rule = ranks_kind_of_violation(entry);
 	finding_message(finding, reply);
 	if (reply == NULL && value_get(entry, "time") != NULL)
 		finding_moment(
 		    finding, evidence_number(entry, "time"), node, SENTENCE("breaks-the-rule", "breaks the rule"));
-	if (strcmp(ranks_kind_of_violation(entry), RANKS_UNWRITTEN) == 0 && is_first_use(finding->transcript, reply))
+	/* A simulation gives nodes empty folders and no way out, and reports any other file that outlives a run. */
+	if (evidence->is_real && strcmp(finding->rule, RANKS_UNWRITTEN) == 0 &&
+	    is_first_use(finding->transcript, reply))
 		finding->fact = "first-read";
 	if (has_rule(entry, "late-reply"))
 		finding_op(finding, first_time_out(evidence->history, node));
@@ -254,7 +256,7 @@ findings_yield_to_stall(const struct value *results)
 }
 
 struct ranked_list
-findings_beside_failure(struct arena *arena, const struct value *results)
+findings_beside_failure(struct arena *arena, const struct value *results, const char *rule)
 {
 	const struct evidence evidence = {.results = results};
 	const bool checker_fails = ranks_checker_fails(value_get(results, "workload"));
@@ -268,7 +270,7 @@ findings_beside_failure(struct arena *arena, const struct value *results)
 			continue;
 		if (f->severity <= SEVERITY_FAILURE && f->fails)
 			break; /* no flag would get a lesser one explained */
-		if (f->severity <= SEVERITY_FAILURE ||
+		if (f->severity <= SEVERITY_FAILURE || (rule != NULL && strcmp(f->kind, rule) == 0) ||
 		    (!is_told &&
 			(f->fails ? !is_outranked(&evidence, f->severity) : may_upset_checker(&evidence, f->severity))))
 			is_told = true;

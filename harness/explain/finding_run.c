@@ -191,6 +191,7 @@ finding_of_run(struct finding *finding, const struct evidence *evidence)
 	if (!find_complaint(finding, evidence))
 		return false;
 	finding_prefer_unanswered(finding, evidence);
+	finding->is_slow = evidence->is_slow;
 	return true;
 }
 

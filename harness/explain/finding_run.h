@@ -90,8 +90,8 @@ bool finding_of_rule(struct finding *, const struct evidence *, const char *rule
 bool findings_yield_to_stall(const struct value *results);
 /*
  * Returns the broken promises in the results of a failed run, which may be NULL, that finding_of_run() does not tell.
- * --fail-on explains each of them.
+ * --fail-on explains each of them. `rule` is that of the run's finding, and may be NULL.
  */
-struct ranked_list findings_beside_failure(struct arena *, const struct value *results);
+struct ranked_list findings_beside_failure(struct arena *, const struct value *results, const char *rule);
 
 #endif

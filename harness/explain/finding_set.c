@@ -121,8 +121,9 @@ tell_extent(struct finding *finding, const struct history *h, const struct op **
 		total += lacking;
 	}
 	if (total > 1)
-		finding_printf(finding, seen, "%s Of %zu acknowledged, the last reads lack %s.", finding->seen,
-		    acknowledged, words_list(arena, parts, count));
+		finding_printf(finding, seen,
+		    SENTENCE("set-extent before count lacking", "%s Of %zu acknowledged, the last reads lack %s."),
+		    finding->seen, acknowledged, words_list(arena, parts, count));
 }
 
 /* Digits look alike with and without quotes. */
@@ -185,8 +186,9 @@ find_missing(struct finding *finding, const struct evidence *evidence, const str
 	if ((failed = failed_last_read(reads, evidence_node(element->last_absent))) != NULL) {
 		finding_final_failure(finding, evidence, failed,
 		    arena_printf(finding->arena,
-			"No final read succeeded, so the checker counts %s as lost that earlier reads lacked. "
-			"That does not show that the nodes lost %s.",
+			SENTENCE("set-no-final-read count what",
+			    "No final read succeeded, so the checker counts %s as lost that earlier reads lacked. "
+			    "That does not show that the nodes lost %s."),
 			words_count(finding->arena, lost->count, "value"), lost->count == 1 ? "it" : "them"));
 		return true;
 	}
@@ -221,8 +223,9 @@ find_repeated(struct finding *finding, const struct history *h, const struct set
 	finding_printf(finding, title, "A read returned %s more than once", name);
 	finding->seen_says_all = true;
 	finding->promised = "A read returns each value once.";
-	finding_printf(finding, seen, "A read at %s returned %s%s. Value %s is in it %zu times.", evidence_node(read),
-	    words_value(finding->arena, read->value), finding_cite_wrong(finding, read), name,
+	finding_printf(finding, seen,
+	    SENTENCE("set-repeats node read value count", "A read at %s returned %s%s. Value %s is in it %zu times."),
+	    evidence_node(read), words_value(finding->arena, read->value), finding_cite_wrong(finding, read), name,
 	    evidence_occurrences(read->value, element->value));
 	return true;
 }
@@ -248,8 +251,10 @@ find_invented(struct finding *finding, const struct history *h, const struct set
 	} else {
 		finding->followed = (struct finding_followed){.value = element->value, .read = read};
 		finding_printf(finding, title, "A read returned %s, which no client added", name);
-		finding_printf(finding, seen, "A read at %s returned %s%s, but no client sent %s.", evidence_node(read),
-		    words_value(finding->arena, read->value), finding_cite_wrong(finding, read), name);
+		finding_printf(finding, seen,
+		    SENTENCE("set-never-sent node read value", "A read at %s returned %s%s, but no client sent %s."),
+		    evidence_node(read), words_value(finding->arena, read->value), finding_cite_wrong(finding, read),
+		    name);
 		if (element->value->type == VALUE_STRING) {
 			const char *error;
 			const int64_t number = strtonum(element->value->text, INT64_MIN, INT64_MAX, &error);

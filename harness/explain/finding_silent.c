@@ -25,11 +25,14 @@ is_undisturbed(const struct history *h, const struct op *end)
 	return fault_free.lasting == 0 && (!fault_free.disturbed || fault_free.changed <= op_partner(h, end)->time);
 }
 
+/* In a slow network, the error at the deadline of a request that the node works on is a correct answer. */
 static bool
-is_answer(const struct transcript *t, const struct trace_message *m)
+is_answer(const struct transcript *t, const struct trace_message *m, bool is_slow)
 {
+	const enum unanswered_way way = unanswered_way_of_reply(m);
+
 	return (transcript_entry(t, m)->request != NULL || value_get(m->body, "in_reply_to") != NULL) &&
-	       unanswered_way_of_reply(m) == UNANSWERED_NOT;
+	       (way == UNANSWERED_NOT || (way == UNANSWERED_DEFERRED && is_slow));
 }
 
 static bool
@@ -64,13 +67,13 @@ note_row(struct silence *s, const struct transcript *t, const struct transcript_
 
 /* Returns one for each endpoint, in the arena. */
 static struct silence *
-find_silences(struct arena *arena, const struct transcript *t)
+find_silences(struct arena *arena, const struct transcript *t, bool is_slow)
 {
 	const struct trace *trace = t->trace;
 	struct silence *all = arena_zero(arena, trace->endpoint_count * sizeof(*all));
 
 	for (const struct trace_message *m = trace->messages; m < trace->messages + trace->message_count; m++)
-		if (is_answer(t, m))
+		if (is_answer(t, m, is_slow))
 			all[m->src].last_answer = m->sent;
 	for (const struct transcript_row *row = t->rows + 1; row <= t->rows + t->count; row++)
 		if (row->kind == TRANSCRIPT_MESSAGE && row->op != NULL && trace_is_client(trace, row->message->src))
@@ -89,7 +92,7 @@ finding_add_silent_nodes(struct finding *finding, const struct transcript *t)
 
 	if (finding->title == NULL || !trace_is_whole(trace))
 		return;
-	all = find_silences(finding->arena, t);
+	all = find_silences(finding->arena, t, finding->is_slow);
 	others = arena_alloc(finding->arena, trace->endpoint_count * sizeof(*others));
 	for (const struct silence *s = all; s < all + trace->endpoint_count; s++) {
 		const struct trace_message *later = s->first;

@@ -46,8 +46,9 @@ failure_of(const struct finding *finding, const struct op *op)
 	const char *what = words_article(finding->arena, request != NULL ? request->type : op->f);
 
 	if (request != NULL && request->dropped != NULL)
-		return arena_printf(finding->arena, "%s never reached %s", what, evidence_node(op));
-	if (evidence_timed_out(op))
+		return arena_printf(finding->arena, SENTENCE("never-reached request node", "%s never reached %s"), what,
+		    evidence_node(op));
+	if (evidence_timed_out(op) || unanswered_way_of(op) == UNANSWERED_DEFERRED)
 		return arena_printf(finding->arena, SENTENCE("timed-out operation node", "%s at %s timed out"), what,
 		    evidence_node(op));
 	if (op_error_name(op) != NULL)
@@ -103,7 +104,7 @@ finding_of_silence(struct finding *finding, const struct evidence *evidence)
 {
 	const struct op *op = evidence_op(evidence, value_get(value_get(evidence->results, "workload"), SILENCE_KEY));
 
-	if (!finding_of_failed(finding, evidence, op, "The first time-out without a fault"))
+	if (!finding_of_failed(finding, evidence, op, "The first time-out that no fault explains"))
 		return false;
 	finding_prefer_unanswered(finding, evidence);
 	return true;
@@ -272,12 +273,15 @@ find_availability(struct finding *finding, const struct evidence *evidence)
 		finding->promised = "Every request succeeds, even during faults (--availability total).";
 	else
 		finding->promised = "As many requests succeed as --availability demands.";
-	finding_printf(finding, seen, "%" PRId64 " of %" PRId64 " operations succeeded.",
+	finding_printf(finding, seen,
+	    SENTENCE("succeeded-count count total", "%" PRId64 " of %" PRId64 " operations succeeded."),
 	    evidence_number(stats, "ok-count"), evidence_number(stats, "count"));
 	if (!finding_of_failed(
 		finding, evidence, evidence_first_failure(evidence, evidence_has_failed), finding->title))
 		finding_printf(finding, seen,
-		    "%s No request failed, but Jepsen also counts the crashes of its clients.", finding->seen);
+		    SENTENCE("no-request-failed before",
+			"%s No request failed, but Jepsen also counts the crashes of its clients."),
+		    finding->seen);
 	return true;
 }
 

@@ -110,7 +110,7 @@ tell_repetition(struct finding *finding, struct repetition r)
 	else if (r.example->cause == TRACE_TIMER)
 		buffer_printf(&text, SENTENCE("traffic-timers count", " Timers sent %zu of them."), r.same_cause);
 	if (2 * r.unanswered > r.count)
-		buffer_printf(&text, " %zu had no reply.", r.unanswered);
+		buffer_printf(&text, SENTENCE("traffic-unanswered count", " %zu had no reply."), r.unanswered);
 	finding->seen = words_join(arena, finding->seen, "\n", words_take(arena, &text));
 	finding_message(finding, r.example);
 	finding->is_of_traffic = true;
@@ -164,7 +164,8 @@ finding_of_traffic(struct finding *finding)
 	parts = arena_alloc(arena, types.count * sizeof(*parts));
 	for (size_t i = 0; i < types.count; i++)
 		parts[i] = arena_printf(arena, "%zu %s", kinds[i].sent, words_value(arena, types.values[i]));
-	finding_printf(finding, seen, "Servers sent %zu messages in %s%s: %s.", total,
+	finding_printf(finding, seen,
+	    SENTENCE("traffic-total count time types", "Servers sent %zu messages in %s%s: %s."), total,
 	    trace_is_whole(trace) ? "" : "the first ", words_time(arena, end_ns),
 	    words_list(arena, parts, types.count));
 	tell_commonest(finding, &types, kinds);

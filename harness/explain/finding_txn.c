@@ -187,8 +187,9 @@ tell_unwritten(
 			finding->title = "A transaction read a value that nobody wrote";
 			finding->promised = "A read returns only what transactions have written to its key.";
 			tell_read(finding, op, mop, element);
-			finding_printf(finding, seen, "%s No transaction wrote %s to that key.", finding->seen,
-			    words_value(finding->arena, element));
+			finding_printf(finding, seen,
+			    SENTENCE("txn-unwritten before value", "%s No transaction wrote %s to that key."),
+			    finding->seen, words_value(finding->arena, element));
 			return true;
 		}
 	}

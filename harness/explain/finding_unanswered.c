@@ -69,14 +69,17 @@ sequel_words(struct finding *finding, struct sequel sequel, int64_t until_ns)
 
 	if (sequel.open != NULL) {
 		u->cited = sequel.open;
-		return arena_printf(arena, "%s, %s sent %s to %s (row %zu), which got no reply either.",
+		return arena_printf(arena,
+		    SENTENCE("open-request when node request receiver row",
+			"%s, %s sent %s to %s (row %zu), which got no reply either."),
 		    sequel.is_caused ? "For this request" : "Afterwards", u->node,
 		    words_article(arena, sequel.open->type), trace_name(t->trace, sequel.open->dest),
 		    transcript_entry(t, sequel.open)->row);
 	}
 	if (sequel.count > 0 || u->way != UNANSWERED_TIMED_OUT)
 		return NULL;
-	return arena_printf(arena, "It sent nothing at all in the %s until the client gave up.",
+	return arena_printf(arena,
+	    SENTENCE("sent-nothing duration", "It sent nothing at all in the %s until the client gave up."),
 	    words_duration(arena, until_ns - u->request->ended_ns));
 }
 
@@ -92,7 +95,9 @@ runtime_words(const struct finding *finding, const char *handler, const char *de
 		    *handler != '\0' ? handler : SENTENCE("unknown-handler", "Its handler"));
 	if (u->way != UNANSWERED_DEFERRED)
 		return NULL;
-	return arena_printf(finding->arena, "%s deferred it%s%s, but nothing answered it before its deadline.",
+	return arena_printf(finding->arena,
+	    SENTENCE(
+		"handler-deferred handler place", "%s deferred it%s%s, but nothing answered it before its deadline."),
 	    *handler != '\0' ? handler : "Its handler", *deferral != '\0' ? " at " : "", deferral);
 }
 
@@ -355,6 +360,8 @@ finding_prefer_unanswered(struct finding *finding, const struct evidence *eviden
 	if (op == NULL || unanswered_way_of(op) == UNANSWERED_NOT || finding->message_count + finding->moment_count > 0)
 		return;
 	op = first_of_series(evidence, op);
+	if (op != NULL && evidence->is_slow && unanswered_way_of(op) == UNANSWERED_DEFERRED)
+		return;
 	if (op == NULL || !is_given_up(finding->transcript, op) || !finding_of_unanswered(finding, op) ||
 	    consequence == NULL)
 		return;

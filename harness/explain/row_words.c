@@ -4,6 +4,7 @@
 #include "abridge.h"
 #include "explanation.h"
 #include "fault_words.h"
+#include "harness/network/loop.h"
 #include "harness/value/bisect.h"
 #include "single_words.h"
 
@@ -338,6 +339,8 @@ explanation_row(const struct explanation *e, const struct slice_row *shown)
 		words.what = row->op->value->text;
 	else
 		words.what = word_fault(&w);
+	if (row->kind == TRANSCRIPT_FAULT && row->op->time - row->time_ns >= MS_NS)
+		note(&w, "takes effect by %s", words_time(w.arena, row->op->time));
 	if (row->end != NULL && e->slice.left_out > 0)
 		note(&w, "until %s", words_time(w.arena, row->end->time));
 	words.notes = w.notes;

@@ -258,8 +258,8 @@ tell(struct arena *arena, const struct tally *tally, const struct history *h, co
 	    (tally->unexcused < FREQUENT_MIN || tally->unexcused * FREQUENT_IN < tally->operations))
 		return NULL;
 	return words_join(arena,
-	    arena_printf(arena, "%zu of %zu operations timed out while no fault was in force", tally->unexcused,
-		tally->operations),
+	    arena_printf(
+		arena, "%zu of %zu operations timed out, %s", tally->unexcused, tally->operations, fault_free_words(h)),
 	    ". ", tally->late > 0 ? tell_late(arena, tally, h) : NULL);
 }
 

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "distance.h"
+#include "fault_effects.h"
 #include "harness/value/bisect.h"
 
 #define CYCLE_TIMES 10   /* a row that is repeated more often belongs to the cycle of a stall */
@@ -207,6 +208,49 @@ show_loss(struct choosing *c, const struct trace_message *lost)
 	}
 }
 
+/* Returns whether a fault involves the node that a witness has asked, or an end of its message. */
+static bool
+involves_row(const struct transcript *t, const struct op *fault, const struct transcript_row *row)
+{
+	const struct trace_message *m = row->message;
+
+	if (m == NULL)
+		return row->op != NULL && op_is_client(row->op) && fault_involves(fault, row->op->node);
+	for (size_t i = 0; i < row->message_count; i++)
+		if (fault_involves(fault, trace_name(t->trace, m[i].dest)))
+			return true;
+	return fault_involves(fault, trace_name(t->trace, m->src));
+}
+
+/* Shows each fault that hits the node of a witness at any time from the first witness to the end of the last one. */
+static void
+show_faults(struct choosing *c, const struct finding *finding)
+{
+	const struct transcript *t = c->t;
+	const struct transcript_row *witnesses[FINDING_OPS + FINDING_MESSAGES];
+	int64_t from_ns = finding->moment_count > 0 ? finding->moments[0].time_ns : INT64_MAX;
+	size_t count = 0;
+
+	for (size_t row = 1; row <= t->count; row++)
+		if (c->is_witness[row]) {
+			witnesses[count++] = &t->rows[row];
+			from_ns = MIN(from_ns, t->rows[row].time_ns);
+		}
+	for (size_t row = 1; row <= t->count && t->rows[row].time_ns <= c->end_ns; row++) {
+		const struct transcript_row *fault = &t->rows[row];
+		bool is_involved = false;
+
+		if (fault->kind != TRANSCRIPT_FAULT || fault_end_ns(fault) < from_ns)
+			continue;
+		for (size_t i = 0; i < count; i++)
+			is_involved |= involves_row(t, fault->op, witnesses[i]);
+		for (size_t i = 0; i < finding->moment_count; i++)
+			is_involved |= fault_involves(fault->op, finding->moments[i].node);
+		if (is_involved)
+			show(c, row);
+	}
+}
+
 /* Returns how many further rows the run gets. */
 static size_t
 narrow_down(struct choosing *c, const struct finding *finding, const struct trail *trail, bool is_small)
@@ -362,6 +406,7 @@ slice_make(const struct transcript *t, const struct finding *finding, const stru
 	c.is_origin = memcpy(arena_alloc(arena, t->count + 1), c.is_shown, t->count + 1);
 	c.hides_background = !whole; /* only now, since a row that a sentence cites must be there */
 	c.distances = distance_of_rows(arena, t, finding, c.folds, c.is_witness, c.is_origin);
+	show_faults(&c, finding);
 	different = choose(&c, finding, trail, whole);
 	for (size_t row = 1; row < t->count; row++)
 		if (c.is_shown[row] && t->rows[row + 1].kind == TRANSCRIPT_AFTERMATH)

@@ -1,6 +1,7 @@
 /*
  * The rows of a transcript that a reader gets. A small run is shown up to its last witness, with its repetitions
- * folded. A large one gives the witnesses and the rows that are nearest to them (distance.h).
+ * folded. A large one gives the witnesses, the faults that hit their nodes meanwhile, and the rows that are nearest to
+ * them (distance.h).
  */
 #ifndef SLICE_H
 #define SLICE_H

@@ -108,10 +108,22 @@ add_message(struct transcript *t, const struct trace_message *m, const struct tr
 static void
 add_row_of(struct transcript *t, enum transcript_kind kind, const struct op *op)
 {
+	const int64_t time_ns = (kind == TRANSCRIPT_FAULT ? fault_intent_of(t->history, op) : op)->time;
 	size_t place;
 
-	BISECT(place, t->rows[t->count].place, t->trace->event_count, t->trace->events[place].time_ns >= op->time);
-	t->rows[++t->count] = (struct transcript_row){.kind = kind, .time_ns = op->time, .place = place, .op = op};
+	BISECT(place, t->rows[t->count].place, t->trace->event_count, t->trace->events[place].time_ns >= time_ns);
+	t->rows[++t->count] = (struct transcript_row){.kind = kind, .time_ns = time_ns, .place = place, .op = op};
+}
+
+/* Returns the outcome of the fault that begins with this operation, or NULL. */
+static const struct op *
+fault_begun_by(const struct history *h, const struct op *op)
+{
+	const struct op *outcome = op_partner(h, op);
+
+	if (outcome != NULL && fault_intent_of(h, outcome) == op && fault_is_start(outcome))
+		return outcome;
+	return fault_intent_of(h, op) == op && fault_is_start(op) ? op : NULL;
 }
 
 /* Returns whether the operation has ended any fault. */
@@ -156,12 +168,14 @@ is_told_otherwise(const struct op *stop, bool has_messages)
 static void
 add_op(struct transcript *t, const struct op *op, bool has_messages)
 {
+	const struct op *fault = fault_begun_by(t->history, op);
+
 	if (single_is_stop(op) || (single_form_of(op) == FORM_MESSAGE && strcmp(op->f, "release") == 0))
 		end_single_fault(t, op);
 	if (op->type == OP_INVOKE && op_is_client(op) && !has_messages)
 		add_row_of(t, TRANSCRIPT_OPERATION, op);
-	else if (fault_is_start(op))
-		add_row_of(t, TRANSCRIPT_FAULT, op);
+	else if (fault != NULL)
+		add_row_of(t, TRANSCRIPT_FAULT, fault);
 	else if (fault_is_aftermath(op))
 		add_row_of(t, TRANSCRIPT_AFTERMATH, op);
 	else if ((single_is_stop(op) || (fault_is_stop(op) && end_faults(t, op))) &&

@@ -403,6 +403,7 @@ read_stderr(struct maelstrom_run *m, struct arena *arena, const char *node)
 {
 	const char *path = arena_printf(arena, "%s/node-logs/%s.log", m->folder, node), *lines;
 	struct crash_report report = {0};
+	struct first_error own = {};
 	struct buffer text = {0}, *chosen;
 	struct stat status;
 
@@ -415,10 +416,15 @@ read_stderr(struct maelstrom_run *m, struct arena *arena, const char *node)
 			continue;
 		crash_report_take(&report, text.bytes + start, i - start);
 		first_error_take(&m->run.first_error, node, text.bytes + start, i - start);
+		first_error_take(&own, node, text.bytes + start, i - start);
 		remarks_add(
 		    &m->run.remarks, REMARK_PRINT, (struct remark_origin){.node = node}, text.bytes + start, i - start);
 		start = i + 1;
 	}
+	if (m->hidden_error == NULL &&
+	    evidence_kill(&(struct evidence){.history = &m->run.history}, node, 0, INT64_MAX) != NULL)
+		m->hidden_error = first_error_words(arena, &own);
+	first_error_free(&own);
 	chosen = crash_report_is_recent(&report) ? &report.text : &text;
 	chosen->length -= chosen->length > 0 && chosen->bytes[chosen->length - 1] == '\n';
 	lines = buffer_string(chosen) + chosen->length;

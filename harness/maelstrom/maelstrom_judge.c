@@ -10,6 +10,7 @@
 #include "harness/run/judge/refusals.h"
 #include "harness/run/judge/reminders.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/sentence.h"
 #include "maelstrom_run.h"
 
 static const struct value *
@@ -79,6 +80,11 @@ complete(struct maelstrom_run *m, const struct value *results, bool strict)
 	if (silence != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed && m->log.cutoff_count == 0)
 		workload = check_warn(arena, workload,
 		    words_join(arena, silence, ", and ", first_error_words(arena, &m->run.first_error)));
+	else if (m->hidden_error != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed)
+		workload = check_warn(arena, workload,
+		    arena_printf(arena,
+			SENTENCE("hidden-by-kill error", "%s. If it crashed there, a kill hid that from Maelstrom"),
+			m->hidden_error));
 	results = check_with(arena, results, "workload", workload);
 	if (protocol->entry_count > 0)
 		results = check_with(

@@ -25,6 +25,7 @@ struct maelstrom_run {
 	struct survey survey;
 	int64_t origin;                 /* time 0 of the history, on the clock of the journal */
 	const struct value *late_reply; /* a service's message to a stopped node, if that has crashed Maelstrom */
+	const char *hidden_error;       /* a clause that quotes the first error of a node that was killed; or NULL */
 
 	/* What could not be read is among the warnings of its history. Its remarks have no times. */
 	struct run run;

@@ -120,17 +120,34 @@ as_json(struct arena *arena, const struct value *value)
 	return value;
 }
 
-/*
- * The exception of an operation quotes the error or the malformed reply that has caused it. Gives that to the client,
- * unless it answers a later request of the operation.
- */
+/* The exception of an operation quotes the error or the malformed reply that has caused it. Returns that, or NULL. */
+static const struct value *
+quoted_reply(struct arena *arena, const struct op *completion)
+{
+	const struct value *body = evidence_field(value_get(completion->exception, "data"), "body");
+
+	return body->type == VALUE_MAP ? as_json(arena, body) : NULL;
+}
+
+/* Such a quotation proves that the only copy of a reply in the journal is not damaged. */
+static bool
+is_quoted(struct arena *scratch, const struct client_event *event, const struct op *completion)
+{
+	const struct value *quoted = quoted_reply(scratch, completion), *body;
+	const char *at = event->body, *error;
+
+	return quoted != NULL && (body = json_read(scratch, &at, at + strlen(at), &error)) != NULL &&
+	       value_equal(body, quoted);
+}
+
+/* Gives the quoted reply to the client, unless it answers a later request of the operation. */
 static void
 answer_from_exception(struct stage *stage, struct player *player, const struct op *completion)
 {
-	const struct value *body = evidence_field(value_get(completion->exception, "data"), "body");
 	const char *request = client_pending(player->client), *type, *error;
+	const struct value *body = request != NULL ? quoted_reply(stage->arena, completion) : NULL;
 
-	if (request == NULL || body->type != VALUE_MAP || (body = as_json(stage->arena, body)) == NULL)
+	if (body == NULL)
 		return;
 	type = evidence_text(json_read(&stage->scratch, &request, request + strlen(request), &error), "type");
 	stage->clients.protocol = stage->protocol;
@@ -142,12 +159,13 @@ answer_from_exception(struct stage *stage, struct player *player, const struct o
 
 /* Gives the client all that its thread has received before its next request. Returns whether any of that answers. */
 static bool
-answer_request(struct stage *stage, struct player *player)
+answer_request(struct stage *stage, struct player *player, const struct op *completion)
 {
 	for (const struct client_event *event; (event = next_event(player)) != NULL && !event->is_request;) {
 		player->next++;
 		player->has_doubts |= event->is_doubtful;
-		stage->clients.protocol = player->has_doubts ? NULL : stage->protocol;
+		stage->clients.protocol =
+		    player->has_doubts && !is_quoted(&stage->scratch, event, completion) ? NULL : stage->protocol;
 		stage->clients.now = event->time;
 		if (client_deliver(player->client, event->node, event->body))
 			return true;
@@ -167,7 +185,7 @@ end_op(struct stage *stage, struct player *player, const struct op *completion)
 		if (player->is_astray)
 			break;
 		player->next++;
-		if (answer_request(stage, player))
+		if (answer_request(stage, player, completion))
 			continue;
 		answer_from_exception(stage, player, completion);
 		if (!player->is_done)

@@ -66,7 +66,8 @@ print_after_report(struct shown_run *shown, bool is_noted)
 static void
 add_other_findings(struct shown_run *shown, struct screen *screen)
 {
-	const struct ranked_list list = findings_beside_failure(&shown->arena, shown->run.results);
+	const struct ranked_list list = findings_beside_failure(
+	    &shown->arena, shown->run.results, report_rule(&shown->arena, &shown->run, &shown->options->test));
 
 	if (shown->origin == SHOWN_REPLAY || shown->options->test.check.choice.fail_on != NULL)
 		return;

@@ -137,6 +137,23 @@ first_violation(const struct run *run)
 	return NULL;
 }
 
+/* The node's answer may well be in that line, or among those that were ignored after it. So the title must name it. */
+static void
+tell_bad_line(struct finding *finding, const struct protocol_entry *violation)
+{
+	const char *cause = violation->cause, *more = strstr(cause, ". ");
+
+	finding->stray = violation->line->text;
+	finding->stray_node = violation->node;
+	finding_printf(finding, title, SENTENCE("bad-line-instead before cause", "%s, but %.*s"), finding->title,
+	    (int)(more != NULL ? (size_t)(more - cause) : strlen(cause)), cause);
+	if (more != NULL)
+		finding_printf(finding, seen, "%s.", more + strlen(". "));
+	if (violation->line->length > 0)
+		finding->seen = words_join(finding->arena, finding->seen, "\n",
+		    arena_printf(finding->arena, "The line was %s", violation->line->text));
+}
+
 static void
 tell_silence(struct finding *finding, const struct run *run)
 {
@@ -150,14 +167,13 @@ tell_silence(struct finding *finding, const struct run *run)
 	} else if (mishap->ending.number == 1) {
 		finding_printf(finding, title, "%s did not answer its only request", mishap->node);
 	} else {
-		finding_printf(
-		    finding, title, "%s answered none of its %d requests", mishap->node, mishap->ending.number);
+		finding_printf(finding, title,
+		    SENTENCE("answered-none node count", "%s answered none of its %d requests"), mishap->node,
+		    mishap->ending.number);
 	}
-	if (violation != NULL && violation->cuts_off && mishap->ending.kind == ENDING_NO_ANSWER) {
-		finding->stray = violation->line->text;
-		finding->stray_node = violation->node;
-	}
-	if (violation != NULL)
+	if (violation != NULL && violation->cuts_off && mishap->ending.kind == ENDING_NO_ANSWER)
+		tell_bad_line(finding, violation);
+	else if (violation != NULL)
 		finding_printf(finding, seen, "It %s.%s%s", violation->cause,
 		    violation->line->length > 0 ? "\nThe line was " : "", violation->line->text);
 	else if (mishap->remains.unfinished > 0)
@@ -365,6 +381,9 @@ add_survived(struct finding *finding, const struct run *run, const struct cluste
 	     finding->printed == NULL && run->remarks.count > 0 && i < cluster->node_count; i++) {
 		const char *node = i == -1 ? suspect : cluster->nodes[i];
 		const struct traceback found = find(arena, log_of(arena, &run->remarks, node));
+		/* Maelstrom does not notice that a node had crashed before a kill. */
+		const bool is_killed =
+		    evidence_kill(&(struct evidence){.history = &run->history}, node, 0, INT64_MAX) != NULL;
 
 		if (!found.recognised || found.lines == NULL)
 			continue;
@@ -372,7 +391,7 @@ add_survived(struct finding *finding, const struct run *run, const struct cluste
 		finding_printf(finding, survived, "%s printed \"%s\"", node, found.headline);
 		finding->seen = words_join(arena, finding->seen, "\n",
 		    arena_printf(arena, "%s printed the %s below%s.", node, what,
-			run->history.unfinished == NULL ? ", and ran on" : ""));
+			run->history.unfinished == NULL && !is_killed ? ", and ran on" : ""));
 	}
 }
 

@@ -7,6 +7,7 @@
 #include "finding_crash.h"
 #include "harness/cluster/bad_line.h"
 #include "harness/explain/finding_run.h"
+#include "harness/run/judge/no_reply.h"
 #include "harness/run/node_data.h"
 #include "harness/run/workload/workload.h"
 #include "harness/screen/next_command.h"
@@ -53,6 +54,42 @@ first_unanswered(const struct transcript *t, int node)
 	return first;
 }
 
+/*
+ * Maelstrom reports the end of a node's last process, which got nothing that came before its restart. Returns whether
+ * that process has not answered its init. Earlier ones may have failed in the same way.
+ */
+static bool
+tell_restart(struct finding *finding, const char *name, int node)
+{
+	const struct transcript *t = finding->transcript;
+	size_t first = 0, last = 0;
+
+	for (size_t row = t->count; row > 0; row--) {
+		if (t->rows[row].kind != TRANSCRIPT_RESTART || t->rows[row].message->dest != node)
+			continue;
+		if (transcript_entry(t, t->rows[row].message)->reply != NULL)
+			break;
+		first = row;
+		last = last != 0 ? last : row;
+	}
+	if (last == 0)
+		return false;
+	finding_printf(finding, title,
+	    SENTENCE("crash-at-restart before", "%s before it answered the init of its restart"), finding->title);
+	finding_message(finding, t->rows[last].message);
+	finding->seen = words_join(finding->arena, finding->seen, "\n",
+	    arena_printf(finding->arena,
+		SENTENCE("restart-unanswered node row", "Maelstrom restarted %s (row %zu), and got no init_ok."), name,
+		last));
+	if (first != last) {
+		finding_message(finding, t->rows[first].message);
+		finding_printf(finding, seen,
+		    SENTENCE("restarts-unanswered before row", "%s No restart has worked from row %zu on."),
+		    finding->seen, first);
+	}
+	return true;
+}
+
 static void
 tell_silence(struct finding *finding, const char *name)
 {
@@ -61,13 +98,16 @@ tell_silence(struct finding *finding, const char *name)
 	const struct trace_message *got = first_after_silence(t->trace, node), *asked = first_unanswered(t, node);
 
 	finding->moment_count = 0;
+	if (tell_restart(finding, name, node))
+		return;
 	finding->seen = words_join(finding->arena, finding->seen, "\n",
 	    arena_printf(finding->arena, "Maelstrom does not record when %s crashed.", name));
 	if (got != NULL && transcript_entry(t, got)->row > 0) {
 		finding_message(finding, got);
 		finding_printf(finding, seen,
-		    "%s The journal has no message from it after it got %.60s from %s (row %zu).", finding->seen,
-		    words_article(finding->arena, *got->type != '\0' ? got->type : "message"),
+		    SENTENCE("silent-after before request sender row",
+			"%s The journal has no message from it after it got %.60s from %s (row %zu)."),
+		    finding->seen, words_article(finding->arena, *got->type != '\0' ? got->type : "message"),
 		    trace_name(t->trace, got->src), transcript_entry(t, got)->row);
 	}
 	if (asked != got)
@@ -130,7 +170,7 @@ find_crash(struct finding *finding, const struct run *run, const struct evidence
 		if (protocol_first(&run->protocol, mishap->node) != NULL || tell_unswapped(finding, mishap->node)) {
 			finding->fact = NULL;
 		} else if (mishap->remains.lines == 0) { /* it may have written a part of a line */
-			finding->seen = "Maelstrom got no message from it.";
+			finding->seen = SENTENCE("got-no-message", "Maelstrom got no message from it.");
 			finding->fact = finding->fact != NULL ? "no-line" : NULL;
 		}
 		add_other_silent(finding, mishap);
@@ -199,6 +239,15 @@ has_not_started(const struct maelstrom_run *m)
 	return m->flags.bin != NULL && m->log.crash != NULL && strstr(m->log.crash, "Cannot run program") != NULL;
 }
 
+/* The run may be from another machine, so only the path itself can tell. */
+static bool
+is_path_of_folder(const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+
+	return *name == '\0' || strcmp(name, ".") == 0 || strcmp(name, "..") == 0;
+}
+
 /* Java's exception has the error of execve(2), as in "error=2, No such file or directory". Returns whether it tells. */
 static bool
 tell_not_started(struct finding *finding, const struct maelstrom_run *m)
@@ -212,9 +261,12 @@ tell_not_started(struct finding *finding, const struct maelstrom_run *m)
 		    "at the end of Maelstrom's command, after --, or name a script that starts your program.");
 	else if (number == ENOENT)
 		finding->seen = SENTENCE("bin-is-missing", "That file does not exist, or its interpreter is missing.");
+	else if (number == EACCES && is_path_of_folder(m->flags.bin))
+		finding->seen = SENTENCE("bin-is-folder", "--bin names a folder, but it must name the built program.");
 	else if (number == EACCES)
-		finding->seen =
-		    SENTENCE("bin-is-not-executable", "It is no executable file. chmod +x makes a file executable.");
+		finding->seen = SENTENCE("bin-is-not-executable",
+		    "That is a folder, or a file that is not executable. --bin must name the built program, and "
+		    "chmod +x makes a file executable.");
 	else
 		return false;
 	finding_printf(finding, title,
@@ -252,6 +304,9 @@ evidence_of(const struct maelstrom_run *m)
 	    .results = m->run.results,
 	    .check = &m->options.test.check,
 	    .refusals = m->run.workload->liveness.answers,
+	    .is_slow = no_reply_is_slow_test(&m->options.test),
+	    .is_real = true,
+	    .lacks_output = !m->has_all_answers || m->survey.damage != NULL || m->log.cutoff_count > 0,
 	};
 }
 

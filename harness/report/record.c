@@ -1,6 +1,7 @@
 /* A run in memory and a run in a store differ only in where their results come from. */
 #include "record.h"
 
+#include "harness/explain/explanation.h"
 #include "harness/explain/finding_run.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
@@ -10,6 +11,7 @@
 #include "harness/run/store/store.h"
 #include "harness/shell/variables.h"
 #include "harness/value/value_file.h"
+#include "report.h"
 
 #define OUTPUT_MAX ((size_t)1 << 20)
 #define WARNING    "\neddy: warning: "
@@ -30,7 +32,7 @@ copy_finding(struct arena *arena, struct ranked finding)
 
 /* Sorts what the results have into the failure and the other findings. */
 static void
-take_findings(struct record *record, struct arena *arena)
+take_findings(struct record *record, struct arena *arena, const char *rule)
 {
 	const struct value *results = record->results, *result = value_get(results, "workload");
 	struct ranked_list *list = &record->findings;
@@ -44,7 +46,7 @@ take_findings(struct record *record, struct arena *arena)
 		for (size_t i = 0; has_kind && i < list->count && record->failure.kind == NULL; i++)
 			if (list->items[i].fails)
 				record->failure = copy_finding(arena, list->items[i]);
-		*list = findings_beside_failure(arena, results);
+		*list = findings_beside_failure(arena, results, rule);
 	}
 	for (size_t i = 0; i < list->count; i++)
 		list->items[i] = copy_finding(arena, list->items[i]);
@@ -63,7 +65,7 @@ record_of_run(struct record *record, const struct run *run, const struct test_op
 	record->is_unchecked = run->undecided != NULL && run->undecided == test->unchecked;
 	record->messages = run->net.all.received;
 	record->tried = tried_of_run(run, test);
-	take_findings(record, &record->arena);
+	take_findings(record, &record->arena, record->status != 0 ? report_rule(&record->arena, run, test) : NULL);
 	if (record->status != 0)
 		failure_of_run(signature, run);
 	record->signature = copy(&record->arena, signature);
@@ -128,7 +130,8 @@ record_of_job(struct arena *arena, const struct job *job, const char *store)
 		record.summary = value_file_map(arena, store, RECORD_SUMMARY);
 	}
 	record.output = read_output(arena, job->output);
-	take_findings(&record, arena);
+	take_findings(
+	    &record, arena, evidence_text(value_get(value_file_map(arena, run, EXPLANATION_FILE), "finding"), "rule"));
 	take_warnings(&record, arena);
 	return record;
 }
@@ -176,6 +179,6 @@ record_warnings_of(struct arena *arena, const struct value *results)
 {
 	struct record record = {.results = results};
 
-	take_findings(&record, arena);
+	take_findings(&record, arena, NULL);
 	return record_warnings(arena, &record.findings);
 }

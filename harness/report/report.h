@@ -33,6 +33,8 @@ const char *report_verdict(struct arena *, const struct run *);
 void report_find(struct explanation *, struct trace *, const struct run *, const struct test_options *);
 /* Returns the title of a failed run's finding, in the arena. It does without the messages, so it repeats no run. */
 const char *report_title(struct arena *, const struct run *, const struct test_options *);
+/* Returns the `rule` of a failed run's finding, in the arena, or NULL. */
+const char *report_rule(struct arena *, const struct run *, const struct test_options *);
 /* Whether the run is not valid only because it was too short (evidence_is_too_short()). */
 bool report_is_too_short(const struct run *);
 /* Whether Ctrl-C has ended a simulation in which servers sent messages. report_explain() shows those. */

@@ -14,6 +14,7 @@
 #include "harness/os/os.h"
 #include "harness/run/budget.h"
 #include "harness/run/judge/failure.h"
+#include "harness/run/judge/no_reply.h"
 #include "harness/run/store/output_file.h"
 #include "harness/run/workload/workload.h"
 #include "harness/shell/shell_words.h"
@@ -195,6 +196,8 @@ find_failure(struct explanation *e, const struct run *run, const struct run *log
 	struct finding *finding = &e->finding;
 
 	evidence.check = &options->check;
+	evidence.is_slow = no_reply_is_slow_test(options);
+	evidence.is_real = !server_is_simulated(&options->cluster.node);
 	evidence.ignores_stats = options->is_short && !run->never_succeeds;
 	if (run->crashed) {
 		if (finding_of_crash(finding, run) &&
@@ -252,6 +255,20 @@ report_title(struct arena *arena, const struct run *run, const struct test_optio
 	title = e.finding.title != NULL ? arena_printf(arena, "%s", e.finding.title) : report_verdict(arena, run);
 	explanation_free(&e);
 	return title;
+}
+
+const char *
+report_rule(struct arena *arena, const struct run *run, const struct test_options *options)
+{
+	struct explanation e;
+	const char *rule;
+
+	if (run->protocol.entry_count == 0)
+		return NULL;
+	report_find(&e, NULL, run, options);
+	rule = e.finding.rule != NULL ? arena_printf(arena, "%s", e.finding.rule) : NULL;
+	explanation_free(&e);
+	return rule;
 }
 
 /* No node claims to tolerate a timer that fires early: the fault `clock` never makes a monotonic clock jump. */
@@ -454,11 +471,12 @@ void
 report_explain_unsuccessful(const struct run *run, const struct test_options *options,
     const struct report_context *context, struct screen *screen)
 {
-	const struct evidence evidence = evidence_of(run, options->workload);
+	struct evidence evidence = evidence_of(run, options->workload);
 	struct trace trace = {.limit = TRACE_MESSAGES_MAX};
 	struct run again = {0};
 	struct explanation e;
 
+	evidence.is_slow = no_reply_is_slow_test(options);
 	read_messages(&trace, &again, run, options);
 	explanation_begin(&e, &run->history, &trace);
 	if (run->cut != CUT_NONE || run->signal != 0)
@@ -468,6 +486,7 @@ report_explain_unsuccessful(const struct run *run, const struct test_options *op
 		finding_of_failed(
 		    &e.finding, &evidence, evidence_first_failure(&evidence, evidence_has_failed), "The first failure");
 	finding_prefer_unanswered(&e.finding, &evidence);
+	e.finding.is_slow = evidence.is_slow;
 	fill_screen(screen, &e, run, options, context, true);
 	explanation_free(&e);
 	trace_free(&trace);

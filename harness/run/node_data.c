@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/runtime/stored_records.h"
 #include "harness/cluster/process/program_file.h"
 #include "harness/os/workdir.h"
 #include "harness/run/workload/promise.h"
@@ -78,12 +79,12 @@ node_of(const char *bin)
 	return text != NULL && program_has_text(bin, text) ? node : NULL;
 }
 
-/* A linked program shows whether it stores anything. */
+/* A linked program shows whether it reads any records. Of another one, only the file can tell. */
 static bool
 takes_disk(const struct cluster *cluster, const struct cluster_options *o)
 {
 	if (o->node.program == NULL)
-		return program_has_runtime(o->node.bin);
+		return program_has_text(o->node.bin, STORED_RECORDS_NO_JSON);
 	for (int i = 0; cluster != NULL && i < o->node_count; i++) {
 		const struct server *server = cluster_server(cluster, i);
 

@@ -2,8 +2,10 @@
 """disguise.py RUN NEW FLAG...: writes a run of eddy as Maelstrom would have stored a test with these flags.
 
 The history loses its nodes and clients, the messages lose their drops, and the journal gets a clock of its own.
+With KILL_MS in the environment, the nemesis reports each kill up to that much later, as Maelstrom's does.
 """
 import json
+import os
 import re
 import shutil
 import struct
@@ -55,9 +57,24 @@ def write_journal(run, folder, workers):
         (folder / f"{number}.fressian").write_bytes(stripe)
 
 
+def delay_kills(history, delay):
+    """The nemesis does one thing at a time, so the result of a kill still comes before its next operation."""
+    lines = history.splitlines(keepends=True)
+    times = [int(re.search(r":time (\d+)", line)[1]) for line in lines]
+    nemesis = [place for place, line in enumerate(lines) if ":process :nemesis" in line]
+    for place, following in zip(nemesis, nemesis[1:] + [None]):
+        if ":killed" in lines[place]:
+            times[place] = min(times[place] + delay, times[following or -1])
+    order = sorted(range(len(lines)), key=times.__getitem__)
+    return "".join(re.sub(r":index \d+, :time \d+", f":index {index}, :time {times[place]}", lines[place], count=1)
+                   for index, place in enumerate(order))
+
+
 def main():
     run, new = Path(sys.argv[1]), Path(sys.argv[2])
     history = (run / "history.edn").read_text()
+    if "KILL_MS" in os.environ:
+        history = delay_kills(history, int(os.environ["KILL_MS"]) * 10**6)
     shutil.copytree(run / "node-logs", new / "node-logs")
     shutil.copy(run / "results.edn", new)
     (new / "history.edn").write_text(re.sub(r', :node "\w+", :client "\w+"', "", history))

@@ -1,6 +1,7 @@
 /* The warning about time-outs that no fault explains, and its place among other warnings. */
 #include "check_help.h"
 #include "harness/explain/silence.h"
+#include "sentence_help.h"
 
 #define ANSWER(time, process, f)      OP(time, process, invoke, f, "nil") OP(time, process, ok, f, "nil")
 #define TIMEOUT(from, to, process, f) OP(from, process, invoke, f, "nil") OP(to, process, info, f, "nil")
@@ -23,7 +24,10 @@ assert_warning(const char *text, const char *expected)
 	}
 	warning = silence_warning(
 	    &history.arena, &history, &(struct check_options){.node_count = 2}, nodes, &(const struct op *){0});
-	assert_string_equal(warning != NULL ? warning : "", expected);
+	if (*expected == '\0')
+		assert_null(warning);
+	else
+		assert_worded(warning, expected);
 	history_free(&history);
 }
 
@@ -32,19 +36,19 @@ names_what_has_stopped(void **state)
 {
 	(void)state;
 	assert_warning(ANSWER(0, 0, add) HANGS ANSWER(12000, 1, add),
-	    "n0 stopped answering by 1.000 s, and no fault explains it. 2 of 4 operations timed out");
+	    "n0 stopped answering by 1.000 s, <<no-fault-explains>>. 2 of 4 operations timed out");
 	assert_warning(HANGS TIMEOUT(11000, 16000, 4, add) ANSWER(17000, 6, read),
-	    "n0 stopped answering add requests by 1.000 s, and no fault explains it. 3 of 4 operations timed out");
+	    "n0 stopped answering add requests by 1.000 s, <<no-fault-explains>>. 3 of 4 operations timed out");
 }
 
 static void
 few_timeouts_count_only_without_faults(void **state)
 {
 	(void)state;
-	assert_warning(HANGS ANSWER(12000, 4, add) ANSWER(13000, 4, read),
-	    "2 of 4 operations timed out while no fault was in force");
 	assert_warning(
-	    ANSWER(0, 0, add) TIMEOUT(1000, 6000, 0, add), "1 of 2 operations timed out while no fault was in force");
+	    HANGS ANSWER(12000, 4, add) ANSWER(13000, 4, read), "2 of 4 operations timed out, <<there-was-no-fault>>");
+	assert_warning(
+	    ANSWER(0, 0, add) TIMEOUT(1000, 6000, 0, add), "1 of 2 operations timed out, <<there-was-no-fault>>");
 	assert_warning(CUT HEAL ANSWER(21000, 0, add) TIMEOUT(22000, 27000, 0, add), "");
 }
 
@@ -55,7 +59,7 @@ faults_excuse_until_the_recovery(void **state)
 	assert_warning(CUT HANGS, "");
 	assert_warning(CUT HANGS HEAL TIMEOUT(11000, 16000, 4, add), "");
 	assert_warning(CUT HANGS HEAL TIMEOUT(21000, 26000, 4, read),
-	    "n0 stopped answering by 1.000 s, and no fault explains it. 3 of 3 operations timed out");
+	    "n0 stopped answering by 1.000 s, <<no-fault-explains>>. 3 of 3 operations timed out");
 }
 
 static void
@@ -67,7 +71,7 @@ counts_scattered_timeouts(void **state)
 	buffer_append_string(&text, CUT HEAL);
 	for (int i = 0; i < 10; i++)
 		buffer_append_string(&text, TIMEOUT(30000, 30000, 0, add) ANSWER(30000, 0, add));
-	assert_warning(buffer_string(&text), "10 of 20 operations timed out while no fault was in force");
+	assert_warning(buffer_string(&text), "10 of 20 operations timed out, <<no-fault-explains>>");
 	buffer_free(&text);
 }
 

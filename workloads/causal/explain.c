@@ -62,7 +62,8 @@ tell_unasked(struct finding *finding, const struct wrong_read *w)
 		finding_printf(finding, seen, "%s That post got a definite error%s.", finding->seen,
 		    finding_cite(finding, w->posted));
 	} else {
-		finding_printf(finding, title, "A read returned %s, which no client %s", w->name,
+		finding_printf(finding, title,
+		    SENTENCE("causal-unposted value verb", "A read returned %s, which no client %s"), w->name,
 		    w->posted == NULL ? "posted" : "had posted yet");
 	}
 }

@@ -6,7 +6,7 @@
 const struct meaning consensus_meanings[] = {
     /* Errors. */
     {"disagreement", "Clients were told two different decisions for one instance."},
-    {"undecided", "A node gave no decision for an instance, although it was asked for long enough without a fault."},
+    {"undecided", "A node gave no decision for an instance, although it had long enough to recover from any fault."},
     {"unproposed-value", "A decided value had not been proposed for its instance, or only by proposals that failed."},
 
     /* Other keys of the result. */
@@ -62,7 +62,8 @@ find_unproposed(struct finding *finding, const struct evidence *evidence, const 
 		    finding_cite(finding, refused));
 	}
 	finding->promised = "Validity: a decision is the value of a proposal that has begun and is not refused.";
-	finding_printf(finding, seen, "For instance %s, %s answered %s%s, but %s.",
+	finding_printf(finding, seen,
+	    SENTENCE("consensus-answer instance node value objection", "For instance %s, %s answered %s%s, but %s."),
 	    part(finding, answer, CONSENSUS_INSTANCE), evidence_node(answer), part(finding, answer, CONSENSUS_VALUE),
 	    finding_cite(finding, answer), but);
 }
@@ -79,8 +80,9 @@ find_undecided(struct finding *finding, const struct evidence *evidence, const s
 	    part(finding, last, CONSENSUS_INSTANCE), evidence_node(last));
 	finding->promised = "Termination: once there are no faults, every node that is asked decides.";
 	finding_printf(finding, seen,
-	    "In %s without a fault, %s got %lld proposals for instance %s. From the first%s to the last%s, it answered "
-	    "none with a decision.",
+	    SENTENCE("consensus-no-decision duration node count instance first last",
+		"In %s, %s got %lld proposals for instance %s. From the first%s to the last%s, it answered "
+		"none with a decision."),
 	    words_duration(finding->arena, last->time - evidence_began(evidence, first)), evidence_node(last),
 	    (long long)tries, part(finding, last, CONSENSUS_INSTANCE), first_row, last_row);
 }

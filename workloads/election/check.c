@@ -21,6 +21,7 @@
 
 #include "array.h"
 #include "harness/check/named_errors.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "majority.h"
 
@@ -134,15 +135,19 @@ judge_refusal(struct election *election, const struct op *op)
 		return;
 	if (op_error_is(op, "net-timeout"))
 		named_error_tell(election->arena, &election->errors[LEADERLESS], NULL, op,
-		    "Process %lld had no answer from %.3f s to %.3f s. Its node had been in a majority since %.3f s.",
+		    SENTENCE("election-no-answer process from to since",
+			"Process %lld had no answer from %.3f s to %.3f s. "
+			"Its node had been in a majority since %.3f s."),
 		    (long long)op->process, named_error_seconds(&election->history->ops[op->pair]),
 		    named_error_seconds(op), (double)election->majority.fault_free.changed / (double)S_NS);
 	else if (asker->waits == NULL || !is_settled(election, asker->waits))
 		asker->waits = op;
 	else if (op->time >= 0 && op->time - election->majority.fault_free.settle_ns / 2 >= asker->waits->time)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,
-		    "Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority since "
-		    "%.3f s.",
+		    SENTENCE("election-no-leader-named process from to since",
+			"Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority "
+			"since "
+			"%.3f s."),
 		    (long long)op->process, named_error_seconds(asker->waits), named_error_seconds(op),
 		    (double)election->majority.fault_free.changed / (double)S_NS);
 }

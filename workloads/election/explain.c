@@ -52,6 +52,8 @@ election_finding(struct finding *finding, const struct evidence *evidence)
 	if (second != NULL)
 		finding_printf(finding, seen, "%s %s", finding->seen, answer(finding, second));
 	else if (first->type == OP_OK)
-		finding_printf(finding, seen, "%s No final request to that leader succeeded.", finding->seen);
+		finding_printf(finding, seen,
+		    SENTENCE("election-leader-mute before", "%s No final request to that leader succeeded."),
+		    finding->seen);
 	return true;
 }

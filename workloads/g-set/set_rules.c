@@ -129,8 +129,9 @@ tell_missing(struct review *r, const struct value *element, const struct op *rea
 		review_witness(r, read, SENTENCE("set-still-lacked node time", "A read at %s still lacked it at %s"),
 		    read->node, words_time(&r->arena, read->time));
 	else
-		review_witness(r, read, "The last read at %s had ended without it, at %s", read->node,
-		    words_time(&r->arena, read->time));
+		review_witness(r, read,
+		    SENTENCE("set-last-read-lacked node time", "The last read at %s had ended without it, at %s"),
+		    read->node, words_time(&r->arena, read->time));
 	if (is_acknowledged_add(op))
 		review_accepted_in(r, op->f);
 }

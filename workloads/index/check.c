@@ -19,6 +19,7 @@
 #include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "secondary_index.h"
 
@@ -131,8 +132,9 @@ static void
 tell_invented(struct checker *c, const struct op *answer, const struct value *name, const struct value *attribute)
 {
 	named_error_tell(c->arena, &c->errors[INVENTED], NULL, answer,
-	    "A %s said that %s has the attribute %s. No such put can have happened by then.", answer->f,
-	    check_text(c->arena, name), check_text(c->arena, attribute));
+	    SENTENCE("index-not-yet-put kind key attribute",
+		"A %s said that %s has the attribute %s. No such put can have happened by then."),
+	    answer->f, check_text(c->arena, name), check_text(c->arena, attribute));
 }
 
 static void

@@ -1,6 +1,7 @@
 /* The findings for a log: messages that nobody polls, offsets that are used twice, polls that leap or go back. */
 #include "harness/explain/abridge.h"
 #include "harness/explain/signature.h"
+#include "harness/explain/transcript.h"
 #include "harness/value/sentence.h"
 #include "kafka.h"
 
@@ -14,12 +15,13 @@ const struct meaning kafka_meanings[] = {
     {"int-nonmonotonic-send", "A transaction sent messages, and a later one got a lower offset."},
     {"int-poll-skip", "A single poll left out a message between two that it returned."},
     {"int-send-skip", "Between the messages of a transaction, there is one of another transaction. This is allowed."},
-    {"lost-write", "A message was acknowledged, and clients read later ones of the same log, but nobody ever read it."},
+    {"lost-write",
+	"A message was acknowledged, and successful polls returned later ones of its log, but never this one."},
     {"nonmonotonic-poll", "A client went back in a log: it polled a message again, or an earlier one."},
     {"nonmonotonic-send", "A client sent two messages one after the other, and the second one got a lower offset."},
     {"poll-skip", "A client left out a message between one poll and the next."},
     {"precommitted-read", "A transaction polled a message that it had sent itself and not committed yet."},
-    {"unseen", "Some messages were acknowledged, but no poll returned them."},
+    {"unseen", "Some messages were acknowledged, but no successful poll returned them."},
 
     /* Other keys of the result. */
     {"error-types", "The names of all errors that were found, whether they are allowed or not."},
@@ -235,6 +237,51 @@ has_polled_anything(const struct history *h)
 	return false;
 }
 
+/* A client commits what it has polled. If that fails, the history has the whole poll as failed, without its messages.
+ */
+static void
+tell_failed_poll(struct finding *finding, const struct value *key, const struct value *pair)
+{
+	const struct transcript *t = finding->transcript;
+
+	for (size_t i = 1; t != NULL && i <= t->count; i++) {
+		const struct transcript_row *row = &t->rows[i];
+		const struct trace_message *reply =
+		    row->message != NULL && row->op != NULL ? transcript_entry(t, row->message)->reply : NULL;
+		const struct op *end = reply != NULL ? op_partner(t->history, row->op) : NULL;
+
+		if (end == NULL || end->type == OP_OK ||
+		    evidence_occurrences(value_find(value_get(reply->body, "msgs"), key), pair) == 0)
+			continue;
+		finding_message(finding, row->message);
+		add_sentence(
+		    finding, arena_printf(finding->arena,
+				 SENTENCE("kafka-failed-poll node row reason",
+				     "The reply to a poll at %s had it (row %zu). That does not count, since %s."),
+				 evidence_node(end), i,
+				 transcript_row_of(t, end) != i ? "the client's commit after it failed"
+								: "the client did not get it, or could not use it"));
+		return;
+	}
+}
+
+/* The result lists only the first messages of each key, but has their full number beside them. */
+static size_t
+count_unseen(const struct evidence *evidence, const struct value *messages)
+{
+	const struct value *counts = value_get(value_get(value_get(evidence->results, "workload"), "unseen"), "unseen");
+	size_t total = 0;
+
+	for (size_t i = 0; i + 1 < messages->count; i += 2) {
+		const struct value *count = value_find(counts, messages->items[i]);
+
+		total += count != NULL && count->type == VALUE_INT && count->integer > 0
+			     ? (size_t)count->integer
+			     : evidence_length(messages->items[i + 1]);
+	}
+	return total;
+}
+
 static void
 tell_unseen(struct finding *finding, const struct evidence *evidence, const struct value *messages)
 {
@@ -245,10 +292,8 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 	const struct value *key = messages->items[place], *message = evidence_item(messages->items[place + 1], 0);
 	const struct final_polls polls = find_final_polls(h, key);
 	const struct op *send, *poll;
-	size_t total = 0;
+	const size_t total = count_unseen(evidence, messages);
 
-	for (size_t i = 1; i < messages->count; i += 2)
-		total += evidence_length(messages->items[i]);
 	if (unread) {
 		finding_final_failure(finding, evidence, polls.failed,
 		    arena_printf(arena,
@@ -267,17 +312,22 @@ tell_unseen(struct finding *finding, const struct evidence *evidence, const stru
 		return;
 	}
 	finding_printf(finding, title,
-	    SENTENCE("kafka-lost", "Message %s of key %s was acknowledged, but no poll returned it"),
+	    SENTENCE(
+		"kafka-lost message key", "Message %s of key %s was acknowledged, but no successful poll returned it"),
 	    words_value(arena, message), words_value(arena, key));
 	poll = polls.empty != NULL ? polls.empty : polls.full;
 	follow(finding, h, message, send, poll);
 	tell_op(finding, poll, key);
 	if (!has_polled_anything(h))
-		add_sentence(finding, "No poll of the whole run returned any message.");
+		add_sentence(finding,
+		    SENTENCE("kafka-nothing-polled", "No successful poll of the whole run returned any message."));
 	else if (polls.empty == NULL && polls.full != NULL)
 		add_sentence(finding, "That was the key's last final poll.");
+	tell_failed_poll(finding, key, sent_to(send, key));
 	if (total > 1)
-		add_sentence(finding, arena_printf(arena, "In all, %zu messages are unseen.", total));
+		add_sentence(
+		    finding, arena_printf(arena,
+				 SENTENCE("kafka-unseen-count count", "In all, %zu messages are unseen."), total));
 	if (finding_is_late(finding, evidence))
 		finding_printf(finding, title,
 		    SENTENCE(
@@ -345,12 +395,15 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 	const struct op *poll = first_poll_past(evidence->history, key, send);
 
 	finding_printf(finding, title,
-	    SENTENCE("kafka-passed-over", "Message %s of key %s was acknowledged, but polls passed over it"),
+	    SENTENCE(
+		"kafka-passed-over message key", "Message %s of key %s was acknowledged, but polls passed over it"),
 	    words_value(finding->arena, message), words_value(finding->arena, key));
 	follow(finding, evidence->history, message, send, poll);
 	if (poll != NULL) /* so that no row elides the gap */
 		finding_subject(finding, first_past(polled_log(poll, key), evidence_item(sent_to(send, key), 0)));
 	tell_op(finding, poll != NULL ? poll : evidence_op(evidence, value_get(error, "max-read")), key);
+	if (send != NULL)
+		tell_failed_poll(finding, key, sent_to(send, key));
 }
 
 static void

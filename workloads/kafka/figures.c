@@ -7,6 +7,7 @@
 #include "harness/explain/finding.h"
 #include "harness/explain/trace.h"
 #include "harness/run/run.h"
+#include "harness/value/sentence.h"
 #include "kafka.h"
 #include "logs.h"
 
@@ -78,7 +79,8 @@ tell_wrong_commit(struct finding *finding, const struct listing *l)
 	finding_op(finding, l->op);
 	finding_subject(finding, l->log->key);
 	if (l->acknowledged == NULL || l->offset > l->highest) {
-		finding_printf(finding, seen, "%s. No client had committed that offset.", answer);
+		finding_printf(finding, seen,
+		    SENTENCE("kafka-uncommitted-answer before", "%s. No client had committed that offset."), answer);
 		return;
 	}
 	finding_printf(finding, seen, "%s. But %s had acknowledged a commit of %" PRId64 " at %s.", answer,
@@ -164,7 +166,9 @@ stale_ms(struct finding *finding, const struct run *, const struct trace *trace)
 		return 0;
 	finding->promised = "A poll finds the messages that were acknowledged before it.";
 	finding_printf(finding, seen,
-	    "At %s, %s acknowledged offset %s of key %s. At %s a poll at %s asked for it, and got no message at all.",
+	    SENTENCE("kafka-empty-poll acknowledged acknowledger offset key time node",
+		"At %s, %s acknowledged offset %s of key %s. At %s a poll at %s asked for it, and got no message at "
+		"all."),
 	    words_time(finding->arena, missed->reply->sent_ns), node_of(trace, missed),
 	    words_value(finding->arena, value_get(missed->reply->body, "offset")),
 	    words_value(finding->arena, value_get(missed->request->body, "key")),

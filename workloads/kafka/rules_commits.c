@@ -96,7 +96,9 @@ static void
 judge_answer(struct review *r, const struct listing *l, const struct listing *highest)
 {
 	if (offset_of(l) != NO_OFFSET && l->same == NULL && review_error(r, &invented, l->log->key, NULL)) {
-		review_title(r, "an offset of key %s was listed, although no client had committed it",
+		review_title(r,
+		    SENTENCE("kafka-never-committed key",
+			"an offset of key %s was listed, although no client had committed it"),
 		    review_text(r, l->log->key));
 		witness_listing(r, l);
 	}

@@ -175,7 +175,8 @@ tell_missing(struct review *r, const struct copy *copy, const struct known_messa
 	review_title(r, SENTENCE("kafka-missing-message message key node", "message %s of key %s is missing at %s"),
 	    review_text(r, message->value), review_text(r, log->key), review_name(r, copy->stuck));
 	witness_message(r, log, message);
-	review_witness(r, copy->stuck, "At %s, a poll at %s asked for it, and got nothing new",
+	review_witness(r, copy->stuck,
+	    SENTENCE("kafka-nothing-new time node", "At %s, a poll at %s asked for it, and got nothing new"),
 	    words_time(&r->arena, copy->stuck->time), review_name(r, copy->stuck));
 	if (logs_polled(message->op) == NULL)
 		review_accepted_in(r, "send");

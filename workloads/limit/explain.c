@@ -9,7 +9,8 @@ const struct meaning limit_meanings[] = {
     {"over-limit", "Within some window, more tokens were granted than the burst and the rate allow."},
 
     /* Other keys of the result. */
-    {"steady-count", "How many takes had to be granted, since there was no fault and demand had been low for 2 s."},
+    {"steady-count",
+	"How many takes had to be granted, since no fault stood in the way and demand had been low for 2 s."},
     {0},
 };
 

@@ -5,7 +5,7 @@ const struct meaning lock_meanings[] = {
     /* Errors. */
     {"free-lock-refused", "A free lock was not granted."},
     {"holder-refused", "The holder of the lock could not write, or not release it."},
-    {"lock-stuck", "Nobody got the lock for a long time, without any fault."},
+    {"lock-stuck", "Nobody got the lock for a long time, and no fault explains it."},
     {"old-token", "A later acquire did not get a greater token than an earlier one."},
     {"overlap", "Two clients held the lock at the same time."},
     {"release-ignored", "Releases do not free the lock."},

@@ -207,7 +207,8 @@ judge_refusals(struct progress *p)
 			if (refusals >= STUCK_REFUSALS &&
 			    a->asked->time - first->asked->time - p->longest_ns > p->fault_free.settle_ns)
 				named_error_tell(p->arena, &p->errors[STUCK], first->ended, a->ended,
-				    "None of the acquires from %.3f s to %.3f s was granted.",
+				    SENTENCE("lock-none-granted from to",
+					"None of the acquires from %.3f s to %.3f s was granted."),
 				    named_error_seconds(first->asked), named_error_seconds(a->asked));
 		}
 		has_started |= is_granted(a);

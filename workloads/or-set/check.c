@@ -194,7 +194,8 @@ judge_early(struct set *set, size_t number, bool there, const struct op *read)
 		missed = must_be_there(set, element, read);
 	else if (element->adds == NULL)
 		named_error_tell(set->arena, &set->errors[INVENTED], NULL, read,
-		    "A read returned %s. No add of it can have happened by then.",
+		    SENTENCE(
+			"or-set-not-yet-added value", "A read returned %s. No add of it can have happened by then."),
 		    check_text(set->arena, set->table.values[number]));
 	else if (must_be_gone(set, element, read))
 		missed = undone_by(set, element->adds->acknowledged, element->removes, read);

@@ -72,7 +72,9 @@ tell_removed(struct finding *finding, const struct wrong_read *w)
 	if (add == NULL) {
 		finding_op(finding, last_change(w, "add", OP_FAIL, NULL));
 		finding_printf(finding, title, "A read returned %s, which no client added", w->name);
-		finding_printf(finding, seen, "The final read at %s has %s%s, but no add of it can have happened.",
+		finding_printf(finding, seen,
+		    SENTENCE("or-set-never-added node value",
+			"The final read at %s has %s%s, but no add of it can have happened."),
 		    evidence_node(w->read), w->name, finding_cite(finding, w->read));
 		return;
 	}

@@ -18,6 +18,7 @@
 #include "harness/check/fault_free.h"
 #include "harness/check/final_reads.h"
 #include "harness/check/named_errors.h"
+#include "harness/value/sentence.h"
 #include "harness/value/value_table.h"
 #include "registers.h"
 
@@ -81,7 +82,8 @@ judge_read(struct registers *r, const struct op *asked, const struct op *read)
 		return;
 	if (value->type != VALUE_NIL)
 		named_error_tell(r->arena, &r->errors[INVENTED], NULL, read,
-		    "A read of key %s returned %s. No write of that value can have happened by then.",
+		    SENTENCE("register-not-yet-written key value",
+			"A read of key %s returned %s. No write of that value can have happened by then."),
 		    check_text(r->arena, name), check_text(r->arena, value));
 	else if (first != NULL && fault_free_has_spread(&r->fault_free, first, asked))
 		named_error_tell(r->arena, &r->errors[UNSEEN], first, read,

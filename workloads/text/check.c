@@ -290,8 +290,7 @@ why_known(const struct edit *edit, const struct op *earlier)
 		return "Then, to the same client,";
 	if (edit->done->final && !earlier->final)
 		return "In the end,";
-	return fault_free_has_spread(&edit->fault_free, earlier, edit->asked) ? "After a long time without faults,"
-									      : NULL;
+	return fault_free_has_spread(&edit->fault_free, earlier, edit->asked) ? "After a long time to catch up," : NULL;
 }
 
 /* Each delete without an answer explains one missing character. */

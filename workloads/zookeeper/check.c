@@ -181,7 +181,7 @@ check_order(struct pass *pass, const struct step *step)
 	else if (is_read && is_stale && (step->syncs || check_has_model(pass->options, "linearizable")))
 		report_order(pass, STALE_READ, floor, step, "a client began");
 	else if (step->spread != NULL && step->zxid < step->spread->zxid)
-		report_order(pass, UNSEEN_WRITE, step->spread, step, "and a long time without faults, a client began");
+		report_order(pass, UNSEEN_WRITE, step->spread, step, "and a long time to catch up, a client began");
 }
 
 /* Moves on to the changes that every node must know when this operation begins. */

@@ -91,6 +91,14 @@ no_reply_may_be_latency(const struct check_options *options)
 	return options->latency_ms * DEADLINE_HOPS >= NODE_DEADLINE_MS;
 }
 
+bool
+no_reply_is_slow_test(const struct test_options *test)
+{
+	const struct check_options options = judge_options(test);
+
+	return no_reply_may_be_latency(&options);
+}
+
 /* Returns whether a completion lacks a reply that the latency cannot have kept back. */
 static bool
 lacks_reply(const struct lost *lost, const struct op *op)

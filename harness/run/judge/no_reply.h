@@ -36,5 +36,7 @@ const struct value *no_reply_signature(const struct run *);
 bool no_reply_is_signature(const char *failure);
 /* Returns whether the network is so slow that a correct node may miss a request's deadline. */
 bool no_reply_may_be_latency(const struct check_options *);
+/* The same for a test. */
+bool no_reply_is_slow_test(const struct test_options *);
 
 #endif

@@ -64,7 +64,7 @@ struct refusals {
 	size_t count, occasions;
 	size_t given_up;        /* operations that got an outage after a second or more, once the cluster had started */
 	int64_t first_given_up; /* its index */
-	bool has_faults;        /* a fault came before the first refusal */
+	const char *excuse;     /* see fault_free_words() */
 	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
 };
 
@@ -156,7 +156,7 @@ is_inexplicable(const struct op *op)
 static void
 count_refusals(struct refusals *refusals, const struct history *history, const struct workload *workload)
 {
-	bool has_faults = false;
+	bool has_faults = false, has_lies = false;
 
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct op *invocation = op_partner(history, op);
@@ -164,9 +164,8 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		if (review_is_question(op)) /* the inspection has its own rule */
 			return;
 		has_faults |= fault_free_is_disturbed_by(op);
-		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
-		    refusals->harmless_ns <= op->time)
-			return;
+		has_lies |= !op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
+			    refusals->harmless_ns <= op->time;
 		if (!op_is_client(op) || invocation == NULL)
 			continue;
 		if (op->type == OP_INVOKE) {
@@ -175,11 +174,12 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		}
 		refusals->open--;
 		refusals->operations++;
+		if (has_lies)
+			continue;
 		if (!has_faults || (op->time >= 0 && op->time < refusals->harmless_ns)) {
 			judge_untouched(refusals, workload, invocation, op);
 		} else if (is_inexplicable(op) && !is_allowed(workload, op, true)) {
 			refusals->judged++;
-			refusals->has_faults |= refusals->count == 0;
 			count_refusal(refusals, op);
 		}
 	}
@@ -213,8 +213,7 @@ tell(struct arena *arena, const struct refusals *refusals)
 		"%s refused %s with the error %s, %s. %zu of %zu operations got an error that this workload does not "
 		"allow"),
 	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op),
-	    refusals->has_faults ? "which no fault explains" : "although there was no fault", refusals->count,
-	    refusals->has_faults ? refusals->operations : refusals->judged);
+	    refusals->excuse, refusals->count, refusals->operations);
 	buffer_free(&request);
 	return text;
 }
@@ -259,7 +258,8 @@ refusals_judge_errors(struct arena *arena, const struct value *results, const st
 	const struct value *result = value_get(results, "workload");
 	struct refusals refusals = {.startup_ns = fault_free_begin(options).settle_ns,
 	    .timeout_ns = OUTAGE_NS,
-	    .harmless_ns = options->harmless_ns};
+	    .harmless_ns = options->harmless_ns,
+	    .excuse = fault_free_words(history)};
 	bool is_systematic;
 
 	/* A node that has waited for more than a round trip may have met a slow message. */
@@ -271,9 +271,9 @@ refusals_judge_errors(struct arena *arena, const struct value *results, const st
 	if (refusals.given_up >= OCCASIONS_MIN)
 		result = with_warning(arena, result, RANKS_GIVEN_UP, refusals.first_given_up,
 		    arena_printf(arena,
-			SENTENCE("requests-given-up count total",
-			    "nodes gave up %zu of %zu operations after a second or more, although there was no fault"),
-			refusals.given_up, refusals.judged));
+			SENTENCE("requests-given-up count total excuse",
+			    "nodes gave up %zu of %zu operations after a second or more, %s"),
+			refusals.given_up, refusals.operations, refusals.excuse));
 	if (refusals.count == 0)
 		return check_with_workload(arena, results, result);
 	is_systematic = refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.judged &&

@@ -154,10 +154,10 @@ refusing_judge(struct arena *arena, const struct value *results, const struct hi
 	const struct value *result = value_get(results, "workload");
 	struct named_error error = {.name = ALWAYS_REFUSED_ERROR};
 	const char *what = arena_printf(arena,
-	    SENTENCE("kind-refused-for-good who kind from count",
-		"%s refused every %s from %s on, %zu in a row, although there was no fault"),
+	    SENTENCE(
+		"kind-refused-for-good who kind from count excuse", "%s refused every %s from %s on, %zu in a row, %s"),
 	    series->node != NULL ? series->node : "the cluster", series->kind, words_time(arena, first->time),
-	    series->count);
+	    series->count, fault_free_words(history));
 	const char *seen = series->node != NULL ? what : arena_printf(arena, "T%s", what + 1);
 
 	if (result_lacks_transactions(result)) {

@@ -30,6 +30,7 @@ struct call {
 	const struct rpc *rpc;
 	const struct value *request;
 	call_fn *reply;
+	const struct value *unwritten_in; /* the last reply with a value that nobody had written; it counts once */
 };
 
 const struct op *
@@ -298,8 +299,10 @@ call_has_read(struct call *call, const struct value *reply, const struct value *
 	struct breach breach = {.rule = "reply", .kind = RANKS_UNWRITTEN};
 	const char *text;
 
-	if (value->type == VALUE_NIL || written_has(client_written(call->client), key, value))
+	if (value->type == VALUE_NIL || reply == call->unwritten_in ||
+	    written_has(client_written(call->client), key, value))
 		return;
+	call->unwritten_in = reply;
 	text = call_text(call, value);
 	if (key == NULL) {
 		breach.signature = "answered-a-read-with";

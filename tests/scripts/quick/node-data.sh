@@ -66,4 +66,8 @@ check 'unless it had one' says 0 . "$bin/eddy" why run
 check 'in its arguments' lacks '<<no-disk>>'
 cp "$bin/broadcast-plain" broadcast-plain
 check 'a disk would not help a plain node' says 0 '<<no-survival nodes=n1>>' "$bin/eddy" why run
+cp "$bin/echo" broadcast-plain
+sed 's/ -- --data-dir data$//' run/jepsen.log >edited && mv edited run/jepsen.log
+check 'nor any other program that reads no records' says 0 . "$bin/eddy" why run
+check 'so it is not told to use one' lacks 'data-dir'
 finish

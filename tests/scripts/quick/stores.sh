@@ -96,7 +96,7 @@ malformed() { # PROCESS OPERATION REQUEST REPLY
 { begins && for process in 0 1 2; do
 	malformed $process ':generate\tnil' '{:type "generate", :msg_id 7}' '{:type "generate_ok", :in_reply_to 7}'
 done; } | stopped unique-ids
-check 'malformed replies that only the log has' tells 0 'n0 answered generate with a malformed .*"id".* 2 times' why run
+check 'malformed replies that only the log has' tells 0 'n0 answered generate with a malformed .*"id".* at least 2 times' why run
 check 'they are mistakes' lacks '<<no-mistake>>'
 check 'they have the times of the log' has_line ' 0.000 s process 0 .*ends at 0.050 s'
 check 'one warning names all their nodes' tells 2 'warning: n0 answered .* n1 broke this rule, too' compare run
@@ -117,6 +117,16 @@ check 'but an exception of a node is' tells 0 'exception Not_found' why run
 check 'of which nobody knows the end' lacks '<<no-mistake>>|ran on'
 stopped echo </dev/null
 check 'a run that was stopped in the set-up' tells 0 'ends before the first operation' why run
+
+# cannot_run BIN: Maelstrom was not allowed to start this program.
+cannot_run() {
+	entry 10 jepsen.core 'Test crashed!' 'java.io.IOException: Cannot run program "x": error=13, Permission denied' | stopped echo
+	edit jepsen.log "s,--bin ./node,--bin $1,"
+}
+cannot_run target/
+check 'a folder as the program' tells 0 '<<bin-is-folder>>' why run
+cannot_run target
+check 'its path may not tell' tells 0 '<<bin-is-not-executable>>' why run
 
 # ---- one verdict, and the first mistake ---------------------------------------------
 

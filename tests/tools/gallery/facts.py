@@ -1,37 +1,49 @@
 #!/usr/bin/env python3
 """facts.py FOLDER: checks the facts of the finding on stdin against the history and the messages of its run.
 
-The folder is a run that eddy or Maelstrom has stored. The facts are the rows, nodes, values and orders that the finding
-names. They come from its named sentences (tests/README.md), and from explanation.json if there is one. This script finds
-the operation of a row by itself, and never asks eddy which one it means.
+The folder is a run that eddy or Maelstrom has stored. The facts are the rows, nodes, values, orders and counts that the
+finding names, what it says did not happen, and the faults among the rows. They come from its named sentences
+(tests/README.md), and from explanation.json if there is one. This script finds the operation of a row by itself, and
+never asks eddy which one it means. If the output has no rows, all of it counts as the finding.
 """
 import json
 import re
 import sys
+from itertools import takewhile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1] / "sentences"))
-from screen import Screen
-from sentences import regex
-from stored import Run, from_edn, is_client
+from counts import Counts
+from denials import Denials
+from fault_rows import check_fault_rows
+from screen import EXTENT, Screen, unwrapped
+from sentences import regexes
+from stored import NODE, VALUE, MaelstromRun, Run, contains, is_client, read_history
 
-NODE = r"\bn\d+\b"
-VALUE = r'-?\d+|"[^"]*"'
-
-
-def contains(whole, part):
-    if isinstance(whole, (list, dict)) and whole != part:
-        return any(contains(item, part) for item in (whole.values() if isinstance(whole, dict) else whole))
-    return whole == part and type(whole) is type(part)
+ROUNDING = 10**6  # of two times on the screen, in nanoseconds
 
 
-class Facts:
+class Words:
+    """Output without rows."""
+
+    def __init__(self, output):
+        self.sentences, self.rows, self.by_number = unwrapped(output), [], {}
+
+
+def read_run(folder):
+    if Path(folder, "messages.jsonl").exists():
+        return Run(folder)
+    return MaelstromRun(folder) if Path(folder, "net-journal").is_dir() else None
+
+
+class Facts(Counts, Denials):
     def __init__(self, screen, folder, run=None):
         self.screen, self.text = screen, screen.sentences
-        self.run = run or (Run(folder) if Path(folder, "messages.jsonl").exists() else None)
-        history, explanation = Path(folder, "history.edn"), Path(folder, "explanation.json")
-        self.history = self.run.history if self.run else from_edn(history.read_text("utf-8")) if history.exists() else []
+        self.folder, self.run = Path(folder), run or read_run(folder)
+        self.messages = list(self.run.messages.values()) if self.run else []
+        self.history = self.run.history if self.run else read_history(folder)
+        explanation = Path(folder, "explanation.json")
         self.data = json.loads(explanation.read_text("utf-8")) if explanation.exists() else {"finding": {}, "rows": []}
         self.ops = [op for op in self.history if op["process"] != "nemesis"]
         self.starts, invoked = {}, {}  # by the index of a completion
@@ -41,6 +53,13 @@ class Facts:
             else:
                 self.starts[op["index"]] = invoked.pop(op["process"], op)
         self.by_index = {op["index"]: op for op in self.history}
+        self.ends = [op for op in self.ops if op["type"] != "invoke"]
+        # The completions of the test itself, without eddy's questions after it.
+        self.tested = list(takewhile(lambda op: not op.get("inspection?"), self.ends))
+        self.requests = {row["row"]: self.run.messages[row["messages"][0]] for row in self.data["rows"]
+                         if self.run and "messages" in row}
+        if isinstance(self.run, MaelstromRun):
+            self.find_requests()
 
     # ---- a row ---------------------------------------------------------------------------------------------------------
 
@@ -51,8 +70,34 @@ class Facts:
         return (said[1], said[2] or "", said[3]) if said and (said[2] or said[1].startswith("process")) else None
 
     def request(self, number):
-        row = next((row for row in self.data["rows"] if row.get("row") == int(number)), {})
-        return self.run.messages[row["messages"][0]] if self.run and "messages" in row else None
+        return self.requests.get(int(number))
+
+    def candidates(self, row):
+        """Returns the messages that have the sender, the first receiver and the type of a row. None: it has no message."""
+        if said := re.fullmatch(rf"({NODE}) restarts", row.text):
+            return [m for m in self.messages if (m.dest, m.type) == (said[1], "init")]
+        said = self.exchange(row.number)
+        if not said or said[0].startswith("process"):
+            return None
+        return [m for m in self.messages if (m.src, m.dest) == (said[0], said[1].split(",")[0]) and m.type in (said[2], None)]
+
+    def find_requests(self):
+        """Maelstrom's journal has a clock of its own. One offset must lead from each row to a message."""
+        rows = [(row.number, float(row.time[:-2]) * 1e9, self.candidates(row)) for row in self.screen.rows
+                if row.number and row.time != "set-up"]
+        rows = sorted((row for row in rows if row[2] is not None), key=lambda row: len(row[2]))
+        if not rows:
+            return
+        fitting = []
+        for origin in (m.time - int(rows[0][1]) for m in rows[0][2]):
+            found = {number: min(all, key=lambda m: abs(m.time - origin - time)) for number, time, all in rows}
+            if all(abs(found[number].time - origin - time) <= ROUNDING for number, time, _ in rows):
+                fitting.append((origin, found))
+        assert fitting, "the rows are not the messages of the journal"
+        asked = next((m.time for m in self.messages if is_client(m.src) and m.type not in ("init", "topology")), 0)
+        expected = asked - self.ops[0]["time"] if self.ops else 0  # a client sends soon after its invocation
+        origin, self.requests = min(fitting, key=lambda one: abs(one[0] - expected))
+        self.run.shift(origin)
 
     def follows(self, later, earlier):
         """Whether the reply in one row came after that in another. Without messages, only their beginnings are known."""
@@ -107,23 +152,12 @@ class Facts:
         return any(op["type"] == "ok" for op in adds) if how == "acknowledged" else bool(adds)
 
     def is_unwritten(self, node, value, key=None):
-        replies = [m for m in (self.run.messages.values() if self.run else ()) if m.src == node and m.request and
+        replies = [m for m in self.messages if m.src == node and m.request and
                    is_client(m.dest) and contains(m.fields, json.loads(value))]
         if not replies:
             return True
         writes = [op["value"] for op in self.invoked_before(replies[0]) if op["f"] in ("write", "add", "broadcast")]
         return json.loads(value) not in writes and (key is None or [json.loads(key), json.loads(value)] not in writes)
-
-    def is_never_written(self, value):
-        return not any(op["f"] != "read" and contains(op["value"], json.loads(value)) for op in self.ops)
-
-    def has_no_reply(self, node, kind, row):
-        m = self.request(row)
-        is_given_up = m and m.reply and m.reply.type == "error" and m.reply.body.get("code") == 0
-        return self.exchange(row)[1:] in ((node, kind), ("", kind)) and (not m or not m.reply or is_given_up)
-
-    def never_succeeded(self, kind):
-        return not any(op["f"] == kind and op["type"] == "ok" for op in self.ops)
 
     def is_result(self, row, kind):
         """A request may be a part of an operation that has another name."""
@@ -141,10 +175,6 @@ class Facts:
             rf"{row('earlier')}\. After that, [^.]* {row('later')}": self.follows,
             rf"(?P<node>{NODE}) <<unwritten-value value=(?P<value>{VALUE}) again=\S+>>": self.is_unwritten,
             rf"(?P<node>{NODE}) <<unwritten-value-of-key key=(?P<key>{VALUE}) value=(?P<value>{VALUE}) again=\S+>>": self.is_unwritten,
-            rf"\bbut (?:no client sent )?(?P<value>{VALUE})(?:\.| was never written)": self.is_never_written,
-            rf"<<never-replied node=(?P<node>{NODE}) request=an? (?P<kind>\S+)>> {row('row')}": self.has_no_reply,
-            r"[Nn]o (?P<kind>\S+) ever succeeded": self.never_succeeded,
-            r"<<none-answered>>": lambda: all(op["type"] != "ok" for op in self.ops),
             rf"never replied to [^.]* {row('row')}.* As a result, no (?P<kind>\S+) ever": self.is_result,
         }
 
@@ -152,13 +182,16 @@ class Facts:
         self.check_citations()
         self.check_restarts()
         self.check_data()
-        for pattern, holds in self.tests().items():
-            for said in re.finditer(regex(pattern), self.text):
+        check_fault_rows(self.screen, self.history)
+        tests = {**self.tests(), **self.counts(), **self.denials()}
+        for pattern, holds in zip(regexes(*tests), tests.values()):
+            for said in re.finditer(pattern, self.text):
                 assert holds(**said.groupdict()), f"this is false: {said[0]}"
 
 
 if __name__ == "__main__":
     try:
-        Facts(Screen(sys.stdin.read()), sys.argv[1]).check()
+        output = sys.stdin.read()
+        Facts(Screen(output) if re.search(EXTENT, output, re.M) else Words(output), sys.argv[1]).check()
     except AssertionError as error:
         sys.exit(error)

@@ -18,19 +18,14 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "sentences"))
 from facts import Facts
 from screen import Screen, unwrapped
 from sentences import regex
-from stored import FAULTS, Message, Run, is_client, targets
+from stored import FAULTS, NODE, Message, Run, is_client, is_deadline, seconds, targets
 
 TIME = r"(-?\d+\.\d{3} s)"
-NODE = r"\bn\d+\b"
 
 # The groups are sums, which no single row shows.
 SUMS = [r"<<counter-sum sum=(-?\d+)>>", r"<<bank-total actual=(-?\d+) expected=(-?\d+).*?>>"]
 
 to_json = json.JSONEncoder(ensure_ascii=False).encode
-
-
-def seconds(ns):
-    return f"{ns / 1e9:.3f} s"
 
 
 @cache
@@ -68,10 +63,6 @@ def shows(text, value):
 
 def words(text):
     return set(re.findall(r"-?\w+", text))
-
-
-def is_deadline(reply):
-    return reply.type == "error" and reply.body["code"] == 0 and reply.body["text"].startswith("no answer within ")
 
 
 def without_sums(seen):

@@ -15,6 +15,7 @@ import re
 import sys
 from typing import NamedTuple
 
+WIDTH = 110  # where eddy wraps the lines of a pipe
 EXTENT = r"^.*(?:This is the whole run|These are the nearest rows|These are all rows)[^:]*:\n"
 ROW = r"^([> ]) +(?:(\d+) +)?(set-up|\d+\.\d{3} s)  (.*(?:\n {20}.*)*)"
 PLACE = re.compile(r"  +((?:after )?\S*:\d+(?: -> (?:after )?(?:\S+:)?\d+)?)$", re.M)
@@ -36,6 +37,16 @@ def unwrapped(text):
     return " ".join(text.split())
 
 
+def with_full_stop(finding):
+    """The title has none. It ends with the first line that had room for the next word."""
+    lines = finding.split("\n")
+    for number, (line, following) in enumerate(zip(lines, lines[1:])):
+        if len(line) + 1 + len(re.match(r"\S*(?: s\b)?", following)[0]) <= WIDTH or re.match("[A-Z]", following):
+            lines[number] = line.removesuffix(".") + "."
+            break
+    return "\n".join(lines)
+
+
 class Screen:
     def __init__(self, output):
         extents = list(re.finditer(EXTENT, output, re.M))
@@ -44,7 +55,7 @@ class Screen:
         needs = parts.pop(0) if parts[0].startswith("It needs:\n") else ""
         self.cause = unwrapped(parts.pop(0)) if re.match(CAUSE, parts[0]) else ""
         self.finding = unwrapped(parts[0])
-        self.sentences = unwrapped(parts[0].replace("\n", ". ", 1))  # the title has no full stop
+        self.sentences = unwrapped(with_full_stop(parts[0]))
         self.needs = []  # the row of each line, and its text
         for number, text in re.findall(NEED, re.sub(r"(?m)^ {13,}\S.*\n?", "", needs), re.M):
             self.needs.append((int(number or self.needs[-1][0]), unwrapped(PLACE.sub("", text.partition("\n")[0]))))

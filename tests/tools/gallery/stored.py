@@ -6,6 +6,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 
+from journal import read_journal
+
+NODE = r"\bn\d+\b"
+VALUE = r'-?\d+|"[^"]*"'
+
 # For each start of a fault in the history: words of its row, its stop, and words of that row.
 FAULTS = {
     "start-partition": ("a partition", "stop-partition", "partition heals"),
@@ -45,6 +50,36 @@ def from_edn(text):
         else:
             stack[-1].append(atom_of(token))
     return stack[0]
+
+
+def read_history(folder):
+    """Returns the operations, if the run has them in history.edn. Those of Maelstrom get their nodes from its command."""
+    path = Path(folder, "history.edn")
+    history = [op for op in from_edn(path.read_text("utf-8")) if isinstance(op, dict)] if path.exists() else []
+    text = "".join(file.read_text("utf-8", "replace") for file in (Path(folder, "command"), Path(folder, "jepsen.log"))
+                   if file.exists())
+    if command := re.search(r"(?:maelstrom|lein run) test .*", text):
+        flags = dict(zip(command[0].split(), command[0].split()[1:]))
+        nodes = [f"n{i}" for i in (range(int(flags["--node-count"])) if "--node-count" in flags else range(1, 6))]
+        count, per_node, _ = flags.get("--concurrency", "1n").partition("n")
+        for op in history:
+            if op["process"] != "nemesis":
+                op.setdefault("node", nodes[op["process"] % (int(count) * (len(nodes) if per_node else 1)) % len(nodes)])
+    return history
+
+
+def contains(whole, part):
+    if isinstance(whole, (list, dict)) and whole != part:
+        return any(contains(item, part) for item in (whole.values() if isinstance(whole, dict) else whole))
+    return whole == part and type(whole) is type(part)
+
+
+def seconds(ns):
+    return f"{ns / 1e9:.3f} s"
+
+
+def is_deadline(reply):
+    return reply.type == "error" and reply.body.get("code") == 0 and str(reply.body.get("text")).startswith("no answer within ")
 
 
 def is_client(name):
@@ -105,16 +140,19 @@ class Run:
         self.ends = {}  # by the index of an invocation or a fault: its completion or its stop
         self.starts = {}  # by the index of a completion: its invocation
         self.faults = {}  # by the index of each start or stop that has a row: words of that row
-        self.history = from_edn(Path(folder, "history.edn").read_text(encoding="utf-8"))
-        with open(Path(folder, "messages.jsonl"), encoding="utf-8") as log:
-            self.read_messages(map(json.loads, log))
+        self.history = read_history(folder)
+        self.read_messages(self.events())
         self.pair_without_ids()
         self.group_messages()
         self.pair_operations()
-        logged_until = max(m.time for m in self.messages.values()) if self.has_gap else math.inf
+        logged_until = max((m.time for m in self.messages.values()), default=0) if self.has_gap else math.inf
         # The indices of all that has a row without a message. Behind the end of the log, operations have such rows.
         self.history_rows = {*self.faults, *(i for i, end in self.ends.items()
                                              if end["index"] in self.starts and self.history[i]["time"] > logged_until)}
+
+    def events(self):
+        with open(self.folder / "messages.jsonl", encoding="utf-8") as log:
+            yield from map(json.loads, log)
 
     def read_messages(self, events):
         def call(caller, callee, number):
@@ -174,6 +212,26 @@ class Run:
                     self.ends[start["index"]] = op
                     if healing := FAULTS[start["f"]][2]:
                         self.faults[op["index"]] = healing
+
+
+class MaelstromRun(Run):
+    """Its messages are on the journal's clock until shift() is called. Maelstrom records no drops and no causes."""
+
+    def events(self):
+        events, self.has_gap = read_journal(self.folder)
+        sent = set()
+        for event in events:
+            number = event["message"].pop("id")
+            if event["type"] == "send" or number not in sent:  # the sending may be in a gap
+                yield {**event, "id": number, "type": "send"}
+            if event["type"] != "send":
+                yield {**event, "id": number}
+            sent.add(number)
+
+    def shift(self, origin):
+        self.times = [time - origin for time in self.times]
+        for m in self.messages.values():
+            m.time -= origin
 
 
 def targets(op):

@@ -21,6 +21,12 @@ def regex(pattern):
     return ask("regex", "-E", pattern).rstrip("\n") if has_reference(pattern) else pattern
 
 
+@lru_cache(maxsize=None)
+def regexes(*patterns):
+    """Does the same for many patterns, in the time of one."""
+    return regex("@@".join(patterns)).split("@@")
+
+
 def find(part, text):
     """Returns the earliest and shortest match of a text, which may have references, or None."""
     if not has_reference(part):

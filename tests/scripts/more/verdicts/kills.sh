@@ -40,6 +40,36 @@ disguise -w g-counter --node-count 2 --nemesis kill --bin node
 check 'a full queue loses messages' says 0 'n1 -> n0 .* lost .n0 was down.' "$eddy" why --transcript run
 check 'which is their known cause' lacks 'cause unknown'
 
+# ---- when a kill begins, and what it hides -------------------------------------------
+
+are_true() { "$eddy" why run >screen && "$root/tests/tools/gallery/facts.py" run <screen; }
+crashes() { printf '2020-01-01 00:00:09,000{GMT}\tWARN\t[main] jepsen.core: Test crashed!\n%s\n' "$1" >>run/jepsen.log; }
+
+play 'run -w echo --node echo --node-count 1 --as-maelstrom' 'op 0.1 0 echo "a"' 'fault 0.2 kill n0' 'op 0.3 0 echo "b"' \
+	'fault 6 restart n0' 'fault 7 kill n0' 'fault 8 restart n0' 'end 9' >/dev/null
+slowly() { (export KILL_MS=900 && disguise -w echo --node-count 1 --availability total --bin node); }
+slowly
+check 'a kill is shown from its start' says 0 '0.200 s n0 is killed .takes effect by 1.100 s.* 0.300 s c. -> n0 echo' \
+	unwrapped "$eddy" why run
+check 'as the oracle expects' are_true
+
+disguise -w echo --node-count 1 --bin node
+check 'a run with kills may be valid' says 0 'the run is valid' "$eddy" why run
+check 'without a warning' lacks '<<hidden-by-kill>>'
+printf '%s\n' 'Traceback (most recent call last):' '  File "node", line 3, in <module>' 'IndexError: pop from empty list' \
+	>run/node-logs/n0.log
+check 'but a kill may have hidden a crash' says 0 '<<hidden-by-kill error=n0 .*IndexError.*>>.* the run is valid' \
+	unwrapped "$eddy" why run
+
+edit own/latest/messages.jsonl '/"time":[1-9][0-9]\{9\}.*init_ok/d'
+slowly
+rm run/results.edn
+crashes 'clojure.lang.ExceptionInfo: Node n0 crashed with exit status 1.'
+check 'a crash at a restart' says 0 '<<crash-at-restart before=n0 <<crash-exited status=1>>>> .* <<restarts-unanswered row=4>>' \
+	unwrapped "$eddy" why run
+check 'is not blamed on a request' lacks '<<silent-after>>|> [0-9]+ [0-9.]+ s c'
+check 'and its facts are true' are_true
+
 # ---- a late reply from Maelstrom's queue --------------------------------------------
 
 needs_tracing
