@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "flag_types.h"
-#include "harness/os/os.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "short_form.h"
 
@@ -95,7 +95,7 @@ options_command(const struct options *o, uint64_t seed, struct buffer *line)
 	struct buffer long_form = {0};
 
 	options_replay(o, seed, &long_form);
-	shell_words_quote(line, os_arguments[0]);
+	own_command_begin(line);
 	buffer_append_char(line, ' ');
 	short_form_write(o, buffer_string(&long_form), line);
 	buffer_free(&long_form);
@@ -104,7 +104,7 @@ options_command(const struct options *o, uint64_t seed, struct buffer *line)
 void
 options_scenario_command(const char *path, char *const *extra, struct buffer *line)
 {
-	shell_words_quote(line, os_arguments[0]);
+	own_command_begin(line);
 	buffer_append_string(line, short_form_fits_scenario(path, extra) ? " sim " : " sim --replay ");
 	shell_words_quote(line, path);
 }

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "flag_types.h"
-#include "harness/os/os.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 
 static bool
@@ -26,7 +26,7 @@ put_typed(const struct options *o, enum command command, bool (*is_kept)(const s
 {
 	char *const *word = o->typed;
 
-	shell_words_quote(line, os_arguments[0]);
+	own_command_begin(line);
 	buffer_append_string(line, command == COMMAND_SIM ? " sim" : " test");
 	for (int count; *word != NULL && strcmp(*word, "--") != 0; word += count) {
 		const struct flag *flag = flag_of_word(*word, 1 << o->command);

@@ -6,6 +6,7 @@
 #include "harness/cluster/compile/node_source.h"
 #include "harness/os/home.h"
 #include "harness/os/os.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "short_form.h"
 
@@ -84,7 +85,7 @@ put_sanitized_node(const struct options *o, struct buffer *command)
 	find_rebuild(o->test.cluster.node.bin, &node);
 	if (node.make.length > 0) {
 		buffer_printf(command, "%s && ", buffer_string(&node.make));
-		shell_words_quote(command, os_arguments[0]);
+		own_command_begin(command);
 		buffer_append_char(command, ' ');
 		put_test(o, buffer_string(&node.program), command);
 	}
@@ -132,7 +133,10 @@ options_repeat(
 		put_test(&o, options_bin(&o), &line);
 	else
 		options_replay(&o, test->seed, &line);
-	shell_words_quote(command, os_arguments[0]);
+	if (form == REPEAT_SHOWN)
+		own_command_begin(command);
+	else
+		shell_words_quote(command, os_arguments[0]);
 	buffer_append_char(command, ' ');
 	if (form == REPEAT_SHOWN && !home_is_maelstrom())
 		short_form_write(&o, buffer_string(&line), command);

@@ -7,8 +7,7 @@
 #include <unistd.h>
 
 #include "harness/cluster/compile/build_cache.h"
-#include "harness/os/os.h"
-#include "harness/shell/shell_words.h"
+#include "harness/shell/own_command.h"
 #include "stored_run.h"
 
 #define NOT_STORED "/dev/null" /* the link for a failure that has no folder */
@@ -74,7 +73,7 @@ static void
 add_command(struct buffer *line, const char *words)
 {
 	buffer_append_string(line, line->length > 0 ? ", " : "");
-	shell_words_quote(line, os_arguments[0]);
+	own_command_begin(line);
 	buffer_printf(line, " %s", words);
 }
 

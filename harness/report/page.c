@@ -11,9 +11,9 @@
 #include "harness/network/loop.h"
 #include "harness/options/options.h"
 #include "harness/os/file_read.h"
-#include "harness/os/os.h"
 #include "harness/run/store/output_file.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "harness/shell/variables.h"
 #include "history_figure.h"
@@ -311,7 +311,7 @@ write_commands(const struct recording *r, FILE *out)
 	}
 	write_text(out, repeat, "<p id=\"repeat\">Repeat this run: <code>", "</code></p>\n");
 	if (r->explanation != NULL && r->folder != NULL && screen_has(r->screen, SCREEN_DEBUG)) {
-		shell_words_quote(&command, os_arguments[0]);
+		own_command_begin(&command);
 		shell_words_quote_all(&command, (const char *const[]){"debug", r->folder, NULL});
 		write_text(out, words_take(&arena, &command), "<p id=\"debug\">Debug: <code>", "</code></p>\n");
 	}

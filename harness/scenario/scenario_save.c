@@ -7,7 +7,7 @@
 
 #include "harness/explain/words.h"
 #include "harness/os/file_read.h"
-#include "harness/os/os.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "scenario.h"
 
@@ -35,7 +35,7 @@ warn_of_copy(const char *path, const char *copy)
 {
 	struct buffer command = {0};
 
-	shell_words_quote(&command, os_arguments[0]);
+	own_command_begin(&command);
 	shell_words_quote_all(&command, (const char *const[]){"sim", copy, NULL});
 	fprintf(stderr, "eddy: %s had another text, which is now in %s.\nTo replay that: %s\n", path, copy,
 	    buffer_string(&command));

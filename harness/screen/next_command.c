@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "harness/explain/words.h"
-#include "harness/os/os.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 
 const char *
@@ -26,7 +26,7 @@ next_command(struct arena *arena, const char *command, const char *run, const ch
 {
 	struct buffer line = {0};
 
-	shell_words_quote(&line, os_arguments[0]);
+	own_command_begin(&line);
 	buffer_printf(&line, " %s ", command);
 	shell_words_quote(&line, next_command_folder(arena, run));
 	if (purpose != NULL)

@@ -16,6 +16,7 @@
 #include "harness/os/file_read.h"
 #include "harness/os/home.h"
 #include "harness/os/trouble.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "harness/value/digest.h"
 #include "harness/value/listing.h"
@@ -252,6 +253,8 @@ request_of_user(struct arena *arena, const char *word)
 
 		*to = arena_printf(arena, "%s %s", *to, flag);
 	}
+	own_command_needs(has_cxx(arena, word) ? (const char *const[]){"CXX", "CFLAGS", "CXXFLAGS", "LDFLAGS", NULL}
+					       : (const char *const[]){"CC", "CFLAGS", "LDFLAGS", NULL});
 	if (has_cxx(arena, word)) {
 		r.cc = *setting("CXX") != '\0' ? setting("CXX") : "c++";
 		r.cflags = arena_printf(arena, "-std=gnu++20 %s %s", r.cflags, setting("CXXFLAGS"));
