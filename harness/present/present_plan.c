@@ -83,15 +83,23 @@ is_shrinkable(const struct run *run)
 	       interrupt_signal() == 0;
 }
 
-/*
- * Unasked, a single run is shrunk only if it breaks a promise, lacks a reply or has an error in C, and with a small
- * budget.
- */
+/* Each run of a node that hangs takes as long as the limit on a turn. */
+static bool
+has_crashed_quickly(const struct run *run)
+{
+	const struct ending *ending = &run->mishap.ending;
+
+	return ending->is_error_in_c ||
+	       (run->mishap.at_work &&
+		   (ending->kind == ENDING_EXITED || ending->kind == ENDING_SIGNALLED || ending->kind == ENDING_RACE));
+}
+
+/* Unasked, a single run is shrunk only if it breaks a promise, lacks a reply or crashes, and with a small budget. */
 static void
 plan_single(struct shown_run *shown, const struct options *o, const struct run *run)
 {
 	shown->shrinks &= is_shrinkable(run) && run->mishap.ending.kind != ENDING_NO_NODE &&
-			  (wants_scenario(o) || run->mishap.ending.is_error_in_c || is_focused(shown) ||
+			  (wants_scenario(o) || has_crashed_quickly(run) || is_focused(shown) ||
 			      run_exit_status(run) == verdict_exit_status(VERDICT_INVALID));
 	shown->is_deferred = shown->shrinks && (has_signature(run) || is_focused(shown));
 	shown->has_source = present_has_source(o);
