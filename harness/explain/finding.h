@@ -89,6 +89,9 @@ struct finding {
 	const char *survived; /* a clause that quotes the error or warning in them, if the node ran on; or NULL */
 	const char *rule;     /* the kind (ranks.h) of the protocol violation that it tells; NULL: it tells none */
 	const char *fact;     /* its key in the table of advice.c */
+
+	bool has_crashed;                /* a node has ended by itself */
+	const char *error, *error_place; /* the text of its error, and "node.c:12"; NULL: unknown */
 };
 
 /* What a finding is made from. The history and the results may come from files, so any key may be missing. */

@@ -11,6 +11,7 @@
 #include "harness/explain/traceback.h"
 #include "harness/explain/transcript.h"
 #include "harness/os/file_read.h"
+#include "harness/run/judge/crash_origin.h"
 #include "harness/value/sentence.h"
 
 #define SOURCE_BYTES (1 << 20) /* so much of a source file is read */
@@ -102,7 +103,8 @@ tell_death(struct finding *finding, const struct run *run)
 		    words_article(finding->arena, *type != '\0' ? type : "message"), evidence_text(handling, "src"));
 		finding_message(finding, trace_last_received(finding->transcript->trace, mishap->node));
 	}
-	if (kind == ENDING_EXITED || kind == ENDING_SIGNALLED)
+	finding->has_crashed = kind == ENDING_EXITED || kind == ENDING_SIGNALLED;
+	if (finding->has_crashed)
 		finding->promised = "A node runs until the test ends.";
 	else if (kind == ENDING_RACE)
 		finding->fact = "race";
@@ -251,6 +253,12 @@ finding_of_crash(struct finding *finding, const struct run *run)
 	traceback = traceback_find(finding->arena, run->mishap.remains.errors);
 	if (traceback.recognised || run->mishap.ending.kind != ENDING_SILENT)
 		finding->printed = traceback.lines;
+	if (finding->has_crashed) {
+		finding->error = traceback.headline;
+		finding->error_place = crash_origin_find(finding->arena, run->mishap.remains.errors).place;
+		if (finding->error == NULL && finding->error_place != NULL) /* assert(3) prints only one line */
+			finding->error = run->mishap.remains.last_error;
+	}
 	return true;
 }
 

@@ -4,10 +4,11 @@
 #include <unistd.h>
 
 #include "harness/os/home.h"
-#include "harness/os/os.h"
 #include "harness/run/workload/workload.h"
+#include "harness/shell/own_command.h"
 #include "harness/shell/shell_words.h"
 #include "harness/source/source.h"
+#include "harness/value/sentence.h"
 #include "screen.h"
 #include "utf8.h"
 
@@ -219,6 +220,23 @@ seen_below_title(const struct finding *finding)
 	return strchr(seen, '\n') != NULL ? strchr(seen, '\n') + 1 : NULL;
 }
 
+/* Returns the finding for a command's last lines, or NULL if the title says it all. */
+static const char *
+closing_sentence(struct arena *arena, const struct finding *finding)
+{
+	const char *error = finding->error, *place = finding->error_place, *text = finding->title;
+
+	if (finding->survived != NULL && strstr(text, finding->survived) == NULL)
+		return words_join(arena, text, ", and ", finding->survived);
+	if (error == NULL && place == NULL)
+		return NULL;
+	if (error != NULL)
+		text = arena_printf(arena, SENTENCE("crash-quoted title error", "%s: \"%s\""), text, error);
+	if (place != NULL && (error == NULL || strstr(error, place) == NULL))
+		text = arena_printf(arena, SENTENCE("crash-placed title place", "%s, at %s"), text, place);
+	return text;
+}
+
 void
 screen_add_explanation(struct screen *screen, const struct explanation *e, const struct workload *workload)
 {
@@ -229,9 +247,7 @@ screen_add_explanation(struct screen *screen, const struct explanation *e, const
 	screen_add(screen, SCREEN_SEEN, seen_below_title(&e->finding));
 	screen_add(screen, SCREEN_EXPECTED, e->finding.promised);
 	screen_add(screen, SCREEN_SUMMARY, e->finding.seen_says_all ? e->finding.seen : NULL);
-	if (e->finding.survived != NULL && strstr(e->finding.title, e->finding.survived) == NULL)
-		screen_add(
-		    screen, SCREEN_SENTENCE, words_join(&arena, e->finding.title, ", and ", e->finding.survived));
+	screen_add(screen, SCREEN_SENTENCE, closing_sentence(&arena, &e->finding));
 	if (e->costs != NULL)
 		screen_add_costs(
 		    screen, e->costs, e->finding.misses == MISSES_TIME ? COSTS_TIME_FIRST : COSTS_MESSAGES_FIRST);
@@ -267,7 +283,7 @@ screen_observe(struct screen *screen, struct explanation *e, const struct test_o
 	source_attach(e, source_observe(e, test));
 	if (folder == NULL || value_get(e->source, "deciding") == NULL)
 		return;
-	shell_words_quote(&command, os_arguments[0]);
+	own_command_begin(&command);
 	shell_words_quote_all(&command, (const char *const[]){"debug", folder, NULL});
 	screen_add(screen, SCREEN_DEBUG, words_take(&e->arena, &command));
 }

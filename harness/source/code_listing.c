@@ -5,7 +5,6 @@
 
 #include "array.h"
 #include "harness/explain/words.h"
-#include "harness/value/digest.h"
 
 #define COLUMNS 110 /* a label that would go beyond them gets a line of its own */
 
@@ -17,11 +16,18 @@ passage_has(const struct passage *p, const struct code_line *line)
 	return p->line->function->file == line->function->file && p->first <= line->number && line->number <= p->last;
 }
 
+/* The statement that defines a function in Python begins in the same line as that function, and is no name for it. */
+static bool
+is_outside(const struct passage *a, const struct passage *b)
+{
+	return a->first != b->first ? a->first < b->first : b->outer->function->first == 0;
+}
+
 /* A closure and the function around it become one passage. */
 static void
 add_passage(struct code_listing *l, const struct code_line *line)
 {
-	struct passage new = {line, execution_head(line), execution_end(line)};
+	struct passage new = {line, line, execution_head(line), execution_end(line)};
 	size_t kept = 0, place = SIZE_MAX;
 
 	for (size_t i = 0; i < l->count; i++) {
@@ -31,8 +37,10 @@ add_passage(struct code_listing *l, const struct code_line *line)
 			l->passages[kept++] = old;
 			continue;
 		}
-		new = (struct passage){
-		    place == SIZE_MAX ? old.line : new.line, MIN(old.first, new.first), MAX(old.last, new.last)};
+		new = (struct passage){.line = place == SIZE_MAX ? old.line : new.line,
+		    .outer = is_outside(&new, &old) ? new.outer : old.outer,
+		    .first = MIN(old.first, new.first),
+		    .last = MAX(old.last, new.last)};
 		if (place == SIZE_MAX)
 			place = kept++;
 	}
@@ -44,25 +52,70 @@ add_passage(struct code_listing *l, const struct code_line *line)
 static uint64_t
 key_of(const struct code_file *file, int number)
 {
-	return digest_number(file->number + 1, (uint64_t)number);
+	return (uint64_t)(file->number + 1) << 32 | (uint32_t)number;
+}
+
+static struct code_mark *
+find_mark(struct code_listing *l, const struct code_file *file, int number)
+{
+	const uint64_t key = key_of(file, number);
+
+	return number_map_has(&l->marks, key) ? (struct code_mark *)(intptr_t)*number_map_add(&l->marks, key, 0) : NULL;
 }
 
 struct code_mark *
 code_listing_mark(struct code_listing *l, const struct code_line *line)
 {
-	int64_t *mark = number_map_add(&l->marks, key_of(line->function->file, line->number), 0);
+	struct code_mark *mark = find_mark(l, line->function->file, line->number);
 
-	if (*mark == 0) {
-		*mark = (int64_t)(intptr_t)arena_zero(&l->execution->arena, sizeof(struct code_mark));
-		add_passage(l, line);
-	}
-	return (struct code_mark *)(intptr_t)*mark;
+	if (mark != NULL)
+		return mark;
+	mark = arena_alloc(&l->execution->arena, sizeof(*mark));
+	*mark = (struct code_mark){.line = line};
+	number_map_add(&l->marks, key_of(line->function->file, line->number), (int64_t)(intptr_t)mark);
+	add_passage(l, line);
+	return mark;
 }
 
-bool
-code_listing_has(const struct code_listing *l, const struct code_file *file, int number)
+/* The callers count too, since they decide about the change. The main loop does not. */
+void
+code_listing_note_changes(struct code_listing *l, const struct code_step *step)
 {
-	return number_map_has(&l->marks, key_of(file, number));
+	for (const struct code_change *change = step->change; change != NULL; change = change->earlier) {
+		for (size_t i = 0; i < change->stack.count; i++) {
+			const struct code_line *line = change->stack.frames[i];
+			struct code_mark *mark = find_mark(l, line->function->file, line->number);
+
+			if (mark != NULL && (i == 0 || !line->is_routine))
+				mark->matters = true;
+		}
+	}
+}
+
+struct code_mark *
+code_listing_find(struct code_listing *l, const struct passage *p, int number)
+{
+	return find_mark(l, p->line->function->file, number);
+}
+
+static bool
+matters(struct code_listing *l, const struct passage *p)
+{
+	for (int number = p->first; number <= p->last; number++)
+		if (code_listing_find(l, p, number) != NULL && code_listing_find(l, p, number)->matters)
+			return true;
+	return false;
+}
+
+void
+code_listing_keep_what_matters(struct code_listing *l)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < l->count; i++)
+		if (matters(l, &l->passages[i]))
+			l->passages[kept++] = l->passages[i];
+	l->count = kept;
 }
 
 size_t
@@ -119,7 +172,8 @@ code_listing_write(struct buffer *to, struct code_listing *l, const struct passa
 	const int margin = margin_of(p), head = head_end(p);
 
 	for (int number = p->first; number <= p->last; number++) {
-		const bool is_marked = code_listing_has(l, file, number), has_run = is_marked || number <= head;
+		const struct code_mark *mark = find_mark(l, file, number);
+		const bool has_run = mark != NULL || number <= head;
 		const bool is_codeless = !has_run && execution_is_codeless(x, file, number);
 		const char *code = code_unindented(file->lines[number]);
 		const char *column = has_run ? "* " : is_codeless ? ". " : "  ";
@@ -127,9 +181,7 @@ code_listing_write(struct buffer *to, struct code_listing *l, const struct passa
 		    *code != '\0' ? 1 + code_indentation(file->lines[number]) - margin : 0, "", code);
 
 		l->has_dot |= is_codeless;
-		write_marked(to, &x->arena, text,
-		    is_marked ? (struct code_mark *)(intptr_t)*number_map_add(&l->marks, key_of(file, number), 0)
-			      : &(struct code_mark){0});
+		write_marked(to, &x->arena, text, mark != NULL ? mark : &(struct code_mark){});
 	}
 }
 

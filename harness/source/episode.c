@@ -87,7 +87,7 @@ anchor_at_end(struct episode *e, struct execution *x, size_t number, bool is_las
 		e->anchor = crash->stack.frames[0];
 		e->stack = &crash->stack;
 		e->label = crash->is_exit ? "exits here" : "crashes here";
-		e->is_stuck = true;
+		e->is_stuck = e->has_crashed = true;
 		e->step = number;
 	} else if (wait != NULL && (is_last || wait == last)) {
 		anchor_at_wait(e, x, step->strand, wait);
@@ -325,6 +325,57 @@ episode_of_step(struct execution *x, size_t number)
 }
 
 struct episode
+episode_of_longer_wait(struct execution *x, const struct episode *waiting)
+{
+	const struct strand *own = waiting->step != 0 ? x->steps[waiting->step].strand : NULL, *longest = own;
+	struct episode e = {};
+
+	if (own == NULL || waiting->stack != &own->wait)
+		return e;
+	for (const struct strand *s = x->strands; s != NULL; s = s->next)
+		if (s->node == own->node && execution_wait(s) != NULL && s->last_step != 0 &&
+		    s->last_step < longest->last_step && !x->steps[s->last_step].turn.is_start)
+			longest = s;
+	if (longest == own || execution_wait(longest) == waiting->anchor)
+		return e;
+	e = episode_of_step(x, longest->last_step);
+	anchor_at_wait(&e, x, longest, execution_wait(longest));
+	return e;
+}
+
+/* Returns whether a statement at the margin, such as `seen = set()`, sets a variable that another line names. */
+static bool
+defines_for(struct arena *arena, const struct code_line *statement, const struct code_line *user)
+{
+	const char *text = execution_text(statement), *rest = text + code_name_length(text);
+
+	return statement->function->first == 0 && statement->function->file == user->function->file && rest > text &&
+	       *code_unindented(rest) != '\0' && strchr("=:", *code_unindented(rest)) != NULL &&
+	       code_find_name(execution_text(user), arena_copy(arena, text, (size_t)(rest - text))) != NULL;
+}
+
+struct episode
+episode_of_definitions(struct execution *x, const struct episode *user)
+{
+	struct episode e = {.node = user->node, .occasion = "at its start"};
+
+	for (size_t number = 1; number <= x->step_count; number++) {
+		const struct code_step *step = &x->steps[number];
+
+		if (step->strand->node != e.node || !step->turn.is_start || step->turn.time_ns > 0)
+			continue;
+		for (size_t i = step->first; i < step->end; i++) {
+			if (x->visits[i].values != NULL || !defines_for(&x->arena, x->visits[i].line, user->anchor))
+				continue;
+			ARRAY_GROW(e.visits, e.count, e.capacity);
+			e.visits[e.count++] = i;
+			e.anchor = x->visits[i].line;
+		}
+	}
+	return e;
+}
+
+struct episode
 episode_of_timer(const struct episodes *all, const struct trace_message *m)
 {
 	struct execution *x = all->execution;
@@ -368,13 +419,19 @@ episode_of_moment(const struct episodes *all, int node, int64_t time_ns, const c
 {
 	struct execution *x = all->execution;
 	size_t i = x->step_count;
+	struct episode e;
 
 	for (const struct code_sending *s = x->nodes[node].unsent; printed != NULL && s != NULL; s = s->next)
 		if (s->stack.count > 0 && is_quoted(x, s, time_ns, printed))
 			return episode_of_print(x, s);
 	while (i > 0 && (x->steps[i].strand->node != node || x->steps[i].turn.time_ns > time_ns))
 		i--;
-	return i > 0 ? episode_of_step(x, i) : (struct episode){0};
+	if (i == 0)
+		return (struct episode){};
+	e = episode_of_step(x, i);
+	if (printed != NULL && !e.has_crashed)
+		e.has_crashed = episode_point_at_error(x, &e, printed);
+	return e;
 }
 
 /* Returns 2 if a text has all of a claim, 1 if it has its key, and otherwise 0. */
@@ -433,7 +490,7 @@ names_line(const char *text, const struct code_line *line)
 	return false;
 }
 
-void
+bool
 episode_point_at_error(const struct execution *x, struct episode *e, const char *report)
 {
 	for (size_t i = e->count; i-- > 0;) {
@@ -443,8 +500,9 @@ episode_point_at_error(const struct execution *x, struct episode *e, const char 
 		e->label = "is the line of the error below";
 		e->stack = NULL;
 		e->is_stuck = false;
-		return;
+		return true;
 	}
+	return false;
 }
 
 /* Returns the node's last step up to a time that has run the line which this text names. */

@@ -18,6 +18,7 @@ struct episode {
 	size_t step;                    /* that of the anchor */
 	size_t gaps;                    /* of its first turn */
 	bool is_stuck;                  /* it crashes, exits or waits at the anchor */
+	bool has_crashed;               /* it crashes or exits there, or the report of its error names that line */
 	bool is_partial;                /* it may have run more lines while eddy did not watch */
 };
 
@@ -39,11 +40,18 @@ struct episode episode_of_sending(const struct episodes *, const struct trace_me
 struct episode episode_of_arrival(const struct episodes *, const struct trace_message *);
 /* The same for a request that never got a reply, so that all those callbacks count. */
 struct episode episode_of_open_arrival(const struct episodes *, const struct trace_message *);
+/*
+ * For an episode that waits, returns the last step of the strand that has waited longest at its node, since that one
+ * may be what holds up the others. It is empty unless that strand has waited longer, and at another line.
+ */
+struct episode episode_of_longer_wait(struct execution *, const struct episode *);
+/* Returns the statements outside of functions with which a node has first set the variables in an episode's anchor. */
+struct episode episode_of_definitions(struct execution *, const struct episode *);
 /* Returns what its receiver ran next without a message. */
 struct episode episode_of_timer(const struct episodes *, const struct trace_message *);
 /*
  * Returns the step in which a node wrote the line `printed` to stdout, if that has not become a message, or else its
- * last step up to this time. `printed` may be NULL.
+ * last step up to this time. `printed` may be NULL, or the report of the error that has ended the node.
  */
 struct episode episode_of_moment(const struct episodes *, int node, int64_t time_ns, const char *printed);
 /* Returns the step in which a node made a claim such as "leader = n1" at this time, or else the same as that. */
@@ -55,8 +63,8 @@ struct episode episode_of_claim(const struct episodes *, int node, int64_t time_
  */
 struct episode episode_of_race(const struct episodes *, int node, int64_t time_ns, const char *report, int access);
 
-/* Points an episode at the last of its lines that a node's report of an error names, if there is one. */
-void episode_point_at_error(const struct execution *, struct episode *, const char *report);
+/* Points an episode at the last of its lines that a node's report of an error names. Returns false if there is none. */
+bool episode_point_at_error(const struct execution *, struct episode *, const char *report);
 
 /* Returns the visit at which a debugger is to stop: where the episode enters the first function that is no routine. */
 size_t episode_beginning(const struct execution *, const struct episode *);

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 
@@ -70,11 +71,27 @@ lengthen_name(struct code_file *file)
 		file->name--;
 }
 
+/* A lab copies its helper into the student's folder (workloads/lab-kit/). The first line of its main file names eddy.
+ */
 static bool
-is_lab_helper(const char *path)
+is_lab_helper(struct arena *arena, const char *path)
 {
-	return fnmatch("*/helper.[hjp]*", path, 0) == 0 || fnmatch("*/helper_*.js", path, 0) == 0 ||
-	       fnmatch("*/helper/*.go", path, 0) == 0;
+	static const struct {
+		const char *pattern, *main;
+	} helpers[] = {{"helper.h", "helper.h"}, {"helper*.py", "helper.py"}, {"helper*.js", "helper.js"},
+	    {"helper/*.go", "node.go"}};
+	const char *slash = strrchr(path, '/');
+
+	for (size_t i = 0; slash != NULL && i < sizeof(helpers) / sizeof(helpers[0]); i++) {
+		struct code_file main = {
+		    .path = arena_printf(arena, "%.*s/%s", (int)(slash - path), path, helpers[i].main)};
+
+		if (fnmatch(arena_printf(arena, "*/%s", helpers[i].pattern), path, 0) != 0)
+			continue;
+		read_lines(arena, &main);
+		return main.count > 0 && strstr(main.lines[1], "eddy") != NULL;
+	}
+	return false;
 }
 
 struct code_file *
@@ -87,7 +104,7 @@ execution_file(struct execution *x, const char *path)
 	file->path = arena_printf(&x->arena, "%s", path);
 	file->name = file->path + strlen(path);
 	lengthen_name(file);
-	if (!x->has_lab_helper || !is_lab_helper(path))
+	if (!is_lab_helper(&x->arena, path))
 		read_lines(&x->arena, file);
 	for (struct code_file *other = x->files; other != NULL; other = other->next) {
 		while (other->count > 0 && file->count > 0 && strcmp(other->name, file->name) == 0) {
@@ -160,6 +177,31 @@ code_indentation(const char *text)
 	for (; *text == ' ' || *text == '\t'; text++)
 		columns += *text == '\t' ? TAB_COLUMNS : 1;
 	return columns;
+}
+
+static bool
+is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || c == '_';
+}
+
+size_t
+code_name_length(const char *text)
+{
+	size_t length = 0;
+
+	while (is_in_name(text[length]))
+		length++;
+	return length;
+}
+
+const char *
+code_find_name(const char *text, const char *name)
+{
+	for (const char *at = text; *name != '\0' && (at = strstr(at, name)) != NULL; at++)
+		if ((at == text || !is_in_name(at[-1])) && !is_in_name(at[strlen(name)]))
+			return code_unindented(at + strlen(name));
+	return NULL;
 }
 
 /* Returns whether an unindented line is empty, a comment or a directive. */
@@ -343,6 +385,8 @@ execution_strand(struct execution *x, int node, uint64_t key)
 void
 execution_push(struct code_stack *stack, struct code_line *line)
 {
+	if (line == NULL && stack->in_callback == 0)
+		stack->in_callback = stack->count;
 	if (line != NULL && stack->count < EXECUTION_FRAMES)
 		stack->frames[stack->count++] = line;
 }
@@ -402,6 +446,8 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 	x->visits[x->visit_count++] =
 	    (struct code_visit){line, values != NULL ? arena_printf(&x->arena, "%s", values) : NULL};
 	step->end++;
+	if (line->first_visit == 0)
+		line->first_visit = x->visit_count;
 	if (x->nodes[strand->node].is_dispatching && step->handler == NULL)
 		step->handler = line->function;
 	if (turn->is_watched)
@@ -411,6 +457,19 @@ execution_visit(struct execution *x, struct strand *strand, struct code_line *li
 		x->nodes[strand->node].gaps++;
 		note_watched(x, turn);
 	}
+}
+
+void
+execution_change(struct execution *x, int node, const struct code_stack *stack)
+{
+	struct code_step *step = x->step_count > 0 ? &x->steps[x->step_count] : NULL;
+	struct code_change *change;
+
+	if (stack->count == 0 || step == NULL || step->strand->node != node)
+		return;
+	change = arena_alloc(&x->arena, sizeof(*change));
+	*change = (struct code_change){*stack, step->change};
+	step->change = change;
 }
 
 void

@@ -37,13 +37,15 @@ struct code_function {
 struct code_line {
 	struct code_function *function;
 	int number;
-	bool is_routine; /* init has run it too, as it does the main loop and the helpers that send */
+	bool is_routine;    /* init has run it too, as it does the main loop and the helpers that send */
+	size_t first_visit; /* counted from 1; 0: it has had none */
 };
 
 /* The user's frames, the innermost first. */
 struct code_stack {
 	struct code_line *frames[EXECUTION_FRAMES];
 	size_t count;
+	size_t in_callback; /* this many are inside the innermost call from a library; 0: none has called any */
 };
 
 /* A thread, a goroutine or a coroutine. */
@@ -74,11 +76,18 @@ struct code_turn {
 	size_t gaps; /* how many earlier turns of its node were not watched to their end */
 };
 
+/* The stack with which a step has changed its node's variables. */
+struct code_change {
+	struct code_stack stack;
+	const struct code_change *earlier;
+};
+
 /* What one strand does in a turn without a break. */
 struct code_step {
 	struct strand *strand;
 	struct code_turn turn;
-	size_t first, end; /* among the visits */
+	size_t first, end;                /* among the visits */
+	const struct code_change *change; /* its latest one; NULL: none is known */
 
 	/* Only on eddy's runtime; NULL: there is none. */
 	const struct code_function *handler; /* the first function that ran after the runtime had read a message */
@@ -141,7 +150,6 @@ struct execution {
 	struct strand *strands;
 	const char *strand_word; /* "thread" */
 	enum watch_detail detail;
-	bool has_lab_helper;                 /* files with its names are a library (workloads/lab-kit/) */
 	const char *linked;                  /* the name of the node, if it is a part of eddy; otherwise NULL */
 	bool is_stand_in;                    /* the program is the checked build of the one that has run */
 	bool needs_lines;                    /* the step that matters may send nothing, so stacks alone would miss it */
@@ -173,13 +181,15 @@ void execution_note_shared(struct execution *, const char *path, int64_t number)
 bool execution_is_codeless(const struct execution *, const struct code_file *, int number);
 /* Returns the strand of a node that has this key. */
 struct strand *execution_strand(struct execution *, int node, uint64_t key);
-/* Adds an outer frame. It ignores NULL. */
+/* Adds an outer frame. NULL stands for a library's frame, which is left out. */
 void execution_push(struct code_stack *, struct code_line *);
 
 /* Begins a turn, and sets its number. */
 void execution_turn(struct execution *, int node, struct code_turn);
 /* Notes that a strand runs a line. It copies `values`. The arguments are as in struct code_visit. */
 void execution_visit(struct execution *, struct strand *, struct code_line *, const char *values);
+/* Notes that code with this stack has just changed the variables of a node. */
+void execution_change(struct execution *, int node, const struct code_stack *);
 /* Notes that a strand with this stack calls node_defer(). */
 void execution_defer(struct execution *, struct strand *, const struct code_stack *);
 /* Notes that a strand with this stack gets a fatal signal. A handler may turn it into another one, or survive it. */
@@ -206,6 +216,10 @@ const char *execution_text(const struct code_line *);
 /* Return such a text without its indentation, and the width of that. */
 const char *code_unindented(const char *);
 int code_indentation(const char *);
+/* Returns the length of the name with which a text begins, or 0. */
+size_t code_name_length(const char *);
+/* Returns what follows the first use of a whole name in a text, without blanks, or NULL. */
+const char *code_find_name(const char *text, const char *name);
 /*
  * Return the numbers of the first and the last line of a line's function. Symbols lack the end, so indentation tells.
  * If the head is unknown, the outermost statement around the line stands for its function.

@@ -88,6 +88,17 @@ image_next(char **answer, const char *fields[IMAGE_FIELDS])
 	return *fields[0] != '\0';
 }
 
+struct image_unit
+image_unit_of(const struct image *image, const char *fields[IMAGE_FIELDS])
+{
+	const char *name = fields[3];
+
+	return (struct image_unit){.number = strtoull(fields[0], NULL, 10),
+	    .language = atoi(fields[1]),
+	    .name = name,
+	    .path = *name == '/' ? name : arena_printf(&image->execution->arena, "%s/%s", fields[2], name)};
+}
+
 uint64_t
 image_number(struct image *image, const char *question)
 {
@@ -177,10 +188,7 @@ add_units(struct image *image, const struct source_language *language, const cha
 	image->of_language = NULL;
 	image->unit_count = 0;
 	while (image_next(&answer, fields)) {
-		const struct image_unit unit = {.number = strtoull(fields[0], NULL, 10),
-		    .language = atoi(fields[1]),
-		    .name = fields[3],
-		    .path = *fields[3] == '/' ? fields[3] : arena_printf(arena, "%s/%s", fields[2], fields[3])};
+		const struct image_unit unit = image_unit_of(image, fields);
 
 		if (!language->owns_unit(image, &unit))
 			continue;
@@ -383,6 +391,8 @@ image_unwind(struct image *image, const struct thread *t, bool takes_libraries)
 	while (image_next(&answer, fields)) {
 		const struct address *frame = look_up(image, strtoull(fields[0], NULL, 10));
 
+		if (frame->stack.count == 0)
+			execution_push(&stack, NULL);
 		push_all(&stack, &frame->stack);
 		push_all(&libraries, &frame->libraries);
 	}

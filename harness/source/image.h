@@ -26,6 +26,7 @@ struct image {
 	void *of_language;
 	struct image_unit *units; /* those of the user */
 	size_t unit_count, unit_capacity;
+	bool is_built_in;    /* it is one of eddy's own nodes, so the algorithms that it uses are its own code */
 	bool is_optimised;   /* some lines share their code */
 	uint64_t *addresses; /* at which the user's lines begin, ascending */
 	size_t count, capacity;
@@ -50,6 +51,8 @@ struct image *image_of(struct execution *, const struct thread *);
 char *image_ask(struct image *, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Splits off the next line of an answer, and returns whether there is one. Missing fields are empty. */
 bool image_next(char **answer, const char *fields[IMAGE_FIELDS]);
+/* Returns the unit that a line of the answer to "units" describes. */
+struct image_unit image_unit_of(const struct image *, const char *fields[IMAGE_FIELDS]);
 /* Asks a question, and returns the first number of the answer, or else 0. */
 uint64_t image_number(struct image *, const char *question);
 /* Returns the path of the source of a function, or "". */

@@ -166,10 +166,10 @@ find_library(struct execution *x)
 		if (x->sendings[i] == NULL || x->sendings[i]->stack.count == 0 || !trace_is_client(x->trace, m->dest) ||
 		    strcmp(m->type, "error") == 0 || ++*number_map_add(&seen, trace_type(m), 0) > 1)
 			continue;
-		if (writer == NULL) { /* the reply to init */
+		if (writer == NULL && strcmp(m->type, "init_ok") == 0)
 			writer = x->sendings[i]->stack.frames[0]->function->file;
+		if (writer == NULL || strcmp(m->type, "init_ok") == 0)
 			continue;
-		}
 		for (size_t j = 0; j < x->visit_count; j++)
 			if (!x->visits[j].line->is_routine && names_type(x->visits[j].line, m->type))
 				*(x->visits[j].line->function->file == writer ? &is_named_there : &is_named) = true;

@@ -245,28 +245,45 @@ has_lines(struct plan *p, struct value *map)
 	return obstacle == NULL;
 }
 
-/* Appends the code for the screen, and notes the step at which a debugger is to stop. */
+/* Notes what the first point with any code tells: where a debugger is to stop, and the line of a crash. */
+static void
+put_deciding(struct value *map, struct execution *x, const struct deciding_point *point, const struct episode *e)
+{
+	if (x->visit_count > 0 && !x->lacks_debugger)
+		value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+	if (e->has_crashed)
+		value_put_string(&x->arena, map, "crashed-at", value_string(&x->arena, execution_place(x, e->anchor)));
+}
+
+/* Appends the code for the screen. The points begin with the most important one, and the screen ends with it. */
 static void
 write_code(struct buffer *listing, struct value *map, const struct plan *p, const struct episodes *all)
 {
 	struct execution *x = all->execution;
-	struct episode *known = arena_alloc(&x->arena, p->point_count * sizeof(*known));
-	size_t count = 0;
+	const size_t room = p->point_count + 2;
+	struct episode *known = arena_zero(&x->arena, room * sizeof(*known));
+	const struct code_line *deciding = NULL;
+	size_t last = room - 2, first = last + 1; /* those of the points. One place on each side stays free */
 
 	for (const struct deciding_point *point = p->points; point < p->points + p->point_count; point++) {
 		const struct episode e = deciding_episode(all, *point);
 
 		if (e.anchor == NULL)
 			continue;
-		if (value_get(map, "deciding") == NULL && x->visit_count > 0 && !x->lacks_debugger)
-			value_put_string(&x->arena, map, "deciding", source_data_of_point(x, point));
+		if (deciding == NULL) {
+			deciding = e.anchor;
+			put_deciding(map, x, point, &e);
+		}
 		if (point->is_known || e.is_stuck)
-			known[count++] = e;
+			known[--first] = e;
 	}
-	if (count > 0)
-		code_steps_write(listing, x, known, count, CODE_LISTING_LINES);
-	else
-		code_ran_write_rows(listing, all, &p->explanation->slice);
+	if (first <= last) {
+		known[0] = episode_of_definitions(x, &known[last]);
+		known[last + 1] = episode_of_longer_wait(x, &known[last]);
+		code_steps_write(listing, x, known, room, CODE_LISTING_LINES);
+	} else {
+		code_ran_write_rows(listing, all, p->explanation, deciding);
+	}
 	code_waits_write(listing, all);
 }
 
@@ -522,6 +539,8 @@ source_attach(struct explanation *e, const struct value *source)
 
 	e->source = source;
 	finding_name_handler(&e->finding, evidence_text(source, "handler"), evidence_text(source, "deferred-at"));
+	if (*evidence_text(source, "crashed-at") != '\0' && e->finding.has_crashed)
+		e->finding.error_place = evidence_text(source, "crashed-at");
 	state_rows_attach(e, source);
 	for (struct explanation_row *row = e->rows; row < e->rows + e->row_count; row++) {
 		const struct transcript_row *own = row->shown != NULL ? &e->transcript.rows[row->shown->number] : NULL;

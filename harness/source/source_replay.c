@@ -323,7 +323,6 @@ observe(void)
 	struct test_options *test = &replay->test;
 
 	x = &replay->execution;
-	x->has_lab_helper = test->cluster.node.cooperative && !test->cluster.node.as_linked;
 	x->is_stand_in = replay->is_stand_in;
 	x->detail = replay->detail;
 	x->needs_lines = replay->unanswered != NULL;

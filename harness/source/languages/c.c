@@ -1,4 +1,4 @@
-/* C and C++, and any other language that a debugger understands. eddy's own runtime counts as a library. */
+/* C and C++, and any other language that a debugger understands. eddy's runtime and algorithms count as libraries. */
 #include "harness/run/workload/registry.h"
 #include "harness/source/source_language.h"
 
@@ -37,20 +37,6 @@ find_checkout(struct image *image)
 	return arena_copy(&image->execution->arena, path, end != NULL ? (size_t)(end - path) : 0);
 }
 
-static struct c *
-c_new(struct image *image)
-{
-	struct arena *arena = &image->execution->arena;
-	struct c *c = arena_alloc(arena, sizeof(*c));
-	const char *here = c_program_real_name(arena, ".");
-
-	c->checkout = find_checkout(image);
-	c->program = image_source_of(image, "main");
-	if (here != NULL && (*c->checkout != '\0' || !c_program_is_source(c->program)))
-		c->program = arena_printf(arena, "%s/", here);
-	return c;
-}
-
 /* The program itself may lie in a folder with such a name. So only the part counts in which the two paths differ. */
 static bool
 is_library(const struct image *image, const char *path)
@@ -70,32 +56,45 @@ is_library(const struct image *image, const char *path)
 	return copied_header_is_library(image->execution, path, c->program);
 }
 
-static bool
-is_eddys(const char *checkout, const char *path)
+/* Returns the part of a path below a checkout, or NULL. The checkout may be NULL or empty. */
+static const char *
+below(const char *checkout, const char *path)
 {
 	if (checkout == NULL || *checkout == '\0' || !image_begins(path, checkout))
-		return false;
+		return NULL;
 	path += strlen(checkout);
 	path += strspn(path, "/");
-	path += image_begins(path, "./") ? strlen("./") : 0;
-	for (size_t i = 0; i < sizeof(own_folders) / sizeof(own_folders[0]); i++)
-		if (image_begins(path, own_folders[i]))
-			return true;
-	return false;
+	return path + (image_begins(path, "./") ? strlen("./") : 0);
 }
 
-/* The objects of a checkout that was copied name their old place until they are built again. So any checkout counts. */
+/*
+ * Returns the name of a file in eddy's sources, or NULL. The objects of a checkout that was copied name their old place
+ * until they are built again, so any checkout counts.
+ */
+static const char *
+name_in_checkout(const struct image *image, const char *path)
+{
+	char *checkout = home_checkout(path);
+	const char *name = below(checkout, path);
+
+	if (name == NULL ||
+	    access(arena_printf(&image->execution->arena, "%s/harness/source/source.h", checkout), F_OK) == -1)
+		name = below(((const struct c *)image->of_language)->checkout, path);
+	free(checkout);
+	return name;
+}
+
 static bool
 owns_file(const struct image *image, const char *path)
 {
-	char *checkout = home_checkout(path);
-	const bool is_in_checkout =
-	    is_eddys(checkout, path) &&
-	    access(arena_printf(&image->execution->arena, "%s/harness/source/source.h", checkout), F_OK) == 0;
+	const char *name = name_in_checkout(image, path);
 
-	free(checkout);
-	return !is_in_checkout && !is_eddys(((const struct c *)image->of_language)->checkout, path) &&
-	       strstr(path, "/include/eddy/") == NULL;
+	for (size_t i = 0; name != NULL && i < sizeof(own_folders) / sizeof(own_folders[0]); i++)
+		if (image_begins(name, own_folders[i]))
+			return false;
+	if (name != NULL && fnmatch("nodes/*/*/*", name, FNM_PATHNAME) == 0) /* an algorithm */
+		return image->is_built_in;
+	return strstr(path, "/include/eddy/") == NULL;
 }
 
 static bool
@@ -115,6 +114,23 @@ is_node(const char *name)
 	       (fnmatch("nodes/*/*.c", name, FNM_PATHNAME) == 0 && is_registered(strrchr(name, '/') + 1));
 }
 
+/* Returns whether a file is one of the sources that the user has had linked into eddy. */
+static bool
+is_linked_source(const struct image *image, const char *path)
+{
+	struct arena *arena = &image->execution->arena;
+	const struct c_list files = c_program_split(arena, image->execution->linked);
+	const char *wanted = c_program_real_name(arena, path);
+
+	for (size_t i = 0; wanted != NULL && i < files.count; i++) {
+		const char *file = c_program_real_name(arena, files.items[i]);
+
+		if (file != NULL && strcmp(file, wanted) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* eddy has all nodes in it, and reading their lines would take longer than the replay. */
 static bool
 is_other_node(const struct image *image, const struct image_unit *unit)
@@ -125,16 +141,47 @@ is_other_node(const struct image *image, const struct image_unit *unit)
 	if (linked == NULL || !is_node(name))
 		return false;
 	if (c_program_is_source(linked))
-		return *checkout != '\0' && image_begins(unit->path, checkout) &&
-		       strstr(linked, strrchr(name, '/') + 1) == NULL;
+		return *checkout != '\0' && image_begins(unit->path, checkout) && !is_linked_source(image, unit->path);
 	return strstr(name, strchr(linked, ':') != NULL ? strchr(linked, ':') + 1 : linked) == NULL;
+}
+
+static bool
+is_built_in(struct image *image)
+{
+	const char *linked = image->execution->linked, *fields[IMAGE_FIELDS];
+
+	if (linked != NULL && !c_program_is_source(linked))
+		return true;
+	for (char *answer = image_ask(image, "units"); image_next(&answer, fields);) {
+		const struct image_unit unit = image_unit_of(image, fields);
+		const bool may_be_node = strstr(unit.path, "/nodes/") != NULL || strstr(unit.path, "/broken/") != NULL;
+		const char *name = may_be_node ? name_in_checkout(image, unit.path) : NULL;
+
+		if (name != NULL && is_node(name) && (linked == NULL || is_linked_source(image, unit.path)))
+			return true;
+	}
+	return false;
+}
+
+static void
+begin(struct image *image)
+{
+	struct arena *arena = &image->execution->arena;
+	struct c *c = image->of_language = arena_alloc(arena, sizeof(*c));
+	const char *here = c_program_real_name(arena, ".");
+
+	c->checkout = find_checkout(image);
+	c->program = image_source_of(image, "main");
+	if (here != NULL && (*c->checkout != '\0' || !c_program_is_source(c->program)))
+		c->program = arena_printf(arena, "%s/", here);
+	image->is_built_in = is_built_in(image);
 }
 
 static bool
 owns_unit(struct image *image, const struct image_unit *unit)
 {
 	if (image->of_language == NULL)
-		image->of_language = c_new(image);
+		begin(image);
 	return !is_other_node(image, unit) && owns_file(image, unit->path) && access(unit->path, R_OK) == 0;
 }
 

@@ -129,7 +129,7 @@ def own_variables(path: str, scope: str, variables: dict[str, Any]) -> Iterator[
 
 def is_helper(path: str) -> bool:
     """The helper of the labs is a library, although it lies in the user's folder."""
-    return "EDDY_SEED" in os.environ and os.path.basename(path) in ("helper.py", "helper_check.py")
+    return os.path.basename(path).startswith("helper") and "eddy" in texts.get(path, "").partition("\n")[0]
 
 
 def note_call(frame: FrameType, is_lasting: bool) -> None:

@@ -170,6 +170,7 @@ read_pointer(struct reader *r, struct datum *d, struct object o)
 	} else if (type->kind == C_FUNCTION || address == r->node) {
 		d->text = address == r->node ? "<node>" : "<function>";
 	} else if (type->kind == C_MACHINE) {
+		r->reading->has_library |= type->is_library;
 		d->text = arena_printf(r->arena, "<%s>", type->name);
 		c_reach_close(&r->reach, address);
 	} else if (type->kind == C_JSON && (json = c_json_read(&r->reach, address, o.path->depth)) != NULL) {
@@ -243,6 +244,7 @@ add_members(struct reader *r, struct datum *d, struct object o)
 		    m->type->size == 0 && part.is_last ? o.block->start + o.block->size - part.address : m->type->size;
 		const size_t limit = share_work(r, is_last);
 
+		r->reading->has_library |= m->type->is_library;
 		if (c_links_is_link(m->type, o.linked)) {
 			const uint64_t offset = c_links_offset(m->type);
 
@@ -332,6 +334,7 @@ read_into(struct reader *r, struct datum *d, struct object o)
 	} else if (kind == C_ARRAY && o.type->target->size > 0) {
 		read_array(r, d, o);
 	} else if (kind == C_MACHINE) {
+		r->reading->has_library |= o.type->is_library;
 		*d = (struct datum){.kind = DATUM_LEAF, .text = arena_printf(r->arena, "<%s>", o.type->name)};
 	} else if (kind != C_STRUCT) {
 		read_bytes(r, d, o);

@@ -6,12 +6,14 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "array.h"
 #include "fnv.h"
 #include "harness/os/file_read.h"
+#include "harness/os/home.h"
 #include "harness/value/digest.h"
 
 #define DIMENSIONS_MAX 16
@@ -35,17 +37,13 @@ static const char *const machine_types[] = {
     "pthread_*", "mtx_t", "cnd_t", "sem_t", "_IO_FILE", "__dirstream", "__jmp_buf_tag", "ucontext_t", NULL};
 /* The structs that the headers of eddy's runtime only declare. */
 static const char *const runtime_types[] = {"node", "request", "task", NULL};
+/* The files whose structs are the private state of a library, unless they are a part of the program under test. */
+static const char *const library_files[] = {"*nodes/*/*/*", "*common/channel.h", "*common/replication.h", NULL};
 
 static uint64_t
 number(const char *field)
 {
 	return strtoull(field, NULL, 10);
-}
-
-static bool
-is_in_name(char c)
-{
-	return isalnum((unsigned char)c) || c == '_';
 }
 
 /* ---- what only the source tells ----------------------------------------------------- */
@@ -68,23 +66,13 @@ source_of(struct image *image)
 	return buffer_string(code);
 }
 
-/* Returns what follows the next use of a name from `at` on, without blanks, or NULL. */
-static const char *
-behind_name(const char *at, const char *name)
-{
-	for (const char *start = at; *name != '\0' && (at = strstr(at, name)) != NULL; at++)
-		if ((at == start || !is_in_name(at[-1])) && !is_in_name(at[strlen(name)]))
-			return code_unindented(at + strlen(name));
-	return NULL;
-}
-
 /* Adding a variable to a pointer counts as a subscript, too. */
 static int
 subscripts_of(struct image *image, const char *name)
 {
 	int most = 0;
 
-	for (const char *at = source_of(image); (at = behind_name(at, name)) != NULL;) {
+	for (const char *at = source_of(image); (at = code_find_name(at, name)) != NULL;) {
 		const char *code = at;
 		int count = 0;
 
@@ -108,6 +96,23 @@ matches_any(const char *const *patterns, const char *name)
 	while (*patterns != NULL && fnmatch(*patterns, name, 0) != 0)
 		patterns++;
 	return *patterns != NULL;
+}
+
+/* An installed library may lack debugging information. Then a struct is only declared, by the header of its name. */
+static bool
+is_library_state(const struct image *image, const char *word, const char *name, const char *path)
+{
+	glob_t found;
+	bool is_found;
+
+	if (image->is_built_in || !image->uses_runtime)
+		return false;
+	if (strcmp(word, "unknown") != 0)
+		return strcmp(word, "struct") == 0 && matches_any(library_files, path) && !image_owns_file(image, path);
+	is_found = glob(arena_printf(&image->execution->arena, "%s/nodes/*/*/%s.h", home_path(HOME_HEADERS), name), 0,
+		       NULL, &found) == 0;
+	globfree(&found);
+	return is_found;
 }
 
 /* A type of the user's may have any name. So it also counts where a type is declared. */
@@ -201,6 +206,8 @@ type_of(struct image *image, uint64_t id)
 		return type;
 	*type = (struct c_type){
 	    .kind = kind_of(image, fields[0], fields[3], fields[4]), .name = fields[3], .size = number(fields[1])};
+	if ((type->is_library = is_library_state(image, fields[0], fields[3], fields[4])))
+		type->kind = C_MACHINE;
 	if (type->kind == C_POINTER || type->kind == C_ARRAY || type->kind == C_ENUM)
 		type->target = type_of(image, number(fields[2]));
 	if (type->kind == C_ARRAY)
@@ -281,7 +288,7 @@ c_symbols_globals(struct image *image)
 static bool
 gets_state(const char *line, const char *variable)
 {
-	for (const char *value = line; (value = behind_name(value, variable)) != NULL;) {
+	for (const char *value = line; (value = code_find_name(value, variable)) != NULL;) {
 		if (*value != '=')
 			continue;
 		if (*(value = code_unindented(value + 1)) == '(' && strchr(value, ')') != NULL)
@@ -322,8 +329,8 @@ find_pointer(struct image *image, const struct image_unit *unit, uint64_t size, 
 static bool
 sets_state_size(struct image *image, const char *source, const char *type)
 {
-	for (const char *at = source; (at = behind_name(at, "state_size")) != NULL;) {
-		const char *end = behind_name(arena_copy(&image->execution->arena, at, strcspn(at, ",;}")), type);
+	for (const char *at = source; (at = code_find_name(at, "state_size")) != NULL;) {
+		const char *end = code_find_name(arena_copy(&image->execution->arena, at, strcspn(at, ",;}")), type);
 
 		if (end != NULL && *end == ')')
 			return true;

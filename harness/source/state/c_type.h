@@ -20,7 +20,7 @@ enum c_kind {
 	C_UNION,
 	C_FUNCTION,
 	C_JSON,    /* jansson's json_t */
-	C_MACHINE, /* no part of the node's own state: a lock, a FILE, or a struct of eddy's runtime */
+	C_MACHINE, /* no part of the node's own state: a lock, a FILE, or a struct of eddy's runtime or libraries */
 };
 
 struct c_member {
@@ -38,6 +38,7 @@ struct c_type {
 	const struct c_type *target; /* of a pointer, the items of an array, or the integer of an enum */
 	struct c_member *members;
 	size_t count;
+	bool is_library; /* a C_MACHINE that holds the private state of one of eddy's libraries */
 };
 
 /* A variable, or what node_state() returns. */

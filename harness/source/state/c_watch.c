@@ -204,6 +204,7 @@ running_lines(const struct watched *w, const struct thread *t, struct code_line 
 		return stack;
 	for (size_t i = enters; i < now.count; i++)
 		execution_push(&stack, i == 0 ? earlier : now.frames[i]);
+	stack.in_callback = now.in_callback > 0 ? now.in_callback - enters : 0;
 	return stack;
 }
 

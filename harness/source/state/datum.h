@@ -69,6 +69,7 @@ struct state_reading {
 	size_t work;                         /* what it took, in items */
 	size_t limit;                        /* the work at which the present variable is cut */
 	bool is_too_large;                   /* a part was cut because of a limit */
+	bool has_library;                    /* the private state of a library was left out */
 	enum {
 		READING_PROBED,
 		READING_RUNTIME, /* of a node on a runtime, which keeps nothing on its stack between two steps */

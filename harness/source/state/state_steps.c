@@ -83,7 +83,10 @@ message_of(const struct state_step *step)
 
 /* ---- the lines that have changed something ------------------------------------------- */
 
-/* The handler's line says more than that of a helper, which all changes go through. */
+/*
+ * The handler's line says more than that of a helper, which all changes go through. A library's callback is a handler,
+ * too, and the line that has called the library says nothing about it.
+ */
 static const struct code_line *
 line_to_name(const struct code_stack *stack)
 {
@@ -91,6 +94,8 @@ line_to_name(const struct code_stack *stack)
 
 	if (i == 0)
 		return NULL;
+	if (stack->in_callback > 0)
+		i = stack->in_callback;
 	while (--i > 0 && (stack->frames[i]->function->is_routine || stack->frames[i]->function->is_common))
 		continue;
 	if (i == 0 && execution_is_bare(stack->frames[0]))
@@ -165,6 +170,8 @@ quiet_words(struct arena *arena, const struct trace_message *m, const struct sta
 	const bool is_partial = before->variables->is_partial || after->variables->is_partial || before->is_too_large ||
 				after->is_too_large;
 
+	if (after->has_library) /* whose variables may have changed */
+		return NULL;
 	if (before->digest != after->digest && !is_partial && after->extent != READING_PROBED)
 		return "changed no value, only addresses";
 	if (before->digest != after->digest && !is_partial)
@@ -340,6 +347,8 @@ state_steps_see(struct execution *x, int node, struct state_reading *reading, co
 		add_reading(states->unsettled, reading, NULL);
 		settle(x, &states->unsettled);
 	}
+	if (stack != NULL && states->now != NULL && states->now->variables->digest != reading->variables->digest)
+		execution_change(x, node, stack);
 	if (states->open != NULL)
 		add_reading(states->open, reading, states->now != NULL ? line_to_name(stack) : NULL);
 	states->gaps = x->nodes[node].gaps;

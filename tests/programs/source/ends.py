@@ -94,7 +94,7 @@ def on_broadcast(
         reply(request, type="error", code=11)  # REJECTS
         return
 # a comment at the margin
-    reply(request, type="add_ok")  # END
+    reply(request, type="broadcast_ok")  # END
 
 
 def on_read(request, body):

@@ -41,7 +41,8 @@ check 'is called so' tells 'From row 1 to the reply in row [0-9]+, n1 sent no me
 check 'has the function that the writer called' marks '*' NOBODY
 check 'up to its end' marks ' ' UNSENT
 check 'and no function that has not run' lacks 'on_poll|KEEPS'
-check 'in the order of the file' tells 'def send.* def replicate.* def on_txn'
+check 'callers before callees' tells 'def on_txn.* def replicate'
+check 'at each level' tells 'def on_txn.* def reply.* def send'
 check 'each with its rows' has_line '^replicate \(ends.py:[0-9]+\) ran at row 1:$'
 check 'no function is there twice' test "$(grep -c 'def on_txn' "$said")" -eq 1
 check 'it has the marks of the read, too' has_line '[0-9] \* \| +access\[2\] = '
@@ -69,8 +70,10 @@ lengthened() {
 check 'a long handler' lengthened 60
 check 'is whole' test "$(grep -c 'values.sort' "$said")" -eq 60
 check 'a very long one' lengthened 200
-check 'is only offered' has_line '^The functions that ran have 2[0-9][0-9] lines\. eddy why --code ROW '
-check 'and no other function is shown in its place' lacks '^ +[0-9]+ . \|'
+check 'offers the rest' has_line '^The functions that ran have 2[0-9][0-9] lines\. eddy why --code ROW '
+check 'and is shown, since it has changed the state' test "$(grep -c 'values.sort' "$said")" -eq 200
+check 'as is the function that has sent a witness' marks '*' READS
+check 'but not the main loop' lacks 'in sys\.stdin'
 check 'that command' code_of 2
 check 'prints it whole' test "$(grep -c 'values.sort' "$said")" -eq 200
 check 'and it was watched to its end' lacks 'too long to watch'

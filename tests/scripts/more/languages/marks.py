@@ -2,6 +2,7 @@
 
     marks.py same RUN RUN                   two stored runs have the same messages
     marks.py gcov RUN SOURCE REPORT         REPORT is the output of gcov -t
+    marks.py listing RUN REPORT             the stars of `eddy why --code`, in all files
     marks.py go RUN SOURCE COVERING RUN     COVERING is the instrumented source, and the second run is its own
 """
 import json
@@ -52,10 +53,26 @@ def begins_statement(text, number):
     return re.match(r"\t+[^ \t].*[^:]$", text[number - 1]) is not None and not text[number - 2].endswith(",")
 
 
+def check_listing(run, report):
+    stars = {}
+    for line in json.loads(Path(run, "source.json").read_text())["code"].split("\n"):
+        if heading := re.match(r"\w+ \((\S+):\d+\) ran", line):
+            own = stars.setdefault(heading[1], set())
+        elif starred := re.match(r" +(\d+) \* \|", line):
+            own.add(int(starred[1]))
+    assert len(stars) > 1, stars
+    for name, starred in stars.items():
+        ran, skipped = by_gcov(name, report)
+        assert skipped and starred & ran and not starred & skipped, (name, starred, skipped)
+
+
 def main():
     tool, run, name, *rest = sys.argv[1:]
     if tool == "same":
         assert messages(run) == messages(name) != [], "the runs differ"
+        return
+    if tool == "listing":
+        check_listing(run, name)
         return
     stars, dots = marks(run, name)
     ran, skipped = by_gcov(name, *rest) if tool == "gcov" else by_go(name, *rest)

@@ -34,7 +34,8 @@ counts() {
 	python3 "$marks" same store/latest counted/latest
 }
 
-# with_gcov SOURCE WORKLOAD FLAG...
+# with_gcov SOURCE WORKLOAD FLAG...: the source may include the files in $headers.
+headers=
 with_gcov() {
 	name=$(basename "$1" .c) about="marks: $1: "
 	cp "$root/$1" "$name.c" && shift
@@ -51,7 +52,9 @@ int main(int argc, char **argv) { return node_main(&$(echo "$name" | tr - _)_pro
 	rm "$name.gcda" # a stored run also calls describe()
 	"$eddy" sim -w "$@" --bin ./counting --seed 3 --date 2020-01-01 -q --minimise=false >/dev/null 2>&1
 	gcov -t "$name.c" >"$name.gcov" 2>/dev/null
-	check 'has the lines of gcov' python3 "$marks" gcov store/latest "$name.c" "$name.gcov"
+	for file in "$name.c" $headers; do
+		check "has the lines of gcov in $file" python3 "$marks" gcov store/latest "$file" "$name.gcov"
+	done
 }
 
 # with_cover SOURCE WORKLOAD FLAG...
@@ -85,7 +88,10 @@ if has gcov && has gcc; then
 		with_gcov nodes/consensus/lin-kv-plain.c lin-kv --node-count 3 --concurrency 6
 		with_gcov tests/programs/source/third.c echo --node-count 1
 		with_gcov tests/programs/source/shapes.c echo --node-count 2
+		headers='parts-odd.h parts-even.h'
+		with_gcov tests/programs/source/parts.c echo --node-count 1
 	}
+	check 'so has the listing' python3 "$marks" listing store/latest parts.gcov
 fi
 if has go; then
 	with_cover tests/programs/source/echo.go echo --node-count 1 --rate 10 --time-limit 1
@@ -103,4 +109,5 @@ check 'a data race' says 255 . "$eddy" sim -w echo --node-count 1 --rate 10 --ti
 	--store store --bin racing.c
 check 'is marked at its line' points_at racing.c READS 'races here'
 check 'with the other access' points_at racing.c WRITES 'is the other access'
+check 'and no function twice' test -z "$(grep -E '^ +[0-9]+ . \|' "$said" | cut -c 1-5 | sort | uniq -d)"
 finish

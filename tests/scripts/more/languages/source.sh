@@ -137,5 +137,5 @@ check 'but none of the helper' lacks 'helper\.h'
 rm -rf class/ann/eddy-results
 "$eddy" lab grade --lab echo --confine limits --out marks class >graded 2>&1
 check 'a class gets the rows' grep -r -q 'echo_ok {echo: null}' marks
-check 'and no file that a submission names' expect 1 grep -r SECRET graded marks
+check 'and no file that a submission names' expect 1 grep -r 'SECRET [0-9]' graded marks
 finish

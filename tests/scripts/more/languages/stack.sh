@@ -13,19 +13,20 @@ builds() { cc -g -o deep "$1" -ljansson; }
 
 check 'it builds' builds deep.c
 check 'a wrong message' echoes 1 --bin ./deep -- wrong
-check 'has its sender and all that it called' tells 'FAR.* NEAR.* SENDS'
+check 'has its sender and all that it called' tells 'SENDS.* NEAR.* FAR'
 check 'eddy why --code has the frames of a row' says 0 . "$eddy" why --code 3
-check 'up to main' tells 'The stack of n0 [^:]*row 3[^:]*: reply \(deep.c:[0-9]+\) handle_echo \(deep.c:[0-9]+\) main '
+check 'up to main' tells 'The stack of n0 [^:]*row 3[^:]*: main \(deep.c:[0-9]+\) handle_echo \(deep.c:[0-9]+\) reply '
 
 for type in init echo; do
 	check "a crash at $type" echoes 255 --bin ./deep -- crashes-$type
 	check 'is marked where it is' points_at deep.c CRASHES 'crashes here'
-	check 'below its stack' tells 'The stack of n0 [^:]*: act \(deep.c:[0-9]+\) main .* and in main'
+	check 'below its stack' tells 'The stack of n0 [^:]*: main \(deep.c:[0-9]+\) act .* in main .* and in act '
+	check 'and the last lines name it' tells "was killed by signal [^:]*, at deep\\.c:$(line_of deep.c CRASHES)\\. "
 done
 check 'a comment is not taken for code' has_line '^ +[0-9]+   \| .* COMMENTED'
 check 'an exit' echoes 255 --bin ./deep -- exits-echo
 check 'is marked where it is' points_at deep.c EXITS 'exits here'
-check 'below its stack' tells 'The stack of n0 [^:]*: act \(deep.c:[0-9]+\) main '
+check 'below its stack' tells 'The stack of n0 [^:]*: main \(deep.c:[0-9]+\) act '
 sed 's/s:O/s:o/' "$root/nodes/echo.c" >frees.c
 check 'a crash in the runtime' echoes 255 frees.c
 check 'is not placed at the last line that ran' tells 'is your last line before the crash'

@@ -136,7 +136,9 @@ for checks in on off; do
 	check 'what start() sets is no change' lacks limit changes
 	check 'two answers come at the instant of a claim' fails claimed
 	check 'its row has the key' has_line 'n1 claims crown = n1' store/latest/screen.tsv
-	check 'its line is shown' has_line "$(line_of crowns.c CLAIMS) \\* .*makes (this|a) claim" store/latest/screen.tsv
+	check 'its line is shown' has_line "$(line_of crowns.c CLAIMS) \\* " store/latest/screen.tsv
+	check 'once for both nodes' test "$(grep -c 'CLAIMS' store/latest/screen.tsv)" -eq 1
+	check 'with a mark for each' has_line 'makes (this|a) claim; n0: makes (this|a) claim' store/latest/screen.tsv
 done
 unset EDDY_CHECKED
 about='true state: '
