@@ -255,7 +255,7 @@ class Tests:
         return self.browser.sees("#details b")[0]
 
     def open_figure_8(self, *arguments: str, mute: bool = False) -> list[str]:
-        """Returns the events that the first screen lists."""
+        """Returns the events below the explanation. The diagram stays in view beside them."""
         search, raft = ROOT / "tests/programs/search", self.store / "tests/programs/search/raft.py"
         plant = ROOT / "tests/tools/gallery/plant.py"
         subprocess.run([plant, ROOT / "tests/broken/raft/commits-old-term.patch", self.store], check=True)
@@ -264,7 +264,11 @@ class Tests:
             raft.write_text(raft.read_text().replace("if self.watched:", "if False:"))
         scenario = ROOT / "tests/broken/raft/commits-old-term.scenario"
         self.open_report(self.store_run("sim", "--replay", scenario, "--bin", raft, *arguments))
-        return [line for line in self.browser.sees("#chronicle li") if "partition" not in line]
+        self.browser.run("document.querySelector('main').scrollIntoView({ block: 'end' })")
+        events = [line for line in self.browser.sees("#chronicle li") if "partition" not in line]
+        assert self.browser.sees("#scroller") and self.browser.sees("#details")
+        self.browser.run("scrollTo(0, 0)")
+        return events
 
     def figure_8(self) -> None:
         browser = self.browser

@@ -43,7 +43,7 @@ two_values 'fault 1.05 drop n0 n1 2' 'fault 2 kill n2' 'fault 2 timer n2'
 check 'lines without effect' tells 1 'nothing happens: there is no message 2' 'nothing happens: n2 has no timer'
 scenario '-w g-counter --node g-counter-seq-kv --node-count 1 --latency 100' 'end 3' conclude 'op 1 0 add 1' \
 	'fault 1.05 hold n0 seq-kv 0'
-check 'a message to a service is released in the end' tells 0 'holds back [a-z]+ \{.* from n0 to seq-kv' \
+check 'a message to a service is released in the end' tells 0 'holds back cas \{key: "g-counter/n0"' \
 	'arrives at [3-6]\.[0-9]+ s'
 
 # ---- links and nodes --------------------------------------------------------
