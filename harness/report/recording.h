@@ -26,6 +26,7 @@ struct recording {
 	const struct trace *trace;  /* the first messages, if `sent` is more */
 	uint64_t sent;
 	bool simulated; /* times are virtual */
+	bool is_slow;   /* as in struct evidence */
 	const struct remarks *remarks;
 	const struct claims *claims;
 	const struct explanation *explanation; /* NULL: the run has not failed */

@@ -384,6 +384,7 @@ recording_of(const struct run *run, const struct test_options *options, const st
 	    .trace = trace,
 	    .sent = run->net.all.sent,
 	    .simulated = server_is_simulated(&options->cluster.node),
+	    .is_slow = no_reply_is_slow_test(options),
 	    .seed = &options->seed,
 	    .remarks = &run->remarks,
 	    .claims = &run->claims,

@@ -18,6 +18,7 @@
 #include "harness/value/value_file.h"
 #include "markup.h"
 #include "record.h"
+#include "stored_run.h"
 
 #define LOG_HEAD    16384 /* bytes at the beginning of a jepsen.log, which have its command line */
 #define RESULTS_MAX 65536 /* bytes of a results.edn that is read for its warnings */
@@ -62,6 +63,8 @@ index_entry_write(const struct recording *r, FILE *out)
 		put_text(&arena, map, "signature", r->explanation->failure);
 	if (results_overlooked(&arena, r->results) != NULL)
 		put_text(&arena, map, "overlooked", results_overlooked(&arena, r->results));
+	if (r->is_slow)
+		value_put_string(&arena, map, STORED_SLOW_KEY, &value_true);
 	if (r->seed != NULL)
 		put_text(&arena, map, "seed", arena_printf(&arena, "%" PRIu64, *r->seed));
 	if (r->original_seed != NULL)

@@ -139,6 +139,7 @@ stored_run_read(struct stored_run *run, const char *directory, const struct work
 		return false;
 	run->replay = value_file_map(&run->history.arena, directory, STORED_REPLAY);
 	run->source = value_file_map(&run->history.arena, directory, SOURCE_FILE);
+	run->is_slow = value_get(value_file_map(&run->history.arena, directory, "test.json"), STORED_SLOW_KEY) != NULL;
 	if (outside_has_judged(run->results))
 		run->workload = outside_stored();
 	if (run->workload == NULL) {
@@ -228,5 +229,7 @@ stored_run_evidence(const struct stored_run *run)
 	    .history = run->history.count > 0 ? &run->history : &empty,
 	    .results = run->results,
 	    .check = run->maelstrom != NULL ? &run->maelstrom->options.test.check : NULL,
-	    .refusals = run->workload->liveness.answers};
+	    .refusals = run->workload->liveness.answers,
+	    .is_slow = run->is_slow,
+	    .is_real = run->replay == NULL};
 }

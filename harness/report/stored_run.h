@@ -6,9 +6,10 @@
 #include "harness/explain/trace.h"
 #include "harness/run/workload/workload.h"
 
-#define STORED_CAUSE    "cause.txt"   /* only of a run with which experiments were made */
-#define STORED_REPLAY   "replay.json" /* only of a simulation */
-#define STORED_SCENARIO "scenario"    /* only of a run from a scenario: a copy that no later run replaces */
+#define STORED_CAUSE    "cause.txt"    /* only of a run with which experiments were made */
+#define STORED_REPLAY   "replay.json"  /* only of a simulation */
+#define STORED_SCENARIO "scenario"     /* only of a run from a scenario: a copy that no later run replaces */
+#define STORED_SLOW_KEY "slow-network" /* in test.json, if the evidence `is_slow` */
 
 /* Zero-initialise before use. */
 struct stored_run {
@@ -19,6 +20,7 @@ struct stored_run {
 	const char *cause;                   /* NULL: none is stored */
 	const struct value *replay, *source; /* STORED_REPLAY and SOURCE_FILE; NULL: it is missing or damaged */
 	struct maelstrom_run *maelstrom;     /* NULL: eddy has stored the run */
+	bool is_slow;                        /* as in struct evidence */
 };
 
 /*
