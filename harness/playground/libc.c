@@ -101,11 +101,16 @@ munmap(void *address, size_t)
 	return 0;
 }
 
-/* With the signal, the watchdog tells which node has failed, and at what. */
+/* With the signal, the watchdog tells which node has failed, and at what. Its default action comes here again. */
 void
 abort(void)
 {
-	raise(SIGABRT);
+	static bool has_raised;
+
+	if (!has_raised) {
+		has_raised = true;
+		raise(SIGABRT);
+	}
 	_exit(128 + SIGABRT);
 }
 
