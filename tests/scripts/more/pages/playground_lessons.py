@@ -102,7 +102,8 @@ def test_each_bug_of_kafka_opens_at_its_start_with_its_story(page: Page) -> None
     ):
         page.browser.run(f"location.hash = 'node={node}&lesson={number}'")
         page.await_text("#story", story)
-        assert "✗" not in page.verdict(), "the run has failed before it began"
+        contains(page.verdict(), "✗ The later events fail")
+        contains(page.verdict(), "Nothing has failed yet")
         equal(page.now(), 0)
         contains(page.text("#program"), "broken:")
         contains(" ".join(page.browser.sees("#story")), story)
@@ -287,7 +288,7 @@ def test_the_first_puzzle_teaches_the_controls(page: Page) -> None:
     page.seek(0)
     page.click("#begin a", "Begin with puzzle 1")
     for words, control in (
-        ("Click on n0", "#nodes g"),
+        ("Click on one", "#nodes g"),
         ('Press "broadcast"', ".request button"),
         ("Press Step", "#step"),
         ("Press Back", "#back"),
