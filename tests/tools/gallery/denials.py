@@ -215,7 +215,7 @@ class Denials:
             rf"<<election-no-leader-named process=(?P<process>\d+) {span}>>": self.none_named,
             rf"<<consensus-no-decision node={node} count=\d+ instance=(?P<instance>\d+) first= \(row (?P<first>\d+)\) "
             r"last= \(row (?P<last>\d+)\)>>": self.never_decided,
-            rf"<<lock-holder-refused process=(?P<process>\d+) from=\S+ to=\S+ kind=(?P<kind>\S+) time=(?P<time>\S+)>>": self.holder_failed,
+            r"<<lock-holder-refused process=(?P<process>\d+) from=\S+ to=\S+ kind=(?P<kind>\S+) time=(?P<time>\S+)>>": self.holder_failed,
             "<<election-leader-mute>>": self.leader_is_mute,
             rf"<<set-last-read-lacked node={node} time=(?P<time>{TIME})>>": self.last_read_lacked,
             rf"<<group-no-result time=(?P<time>{TIME}) node={node} place=>>": self.fetched_nothing,

@@ -185,7 +185,7 @@ class Facts(Counts, Denials):
         check_fault_rows(self.screen, self.history)
         tests = {**self.tests(), **self.counts(), **self.denials()}
         for pattern, holds in zip(regexes(*tests), tests.values()):
-            for said in re.finditer(pattern, self.text):
+            for said in re.finditer(pattern.removeprefix(".*"), self.text):  # that would only cost time
                 assert holds(**said.groupdict()), f"this is false: {said[0]}"
 
 
