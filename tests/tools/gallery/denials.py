@@ -259,7 +259,7 @@ class Denials:
             rf"<<silent-node node={node} row={row}>>": self.answers_nothing,
             rf"<<never-reached request=an? (?P<kind>\S+) node={node}>>": self.never_reached,
             rf"<<answered-none node={node} count=\d+>>": self.answered_none,
-            rf'<<traffic-sent message="(?P<kind>[^"]*)" row=\d+ times=\d+ links=>>[^"]*?(?:"[^"]*" [^"]*?)?<<traffic-unanswered count=(?P<count>\d+)>>':
+            r'<<traffic-sent message="(?P<kind>[^"]*)" row=\d+ times=\d+ links=>>[^"]*?(?:"[^"]*" [^"]*?)?<<traffic-unanswered count=(?P<count>\d+)>>':
                 self.had_no_reply,
             "<<wrote-nothing>>": self.is_mute,
             "<<got-no-message>>": self.is_mute,

@@ -104,7 +104,8 @@ check 'a slow network' fails -w kafka --node kafka --node-count 5 --concurrency 
 	--latency-dist exponential --availability total --seed 2 --minimise=false
 check 'makes a node give up, which is a reply' has_line '<<too-few-succeeded>>: <<timed-out>>'
 check 'the oracle rejects another number of successes' refutes 's/^([0-9]+) of /1\1 of /' 'is false: 1'
-check 'the whole transcript shows that reply, too' says 0 '^> .* error .code: 0' "$eddy" why --transcript "$(last_run)"
+check 'the whole transcript shows that reply, too' says 0 '> [0-9]+ [0-9.]+ s c[0-9]+ -> n. [^>]* error .code: 0' \
+	unwrapped "$eddy" why --transcript "$(last_run)"
 
 # ---- stored runs
 
