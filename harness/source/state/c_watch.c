@@ -178,7 +178,7 @@ read_variables(struct watched *w)
 
 		reading = c_reader_read(&(struct c_program_state){
 		    &memory, heap_of(w->image->execution, w->pid), state, layout->globals, w->node});
-		w->has_started = !c_runtime_find(&memory, w->node).awaits_init;
+		w->has_started = w->node != 0 && !c_runtime_find(&memory, w->node).awaits_init;
 		reading->extent = w->node != 0 || layout->state_pointer != 0 ? READING_RUNTIME : READING_GLOBALS;
 		reading->work += PAGE_WORK * memory.pages.count;
 		w->work += reading->work;

@@ -21,6 +21,12 @@ import programs
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 LINES_MIN = 0.8  # the share of the changes that must name a line. eddy names none where it is not certain
+# The runtime's own main.c needs a compiler for C23, and the symbols of older compilers are worth testing.
+MAIN = """struct program;
+extern const struct program made_program;
+int node_main(const struct program *, int, char **);
+int main(int count, char **words) { return node_main(&made_program, count, words); }
+"""
 
 
 def run(folder, status, *command):
@@ -41,7 +47,8 @@ def build(eddy, way, seed, folder):
     if way == "checked":
         run(folder, 0, eddy, "build", "--checked", "-o", "made", "made.c")
     else:
-        runtime = ["-DPROGRAM=made_program", ROOT / "common/runtime/main.c"] if program.has_runtime else []
+        (folder / "main.c").write_text(MAIN)
+        runtime = ["main.c"] if program.has_runtime else []
         run(folder, 0, os.environ.get("CC", "cc"), "-w", "-g", "-D_GNU_SOURCE", f"-I{ROOT}", f"-I{ROOT}/common",
             "-o", "made", "made.c", *runtime, f"{os.environ['EDDY_BUILD']}/libcommon.a", "-ljansson", "-lbsd", "-lz")
     return ["--bin", "./made", *(["--cooperative"] if program.has_runtime else [])]

@@ -39,9 +39,9 @@ short='--rate 10 --time-limit 3 --seed 1'
 	check 'with the line where its handler waits' points_at forgets.py WAITS 'waits here'
 	check 'and its stack' has_line '^    handle_broadcast \(' shown
 
-	check 'a pass quotes the exception' says 0 'timed out .* n0 printed "OverflowError: the third value' \
+	check 'a pass quotes the exception' says 0 'timed out, .* n0 printed "OverflowError: the third value' \
 		unwrapped eddy sim broadcast ./forgets.py --node-count 1 $short --as-maelstrom -- raises
-	check 'also in real time' says 0 'timed out .* n0 printed "OverflowError: the third value' \
+	check 'also in real time' says 0 'timed out, .* n0 printed "OverflowError: the third value' \
 		unwrapped eddy test broadcast ./forgets.py --node-count 1 --recovery 0 --store real $short --as-maelstrom -- raises
 	check 'its command explains it' shows 1 sim broadcast ./forgets.py --node-count 1 $short --fail-on unanswered -- raises
 	check 'at the line that raises' points_at forgets.py RAISES 'is the line of the error below'
