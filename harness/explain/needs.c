@@ -20,8 +20,8 @@ struct finder {
 	const struct finding *finding;
 	int64_t end_ns;
 	bool *is_overtaken; /* by the indices of messages: a later one on its link has arrived before it */
-	struct value_table
-	    bystanders; /* the values of other writes than the finding's, unless the failure needs them */
+	/* The values of other writes than the finding's, unless the failure needs them. */
+	struct value_table bystanders;
 	struct need *items;
 	size_t count, capacity;
 };

@@ -43,8 +43,8 @@ struct view {
 	bool is_full;
 	struct traffic traffic;
 	struct queued_lines queued;
-	struct number_map
-	    aimed_at; /* by the ids of messages that a single fault may have hit: the index of their words */
+	/* By the ids of messages that a single fault may have hit: the index of their words. */
+	struct number_map aimed_at;
 	const char **aimed_words;
 	size_t aimed_capacity;
 	struct arena arena;

@@ -323,13 +323,14 @@ static void
 write_store_links(const struct recording *r, FILE *out)
 {
 	struct arena arena = {};
+	const char *name = r->workload != NULL ? r->workload->name : NULL;
 	bool is_nested;
 
-	if (r->workload == NULL || !has_file(r, "test.json"))
+	if (name == NULL || !has_file(r, "test.json"))
 		return;
 	is_nested = r->original_seed != NULL &&
-		    fnmatch(arena_printf(&arena, "*/" INDEX_SHRUNK "/%s/*", r->workload->name), r->folder, 0) == 0;
-	write_text(out, r->workload->name, "<nav id=\"store\" data-workload=\"", "\">" TWIN_PLACE);
+		    fnmatch(arena_printf(&arena, "*/" INDEX_SHRUNK "/%s/*", name), r->folder, 0) == 0;
+	write_text(out, name, "<nav id=\"store\" data-workload=\"", "\">" TWIN_PLACE);
 	fprintf(out, " <a id=\"list\" href=\"%s../../index.html\">All runs</a></nav>", is_nested ? "../" : "");
 	arena_free(&arena);
 }

@@ -331,8 +331,7 @@ index_write_cancelled(const char *folder, FILE *out)
 	write_between(out, "<title>", run.workload, ": cancelled</title></head>\n");
 	write_between(out, "<body><h1>", words_join(&arena, run.workload, ": ", run.node), "</h1>\n");
 	fputs("<p class=\"verdict\"><b>Cancelled:</b> the sweep ended without counting this run, so it has no verdict. "
-	      "Its "
-	      "files may be incomplete.</p>\n",
+	      "Its files may be incomplete.</p>\n",
 	    out);
 	if (*run.seed != '\0')
 		write_between(out, "<p id=\"repeat\">To judge it, repeat the command with <code>--seed ", run.seed,

@@ -146,8 +146,7 @@ judge_refusal(struct election *election, const struct op *op)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,
 		    SENTENCE("election-no-leader-named process from to since",
 			"Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority "
-			"since "
-			"%.3f s."),
+			"since %.3f s."),
 		    (long long)op->process, named_error_seconds(asker->waits), named_error_seconds(op),
 		    (double)election->majority.fault_free.changed / (double)S_NS);
 }

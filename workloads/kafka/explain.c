@@ -237,8 +237,7 @@ has_polled_anything(const struct history *h)
 	return false;
 }
 
-/* A client commits what it has polled. If that fails, the history has the whole poll as failed, without its messages.
- */
+/* A client commits what it has polled. If that fails, the history has the poll as failed, without its messages. */
 static void
 tell_failed_poll(struct finding *finding, const struct value *key, const struct value *pair)
 {
