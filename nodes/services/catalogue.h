@@ -21,7 +21,7 @@ static const struct node_about services_catalogue[] = {
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that the service answers in time",
 	    .flags = "--concurrency 2n --rate 50 --time-limit 60 --latency 2000",
-	    .finding = "never-replied request=a cas"}},
+	    .finding = "never-succeeded kind=cas"}},
     },
     {
 	.row = NODE_ROW("g-counter-seq-kv"),

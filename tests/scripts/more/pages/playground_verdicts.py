@@ -48,7 +48,7 @@ def test_a_run_without_a_verdict_says_why(page: Page) -> None:
 def test_the_proxys_lesson_has_its_violation(page: Page) -> None:
     page.load(f"{PLAYGROUND}#node=lin-kv-proxy&lesson=1")
     equal(mood(page), "invalid")
-    contains(page.verdict(), "<<never-replied>>")
+    contains(page.verdict(), "<<never-succeeded kind=cas>>")
 
 
 def test_malformed_replies_are_never_green(page: Page) -> None:
