@@ -93,7 +93,7 @@ check 'eddy why' shows 0 120x10 why
 check 'has all code, too' has_all_code
 row=$(sed -n 's/^handle_read .* ran at rows* \([0-9]*\).*/\1/p' shown)
 
-check 'the code of one row' says 0 "^n[0-9] ran the lines with \* after row $row arrived, in handle_read " eddy why --code "$row"
+check 'the code of one row' says 0 "^n[0-9] ran the lines with \* for row $row, in handle_read " eddy why --code "$row"
 check 'has that of no other' lacks 'handle_broadcast|learn'
 check 'a run may come before the row' says 0 'in handle_read ' eddy why --code store/minimised/latest "$row"
 check 'a row without code' says 1 "no code is stored for row 999\. Rows with code: .*$row" eddy why --code 999
@@ -120,10 +120,10 @@ write_node() {
 }
 
 write_node crash.c '*(volatile int *)(intptr_t)m->msg_id = 0;'
-check 'a crash in a low window' closes 'CRASHED\. n0 <<crash-misuse>>.* a NULL pointer was used\.' \
+check 'a crash in a low window' closes 'CRASHED\. n0 <<crash-misuse>>.* a NULL pointer was used, at crash\.c:43\.' \
 	255 120x10 sim echo crash.c --node-count 1
 check 'has its line' has_line '^ +43 \* \| .*<- crashes here' shown
-check 'and its stack' says 0 'work \(crash\.c:43\) handle \(crash\.c:76\)' unwrapped cat shown
+check 'and its stack' says 0 'handle \(crash\.c:76\) work \(crash\.c:43\)' unwrapped cat shown
 check 'and its whole function' test "$(grep -c '| *node_log' shown)" -eq 70
 check 'a challenge with that error' closes 'FAILED\. n0 <<crash-misuse>>' 1 120x50 glomers 1 crash.c
 
