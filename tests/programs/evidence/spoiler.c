@@ -5,7 +5,7 @@
  *	spoiler --list
  *
  * The first replies stay as they are, so that the node seems to work. It runs in real time, and cooperates if the node
- * does. The way "none" spoils nothing. It logs the line "spoiled" for each reply after the good ones, or each refusal.
+ * does. The way "none" spoils nothing.
  */
 #include <err.h>
 #include <jansson.h>
@@ -159,14 +159,11 @@ spoil_replies(const struct way *way, FILE *node)
 	while (getline(&line, &size, node) > 0) {
 		json_auto_t *message = line[0] == '{' ? json_loads(line, 0, NULL) : NULL;
 
-		if (!is_work(message, "dest") || ++replies <= GOOD_REPLIES) {
+		if (!is_work(message, "dest") || ++replies <= GOOD_REPLIES)
 			fputs(line, stdout);
-			fflush(stdout);
-			continue;
-		}
-		fputs("spoiled\n", stderr);
-		if (way->spoil(message, json_object_get(message, "body"), replies - GOOD_REPLIES))
+		else if (way->spoil(message, json_object_get(message, "body"), replies - GOOD_REPLIES))
 			put(stdout, message);
+		fflush(stdout);
 	}
 	free(line);
 }
@@ -201,7 +198,6 @@ refuse_requests(const struct way *way, FILE *node)
 		refusal = json_pack("{s:s, s:s, s:{s:s, s:i, s:O}}", "src", text_of(turn, "dest"), "dest",
 		    text_of(turn, "src"), "body", "type", "error", "code", way->code, "in_reply_to",
 		    json_object_get(body, "msg_id"));
-		fputs("spoiled\n", stderr);
 		put(stdout, refusal);
 		if (json_object_get(turn, "now") != NULL)
 			fprintf(node, "{\"now\":%lld,\"wall\":%lld}\n",

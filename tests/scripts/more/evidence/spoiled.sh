@@ -85,25 +85,10 @@ in_lab() {
 	done
 }
 
-# is_spoiled_enough STORE: whether some node has spoiled five replies, which is the least that proves a refusal.
-is_spoiled_enough() { grep -c -h -x spoiled "$1"/latest/node-logs/*.log | grep -q -v -x '[0-4]'; }
-
-# spoiled_in_real WAY: the number of requests of a kind depends on chance and on the machine. So a run that passes
-# before enough was spoiled is repeated for longer.
-spoiled_in_real() {
-	local store=real/$workload/$1 longer status
-
-	for longer in '' '--time-limit 20' '--time-limit 100'; do
-		spoiled "$1" test --store "$store" $longer
-		status=$?
-		if [ $status -ne 0 ] || is_spoiled_enough "$store"; then break; fi
-	done
-	echo "status $status"
-}
-
 # These runs mostly wait, so they run side by side. On a busy machine a spoiled one may be unknown, and so may a
 # correct one, which then gets further tries. Dropping every other reply is left out: that proves a bug only if the
-# requests have found the cluster idle, which in real time depends on the machine.
+# requests have found the cluster idle, which in real time depends on the machine. The seed is fixed, since with another
+# one the kind that is refused may be too rare to prove anything.
 in_real() {
 	local way all=0 ways=${ways/every-other/}
 
@@ -113,7 +98,7 @@ in_real() {
 		[ $all -eq 2 ] || break
 	done
 	for way in $ways; do
-		spoiled_in_real "$way" >"$workload.$way" 2>&1 &
+		{ spoiled "$way" test --seed 1 --store "real/$workload/$way"; echo "status $?"; } >"$workload.$way" 2>&1 &
 	done
 	wait
 	for way in $ways; do
