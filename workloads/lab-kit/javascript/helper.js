@@ -211,7 +211,7 @@ function* work(turn, handlers, start) {
   while (timers.nextDue() <= now) yield timers.takeNext();
   if (turn.stored) [records, watched] = [turn.stored, turn.watched];
   if (body && body.type === "init") {
-    Object.assign(helper, { me: body.node_id, nodes: body.node_ids });
+    Object.assign(helper, { me: body.node_id, nodes: body.node_ids, initialMembers: body.initial_member_ids || null });
     servers = new Set([...body.node_ids, ...SERVICES]);
     helper.send(src, { type: "init_ok", in_reply_to: body.msg_id });
     if (start) yield () => start(records);
@@ -224,6 +224,9 @@ function* work(turn, handlers, start) {
 
 const helper = {
   me: "", now: 0, wall: 0,
+
+  /** only at a node whose disk eddy has wiped */
+  initialMembers: /** @type {string[] | null} */ (null),
 
   /** @type {string[]} */
   get nodes() {

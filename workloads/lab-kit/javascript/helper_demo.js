@@ -32,7 +32,9 @@ async function dispatch(request) {
 /** The helper has answered init already. */
 function start() {
   const route = routes.get("init");
-  if (route) route({ src: "", dest: helper.me, body: { type: "init", node_id: helper.me, node_ids: helper.nodes } });
+  const joins = helper.initialMembers && { initial_member_ids: helper.initialMembers };
+  const body = { type: "init", node_id: helper.me, node_ids: helper.nodes, ...joins };
+  if (route) route({ src: "", dest: helper.me, body });
 }
 
 const node = {

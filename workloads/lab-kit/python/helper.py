@@ -11,6 +11,7 @@ _Timer = tuple[float, int, Callable[[], object]]
 
 me, now, wall = "", 0, 0
 nodes: list[str] = []
+initial_members: Optional[list[str]] = None  # only at a node whose disk eddy has wiped
 _timers: list[_Timer] = []
 _order = itertools.count()
 _requests: dict[int, tuple[Callable[[Body], object], _Timer]] = {}  # those that wait for a reply, by msg_id
@@ -83,7 +84,7 @@ def show(describe: Callable[[], object]) -> None:
 
 
 def run(handlers: dict[str, Handler], start: Callable[[list[Any]], object] = lambda records: None) -> None:
-    global me, nodes, now, wall
+    global me, nodes, initial_members, now, wall
     watched = False
     for turn in _turns:
         now, wall, body = turn["now"], turn["wall"], turn.get("body")
@@ -92,7 +93,7 @@ def run(handlers: dict[str, Handler], start: Callable[[list[Any]], object] = lam
         if "stored" in turn:
             records, watched = turn["stored"], turn.get("watched", False)
         if body is not None and body.get("type") == "init":
-            me, nodes = body["node_id"], body["node_ids"]
+            me, nodes, initial_members = body["node_id"], body["node_ids"], body.get("initial_member_ids")
             reply(turn["src"], body, {"type": "init_ok"})
             _check(start(records))
         elif body is not None and me:  # what comes before init is lost, as if the node were still dead

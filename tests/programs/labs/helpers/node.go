@@ -3,7 +3,9 @@ package main
 
 import (
 	"encoding/json"
+	"log"
 	"math/rand"
+	"strings"
 	"time"
 
 	"node/helper"
@@ -76,6 +78,9 @@ func (s *server) tell(neighbour string) {
 func (s *server) start(records []json.RawMessage) {
 	ids := s.NodeIDs()
 	s.Claim("nodes", ids)
+	if members := s.InitialMembers(); members != nil {
+		log.Println("joins", strings.Join(members, " "))
+	}
 	for i, id := range ids {
 		if id == s.ID() && len(ids) > 1 {
 			s.lacking[ids[(i+1)%len(ids)]] = map[int]bool{}

@@ -50,6 +50,7 @@ helper.run({
 }, (records) => {
   const { nodes, me } = helper;
   helper.claim("nodes", new Set(nodes));
+  if (helper.initialMembers) console.log("joins", ...helper.initialMembers);
   for (const step of [1, nodes.length - 1]) lacking.set(nodes[(nodes.indexOf(me) + step) % nodes.length], new Set());
   records.forEach((record) => learn(record, ""));
   lacking.forEach(tell);

@@ -41,6 +41,8 @@ def tell(neighbour: str) -> None:
 
 def start(records: list[Any]) -> None:
     helper.claim("nodes", set(helper.nodes))
+    if helper.initial_members is not None:
+        print("joins", *helper.initial_members)
     i = helper.nodes.index(helper.me)
     lacking.update({helper.nodes[(i + step) % len(helper.nodes)]: set() for step in (1, -1)})
     for record in records:

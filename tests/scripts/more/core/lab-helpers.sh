@@ -39,7 +39,17 @@ tell() {
 		"$program" --data-dir "$me/data"
 }
 
+# start_wiped [VARIABLE=VALUE]: gives a process the init of a wiped node. That line is also a turn of the simulator.
+start_wiped() {
+	printf '{"now":0,"wall":0,"stored":[],"src":"c1","dest":"n0","body":{"msg_id":1,"type":"init",%s}}\n' \
+		'"node_id":"n0","node_ids":["n0","n1","n2"],"initial_member_ids":["n1","n2"]' | env "$@" "$program"
+}
+
 ordinary() {
+	check 'a wiped node learns the members' says 0 'joins n1 n2$' start_wiped
+	check 'also in the simulator' says 0 'joins n1 n2$' start_wiped EDDY_SEED=1
+	check 'another node starts' says 0 init_ok tell
+	check 'and does not join' lacks joins
 	check 'stores in a file' tell '"type":"broadcast","message":1' '"type":"broadcast","message":7'
 	printf '[8' >>"$me/data/n0.jsonl"
 	check 'cuts off a write that was not finished' tell '"type":"broadcast","message":9'

@@ -29,6 +29,14 @@ func (m Message) Decode(body any) error { return json.Unmarshal(m.Body, body) }
 // Type returns the type of the body.
 func (m Message) Type() string { return m.header().Type }
 
+// ID returns the msg_id of the body, or -1 if it has none. A client that repeats a request keeps its Src and its ID.
+func (m Message) ID() int64 {
+	if id := m.header().MsgID; id != nil {
+		return *id
+	}
+	return -1
+}
+
 // header has the members of a body that the helper reads.
 type header struct {
 	Type      string `json:"type"`
@@ -49,6 +57,7 @@ type Handler func(Message) error
 type Node struct {
 	id       string
 	ids      []string
+	members  []string // nil, unless the disk was wiped
 	handlers map[string]Handler
 	start    func([]json.RawMessage)
 	describe func() any
@@ -88,6 +97,10 @@ func (n *Node) ID() string { return n.id }
 
 // NodeIDs returns all nodes, this one included, in the same order everywhere.
 func (n *Node) NodeIDs() []string { return append([]string(nil), n.ids...) }
+
+// InitialMembers returns nil, unless eddy has wiped this node's disk after its removal. From then on it returns the
+// nodes that were members at that time.
+func (n *Node) InitialMembers() []string { return append([]string(nil), n.members...) }
 
 // Now returns the time on a clock that never jumps. It stands still while a handler runs.
 func (n *Node) Now() time.Duration { return time.Duration(n.now) * time.Millisecond }
@@ -158,9 +171,10 @@ func (n *Node) init(msg Message, records []json.RawMessage) {
 	var body struct {
 		NodeID  string   `json:"node_id"`
 		NodeIDs []string `json:"node_ids"`
+		Members []string `json:"initial_member_ids"`
 	}
 	check(msg.Decode(&body))
-	n.id, n.ids = body.NodeID, body.NodeIDs
+	n.id, n.ids, n.members = body.NodeID, body.NodeIDs, body.Members
 	_ = n.Reply(msg, Body{"type": "init_ok"})
 	if n.start != nil {
 		n.Go(func() { n.start(records) })
