@@ -28,16 +28,49 @@ libraries_named(struct arena *arena, const char *word)
 	return listing_paths(arena, home, arena_printf(arena, "/nodes/*/*/%s", is_all ? "*.h" : word));
 }
 
+static bool
+is_forbidding(const char *word)
+{
+	return word != NULL && strcmp(word, LIBRARIES_EXCEPT) != 0;
+}
+
+/* Returns the words after LIBRARIES_EXCEPT. The list ends with NULL, and may be empty. */
+static char *const *
+exceptions(const struct lab *lab)
+{
+	char *const *word = lab->without;
+
+	while (is_forbidding(*word))
+		word++;
+	return *word != NULL ? word + 1 : word;
+}
+
+static bool
+is_exception(const struct lab *lab, const char *header)
+{
+	for (char *const *word = exceptions(lab); *word != NULL; word++)
+		if (strcmp(*word, header) == 0)
+			return true;
+	return false;
+}
+
 const char *
 libraries_words(struct arena *arena, const struct lab *lab)
 {
+	const char *all = is_exception(lab, "raft.h") ? "eddy's algorithms" : "eddy's algorithms (such as raft.h)";
 	const char *names[LAB_WORDS_MAX];
+	const char *phrase;
 	size_t count = 0;
 
-	for (char *const *word = lab->without; *word != NULL; word++)
-		names[count++] =
-		    strcmp(*word, LIBRARIES_ALGORITHMS) == 0 ? "eddy's algorithms (such as raft.h)" : *word;
-	return count > 0 ? words_list(arena, names, count) : NULL;
+	for (char *const *word = lab->without; is_forbidding(*word); word++)
+		names[count++] = strcmp(*word, LIBRARIES_ALGORITHMS) == 0 ? all : *word;
+	if (count == 0)
+		return NULL;
+	phrase = words_list(arena, names, count);
+	count = 0;
+	for (char *const *word = exceptions(lab); *word != NULL; word++)
+		names[count++] = *word;
+	return count > 0 ? arena_printf(arena, "%s, except for %s", phrase, words_list(arena, names, count)) : phrase;
 }
 
 static bool
@@ -79,11 +112,11 @@ libraries_check(struct arena *arena, const struct lab *lab, const char *folder, 
 
 	if (imports == NULL) /* only C has eddy's library */
 		return folder_has(arena, folder, LIBRARIES_IMPORTS) ? why : NULL;
-	for (char *const *word = lab->without; *word != NULL; word++) {
+	for (char *const *word = lab->without; is_forbidding(*word); word++) {
 		for (char **path = libraries_named(arena, *word); *path != NULL; path++) {
 			const char *name = first_used(arena, folder_text(arena, ".", *path, &why), imports);
 
-			if (name == NULL)
+			if (name == NULL || is_exception(lab, folder_base(*path)))
 				continue;
 			printf("This lab asks you to write that part yourself. Do without %s.\n",
 			    libraries_words(arena, lab));

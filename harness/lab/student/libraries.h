@@ -1,8 +1,8 @@
 /*
  * eddy's library for C has whole algorithms, which would solve a lab for the student. A lab's line `without` names them
- * by their headers, such as raft.h, or with LIBRARIES_ALGORITHMS. A node uses one if it takes a function or a variable
- * from eddy that the header declares. So it does not matter what the node includes, and the student's own code may
- * have the same names.
+ * by their headers, such as raft.h, or with LIBRARIES_ALGORITHMS. Headers after LIBRARIES_EXCEPT are allowed after all.
+ * A node uses a library if it takes a function or a variable from eddy that the header declares. So it does not matter
+ * what the node includes, and the student's own code may have the same names.
  */
 #ifndef LIBRARIES_H
 #define LIBRARIES_H
@@ -10,6 +10,7 @@
 #include "harness/lab/lab.h"
 
 #define LIBRARIES_ALGORITHMS "algorithms"      /* stands for the headers of all algorithms in nodes/ */
+#define LIBRARIES_EXCEPT     "except"          /* ends the forbidden libraries, and begins the exceptions */
 #define LIBRARIES_IMPORTS    "program.imports" /* beside a built program: what it takes from libraries, a name a line */
 
 /* Returns the paths of the headers that a word of that line names. The list ends with NULL, and may be empty. */

@@ -216,7 +216,7 @@ check_stages(void *arg)
 	const struct check *c = arg;
 
 	for (char *const *word = c->lab->without; *word != NULL; word++)
-		if (*libraries_named(c->arena, *word) == NULL)
+		if (strcmp(*word, LIBRARIES_EXCEPT) != 0 && *libraries_named(c->arena, *word) == NULL)
 			refuse(c, c->lab->without_line,
 			    "eddy has no library '%s': take a header such as raft.h, or the word " LIBRARIES_ALGORITHMS,
 			    *word);

@@ -69,6 +69,12 @@ void (*const by_hand)(void *) = raft_free;
 END
 check 'a student hears of a forbidden library before the grader' says 1 '^ 1 .* 0/20 .*raft_free .*raft\.h' \
 	eddy lab --in "$homes/cornelia" --stage 1
+cp -R "$tree/workloads/echo/lab" lenient
+sed 's/^without .*/& except raft.h/' "$tree/workloads/echo/lab/stages" >lenient/stages
+cp -R "$homes/adelaide" "$homes/eleanor" && tail -n 2 "$homes/cornelia/node.c" >>"$homes/eleanor/node.c"
+check 'a lab may make an exception' eddy lab --in "$homes/eleanor" --lab ./lenient --stage 1
+printf '%s\n' 'void paxos_free(void *);' 'void (*const other)(void *) = paxos_free;' >>"$homes/eleanor/node.c"
+check 'for that library alone' says 1 '^ 1 .* 0/20 .*paxos_free .*paxos\.h' eddy lab --in "$homes/eleanor" --lab ./lenient --stage 1
 cp -R "$homes/adelaide" "$homes/dorothea"
 sed 's/return json_pack/raft_free(n); &/' "$homes/adelaide/node.c" | sed '1a void raft_free(void *);' >"$homes/dorothea/node.c"
 printf '%s\n' 'void' 'raft_free(void *own) { (void)own; }' >"$homes/dorothea/raft.c"

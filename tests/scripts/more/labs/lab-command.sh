@@ -206,6 +206,8 @@ mistake "4: a lab has one line 'without', before" 'without raft.h'
 mistake '5: leave out --budgets' 'build 10 x' 'run -w g-set --budgets peers=1'
 stages 'without raft.h rafts.h' 'build 10 x' 'run -w g-set'
 refuses "own/stages:2: eddy has no library 'rafts.h'" --in "$me"
+stages 'without algorithms except rafts.h' 'build 10 x' 'run -w g-set'
+refuses "own/stages:2: eddy has no library 'rafts.h'" --in "$me"
 stages 'without algorithms gossip.h replication.h' 'build 10 x' 'run -w g-set --time-limit 1'
 check 'a lab of release 0.4 may name a library that is gone' says 0 '^10 of 10' "$eddy" lab --in "$me" --node g-set
 
