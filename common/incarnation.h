@@ -14,7 +14,7 @@
 
 #include "node.h"
 
-/* You may read `own`, `known` and `is_fenced`. */
+/* You may read `own`, `known` and `is_fenced`, and set the last three members right after incarnations_init(). */
 struct incarnations {
 	struct node *node;
 	const char *type; /* the message type of announcements */
@@ -27,6 +27,14 @@ struct incarnations {
 	bool is_fenced; /* a peer has met an earlier incarnation of this node */
 	void (*fence)(void *arg);
 	void *arg;
+
+	const bool *among; /* by peer: whether it takes part; borrowed. NULL: all nodes do */
+	const char *group; /* if not NULL, announcements have it as their "group"; borrowed */
+	/*
+	 * The algorithm itself tells this incarnation from the earlier ones. So this node names no incarnation and is
+	 * never fenced, but it still fences others.
+	 */
+	bool is_exempt;
 };
 
 /*
@@ -38,7 +46,9 @@ void incarnations_init(
 void incarnations_free(struct incarnations *);
 /* Starts the announcements, once. Call it when a client's request arrives, since that shows that all nodes exist. */
 void incarnations_announce(struct incarnations *);
-/* Adds this node's incarnation to a message, as "life", unless the node has a disk. Returns the same message. */
+/* Returns the incarnation that this node's messages must name as "life", or 0 if they name none. */
+int64_t incarnations_named(const struct incarnations *);
+/* Adds that incarnation to a message, if there is one. Returns the same message. */
 json_t *incarnations_add(const struct incarnations *, json_t *message);
 /*
  * Returns whether the algorithm should handle a peer's message. It should not if the message is an announcement, or if

@@ -130,6 +130,14 @@ const char *node_peer(const struct node *, int i);  /* the id of the node with i
 int node_find(const struct node *, const char *id); /* the index of the node with that id, or -1 */
 
 /*
+ * A node that was removed from its cluster and has lost its disk finds "initial_member_ids" in every later init: the
+ * members at that time. It joins an existing cluster, so it must not act on the first configuration, in which all nodes
+ * are members. Without that field, a node is not joining, and all nodes are initial members.
+ */
+bool node_is_joining(const struct node *);
+bool node_is_initial_member(const struct node *, int i); /* whether the list has the node with index i */
+
+/*
  * The runtime frees what these two return when the node ends, after stop(). So if start() builds the state with
  * them, you do not need a stop(). Neither returns NULL.
  */

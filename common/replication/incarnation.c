@@ -36,8 +36,8 @@ static void
 tell(struct incarnations *all, int peer)
 {
 	node_send(all->node, node_peer(all->node, peer),
-	    json_pack("{s:s, s:I, s:I, s:b}", "type", all->type, "life", (json_int_t)all->own, "known",
-		(json_int_t)all->known[peer], "met", (int)all->met[peer]));
+	    json_pack("{s:s, s:I, s:I, s:b, s:s*}", "type", all->type, "life", (json_int_t)all->own, "known",
+		(json_int_t)all->known[peer], "met", (int)all->met[peer], "group", all->group));
 }
 
 static void
@@ -48,7 +48,7 @@ tell_all(struct node *node, void *arg)
 
 	all->timer = 0;
 	for (int i = 0; i < node_count(node); i++) {
-		if (i == node_index(node) || all->met[i])
+		if (i == node_index(node) || all->met[i] || (all->among != NULL && !all->among[i]))
 			continue;
 		tell(all, i);
 		more = true;
@@ -59,10 +59,16 @@ tell_all(struct node *node, void *arg)
 	all->wait_ms = all->wait_ms < AGAIN_MAX_MS / 2 ? 2 * all->wait_ms : AGAIN_MAX_MS;
 }
 
+int64_t
+incarnations_named(const struct incarnations *all)
+{
+	return all->is_exempt ? 0 : all->own;
+}
+
 void
 incarnations_announce(struct incarnations *all)
 {
-	if (all->begun || all->own == 0)
+	if (all->begun || incarnations_named(all) == 0)
 		return;
 	all->begun = true;
 	tell_all(all->node, all);
@@ -71,7 +77,7 @@ incarnations_announce(struct incarnations *all)
 json_t *
 incarnations_add(const struct incarnations *all, json_t *message)
 {
-	if (all->own != 0)
+	if (incarnations_named(all) != 0)
 		json_object_set_new(message, "life", json_integer(all->own));
 	return message;
 }
@@ -106,6 +112,10 @@ receive(struct incarnations *all, int peer, const struct message *m)
 
 	if (all->own == 0 || !json_is_integer(their) || !json_is_boolean(met) || incarnation <= 0)
 		return;
+	if (all->is_exempt) {
+		(void)accept_from(all, peer, incarnation);
+		return;
+	}
 	if (known != 0 && known != all->own) {
 		bool first = !all->is_fenced;
 

@@ -188,6 +188,7 @@ struct node {
 	char *id, **ids;      /* NULL until init */
 	struct peer *by_name; /* the same nodes, sorted by id */
 	int count, index;
+	bool *initial_members; /* by index; NULL if init has no initial_member_ids */
 	struct early_list early;
 	size_t early_count;
 	size_t init_ok_at, init_ok_end; /* during start(): where the answer to init lies in `output` */

@@ -34,6 +34,19 @@ node_peer(const struct node *node, int i)
 	return node->ids[i];
 }
 
+bool
+node_is_joining(const struct node *node)
+{
+	return node->initial_members != NULL;
+}
+
+bool
+node_is_initial_member(const struct node *node, int i)
+{
+	assert(i >= 0 && i < node->count);
+	return node->initial_members == NULL || node->initial_members[i];
+}
+
 static int
 by_id(const void *a, const void *b)
 {
@@ -79,6 +92,8 @@ forget_peers(struct node *node)
 		free(node->ids[i]);
 	free(node->ids);
 	free(node->by_name);
+	free(node->initial_members);
+	node->initial_members = NULL;
 	node->ids = NULL;
 	node->by_name = NULL;
 	node->count = 0;
@@ -108,6 +123,28 @@ take_peers(struct node *node, const json_t *ids)
 	return NULL;
 }
 
+/* Returns what is wrong with the ids, or NULL. An ordinary init has none. */
+static const char *
+take_initial_members(struct node *node, const json_t *ids)
+{
+	const json_t *id;
+	size_t i;
+
+	if (ids == NULL)
+		return NULL;
+	if (!json_is_array(ids))
+		return "initial_member_ids is not a list";
+	node->initial_members = memory_zero((size_t)node->count * sizeof(*node->initial_members));
+	json_array_foreach (ids, i, id) {
+		const int member = is_id(id) ? node_find(node, json_string_value(id)) : -1;
+
+		if (member == -1)
+			return "initial_member_ids holds something that is not among node_ids";
+		node->initial_members[member] = true;
+	}
+	return NULL;
+}
+
 static const char *
 adopt(struct node *node, const json_t *body)
 {
@@ -122,6 +159,8 @@ adopt(struct node *node, const json_t *body)
 	node->index = node_find(node, json_string_value(id));
 	if (wrong == NULL && node->index < 0)
 		wrong = "node_id is not among node_ids";
+	if (wrong == NULL)
+		wrong = take_initial_members(node, json_object_get(body, "initial_member_ids"));
 	if (wrong != NULL)
 		forget_peers(node);
 	else

@@ -39,7 +39,8 @@ perform(struct raft *r, bool is_query, json_t *command)
 	raft_finish(r);
 	if (call.reply != NULL || task_wait(r->node, &call.task) == TASK_OK)
 		return call.reply;
-	withdraw(r, &call);
+	if (call.reply == NULL) /* otherwise the group may be gone */
+		withdraw(r, &call);
 	json_decref(call.reply);
 	return NULL;
 }

@@ -6,7 +6,9 @@
  *	{"voters": [ID, ...]}				C_new, or any other simple configuration
  *	{"voters": [ID, ...], "old_voters": [ID, ...]}	C_old,new: the joint configuration on the way there
  *
- * Before the first such entry all nodes of init vote. No client can write one, because its command is always wrapped in
+ * Once a wiped node was added, both also have "identities": {ID: NUMBER, ...} (identity.c).
+ *
+ * Before the first such entry all members vote. No client can write one, because its command is always wrapped in
  * an array (wrap() in requests.c). A node that does not vote is a learner: it gets the log, and serves its clients as
  * any follower does, but no majority counts it.
  *
@@ -30,14 +32,14 @@ configuration_clear(const struct raft *r, struct raft_voters *voters)
 bool
 configuration_add(const struct raft *r, struct raft_voters *voters, int node)
 {
-	if (node < 0 || node >= r->count || voters->has[node])
+	if (node < 0 || node >= r->count || !r->members.has[node] || voters->has[node])
 		return false;
 	voters->has[node] = true;
 	voters->count++;
 	return true;
 }
 
-/* Returns whether `ids` names at least one node, only nodes of init, and none of them twice. */
+/* Returns whether `ids` names at least one node, only members, and none of them twice. */
 static bool
 decode_voters(const struct raft *r, const json_t *ids, struct raft_voters *voters)
 {
@@ -62,12 +64,38 @@ encode_voters(const struct raft *r, const struct raft_voters *voters)
 	return ids;
 }
 
+/* ---- identities ---------------------------------------------------------- */
+
+/* A node that becomes a voter is named as the server that has caught up. Returns NULL if all identities are 0. */
+static json_t *
+encode_identities(const struct raft *r, const struct raft_voters *c_new)
+{
+	json_auto_t *identities = json_object();
+
+	for (int i = 0; i < r->count; i++) {
+		const bool is_added = c_new->has[i] && !raft_is_voter(r, i);
+		const int64_t identity = is_added ? r->peers[i].identity : r->membership.identities[i];
+
+		if (identity != 0)
+			json_object_set_new(identities, node_peer(r->node, i), json_integer(identity));
+	}
+	return json_object_size(identities) > 0 ? json_incref(identities) : NULL;
+}
+
+static void
+use_identities(struct raft *r, const json_t *identities)
+{
+	for (int i = 0; i < r->count; i++)
+		r->membership.identities[i] = json_integer_value(json_object_get(identities, node_peer(r->node, i)));
+}
+
 /* ---- entries ------------------------------------------------------------- */
 
 json_t *
 configuration_entry(const struct raft *r, const struct raft_voters *c_old, const struct raft_voters *c_new)
 {
-	json_t *entry = json_pack("{s:o}", "voters", encode_voters(r, c_new));
+	json_t *entry =
+	    json_pack("{s:o, s:o*}", "voters", encode_voters(r, c_new), "identities", encode_identities(r, c_new));
 
 	if (c_old != NULL)
 		json_object_set_new(entry, "old_voters", encode_voters(r, c_old));
@@ -113,6 +141,8 @@ configuration_begin(struct raft *r)
 	configuration_clear(r, &r->membership.c_new);
 	for (int i = 0; i < r->count; i++)
 		configuration_add(r, &r->membership.c_new, i);
+	free(r->membership.identities);
+	r->membership.identities = memory_zero((size_t)r->count * sizeof(*r->membership.identities));
 }
 
 /*
@@ -138,6 +168,7 @@ configuration_update(struct raft *r)
 	trace(r);
 	decode_voters(r, json_object_get(latest, "old_voters"), &r->membership.c_old);
 	decode_voters(r, json_object_get(latest, "voters"), &r->membership.c_new);
+	use_identities(r, json_object_get(latest, "identities"));
 }
 
 void
@@ -146,6 +177,7 @@ configuration_end(struct raft *r)
 	json_decref(r->membership.configuration);
 	free(r->membership.c_old.has);
 	free(r->membership.c_new.has);
+	free(r->membership.identities);
 }
 
 bool

@@ -37,7 +37,7 @@ describe_followers(const struct raft *r)
 	json_t *next = json_object(), *match = json_object();
 
 	for (int i = 0; i < r->count; i++) {
-		if (i == r->self)
+		if (!raft_is_peer(r, i))
 			continue;
 		json_object_set_new(next, node_peer(r->node, i), json_integer(r->peers[i].next_index));
 		json_object_set_new(match, node_peer(r->node, i), json_integer(r->peers[i].match_index));

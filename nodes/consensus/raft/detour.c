@@ -63,7 +63,7 @@ next_candidate(const struct raft *r, int last)
 	for (int i = 1; i <= r->count; i++) {
 		int peer = (last + i) % r->count;
 
-		if (peer != r->self && r->peers[peer].detour.via == -1 && !is_silent(r, &r->peers[peer]))
+		if (raft_is_peer(r, peer) && r->peers[peer].detour.via == -1 && !is_silent(r, &r->peers[peer]))
 			return peer;
 	}
 	return -1;
@@ -76,7 +76,7 @@ detour_tick(struct raft *r)
 		struct raft_detour *detour = &r->peers[i].detour;
 		bool silent = is_silent(r, &r->peers[i]);
 
-		if (i == r->self || raft_now(r) < detour->probe_due || (!silent && detour->via == -1))
+		if (!raft_is_peer(r, i) || raft_now(r) < detour->probe_due || (!silent && detour->via == -1))
 			continue;
 		detour->probe_due = raft_now(r) + raft_timeout_ms(r);
 		if (detour->via != -1)
@@ -99,9 +99,9 @@ detour_heard(struct raft *r, int peer)
 static bool
 has_arrived(struct raft *r, enum raft_type type, const struct raft_message *m)
 {
-	if (m->to != r->self && m->from == m->peer)
+	if (raft_is_peer(r, m->to) && m->from == m->peer)
 		raft_send(r, m->to, type, m);
-	return m->to == r->self && m->from != r->self;
+	return m->to == r->self && raft_is_peer(r, m->from);
 }
 
 static int

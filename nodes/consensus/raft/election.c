@@ -32,8 +32,12 @@ void
 election_forget(struct raft *r)
 {
 	r->election.gave_way = r->election.is_needed = false;
-	for (int i = 0; i < r->count; i++)
-		r->peers[i].vote_granted = r->peers[i].prevote_granted = r->peers[i].prevote_waits = false;
+	r->election.rounds = 0;
+	for (int i = 0; i < r->count; i++) {
+		struct raft_peer *p = &r->peers[i];
+
+		p->vote_granted = p->prevote_granted = p->prevote_waits = p->has_answered = false;
+	}
 }
 
 /* A request for prevotes names the term that the election would have, not the current one. */
@@ -68,6 +72,8 @@ become_leader(struct raft *r)
 	safety_check_leader(r);
 	r->role = ROLE_LEADER;
 	r->leader = r->self;
+	if (r->storage.start_term >= r->term)
+		r->storage.start_term = r->term - 1;
 	progress_begin(r);
 	election_forget(r);
 	raft_requests_reroute(r);
@@ -104,6 +110,7 @@ election_vote_ok(struct raft *r, const struct raft_message *m)
 	struct raft_peer *voter = &r->peers[m->peer];
 
 	raft_round_trip(r, m->at);
+	voter->has_answered = true;
 	if (m->term > r->term && !(m->prevote && m->granted)) {
 		raft_follow(r, m->term, -1);
 		return;

@@ -31,6 +31,17 @@ election_timer_reset(struct raft *r)
 	r->election.prevote_due = r->election.due - base / 4;
 }
 
+/* Returns how many members come before this node. */
+static int
+rank(const struct raft *r)
+{
+	int before = 0;
+
+	for (int i = 0; i < r->self; i++)
+		before += r->members.has[i];
+	return before;
+}
+
 /*
  * The first election waits for a sign that somebody else is there: a client's request or a peer's message. Until then
  * the runtime holds messages back, for at most NODE_STARTUP_MS. They would arrive late and all at once, and spoil the
@@ -42,8 +53,8 @@ election_timer_begin(struct raft *r)
 	int64_t step = RAFT_TIMEOUT_MIN_MS / 2;
 
 	r->election.due = raft_now(r);
-	if (r->count > 1)
-		r->election.due += NODE_STARTUP_MS + r->self * step + (int64_t)node_random(r->node, (uint64_t)step);
+	if (r->members.count > 1)
+		r->election.due += NODE_STARTUP_MS + rank(r) * step + (int64_t)node_random(r->node, (uint64_t)step);
 	respect_promise(r);
 	r->election.prevote_due = r->election.due;
 }
@@ -53,9 +64,9 @@ static void
 wake(struct raft *r, bool by_client)
 {
 	r->election.awake = true;
-	if (r->count > 1)
+	if (r->members.count > 1)
 		election_timer_reset(r);
-	if (by_client && r->count > 1)
+	if (by_client && r->members.count > 1)
 		r->election.due = raft_now(r) + (int64_t)node_random(r->node, RAFT_TIMEOUT_MIN_MS / 2);
 	respect_promise(r);
 	if (by_client || r->election.due == r->election.promise_until)
@@ -68,7 +79,7 @@ election_timer_wake(struct raft *r, bool by_client)
 {
 	struct raft *other;
 
-	incarnations_announce(&r->groups->incarnations);
+	incarnations_announce(r->incarnations);
 	if (r->election.awake)
 		return;
 	wake(r, by_client);
@@ -144,7 +155,7 @@ election_timer_next(const struct raft *r)
 {
 	int64_t next = r->election.prevote_due;
 
-	if (r->groups->incarnations.is_fenced)
+	if (r->incarnations->is_fenced)
 		return INT64_MAX;
 	if (r->role == ROLE_LEADER)
 		return quorum_end(r);
@@ -168,7 +179,7 @@ election_timer_tick(struct raft *r)
 		leader_tick(r);
 		return;
 	}
-	if (r->groups->incarnations.is_fenced)
+	if (r->incarnations->is_fenced)
 		return;
 	if (raft_now(r) >= r->election.promise_until)
 		prevote_answer_late(r);

@@ -12,6 +12,7 @@
  */
 #include <assert.h>
 #include <inttypes.h>
+#include <string.h>
 
 #include "raft_internal.h"
 
@@ -113,6 +114,25 @@ forwarding_is_known(const struct raft *r, const struct raft_request *request)
 	       p->progress == PROGRESS_REPLICATE && p->next_index > request->index;
 }
 
+/* Returns what the server that is now at this place has forwarded. Late messages of an earlier one may come in between.
+ */
+static struct dedup *
+forwards_of(struct raft_peer *p)
+{
+	struct raft_forwards found;
+	size_t i = 0;
+
+	if (p->forwards[0].identity == p->identity)
+		return &p->forwards[0].seen;
+	while (i < RAFT_IDENTITIES_KEPT - 1 && p->forwards[i].identity != p->identity)
+		i++;
+	found =
+	    p->forwards[i].identity == p->identity ? p->forwards[i] : (struct raft_forwards){.identity = p->identity};
+	memmove(&p->forwards[1], &p->forwards[0], i * sizeof(found));
+	p->forwards[0] = found;
+	return &p->forwards[0].seen;
+}
+
 /*
  * A peer forwards a request.
  *
@@ -128,7 +148,7 @@ forwarding_receive(struct raft *r, const struct raft_message *m)
 		raft_trace(r, "ignores what %s has asked of an earlier incarnation", node_peer(r->node, m->peer));
 		return;
 	}
-	if (!dedup_first(&r->peers[m->peer].forwards, m->incarnation, m->id))
+	if (!dedup_first(forwards_of(&r->peers[m->peer]), m->incarnation, m->id))
 		return;
 	if (m->term == r->term)
 		progress_overheard(r, m->peer, m->match);
@@ -143,5 +163,6 @@ forwarding_receive(struct raft *r, const struct raft_message *m)
 	request = raft_request_new(r, m->is_query, json_incref(m->command));
 	request->peer = m->peer;
 	request->peer_id = m->id;
+	request->peer_incarnation = m->incarnation;
 	raft_request_route(r, request);
 }

@@ -50,9 +50,20 @@ fence(void *arg)
 	node_log(groups->node, LOG_LEVEL_WARN,
 	    "raft: this node was started again without what it had promised, and takes no part any more");
 	RB_FOREACH (r, raft_tree, &groups->tree) {
+		if (!r->incarnations->is_fenced)
+			continue;
 		raft_follow(r, r->term, -1);
-		raft_requests_fence(r);
+		raft_requests_fail(r, RAFT_FENCED);
 	}
+}
+
+/* A wiped node that joins others needs no fence: without a disk, each of its incarnations has a new identity. */
+static void
+watch_incarnations(struct raft_groups *groups, struct incarnations *incarnations, int64_t identity)
+{
+	incarnations_init(
+	    incarnations, groups->node, "raft_life", groups->durable ? 0 : groups->incarnation, fence, groups);
+	incarnations->is_exempt = identity != 0;
 }
 
 static struct raft_groups *
@@ -63,6 +74,8 @@ create(struct node *node)
 	groups->node = node;
 	groups->unclaimed = json_object();
 	groups->incarnation = (int64_t)node_random(node, (uint64_t)1 << 48) + 1;
+	if (node_is_joining(node))
+		groups->identity = groups->incarnation; /* unless it has stored one */
 	RB_INIT(&groups->tree);
 	return groups;
 }
@@ -71,25 +84,23 @@ static void
 load(struct raft_groups *groups)
 {
 	storage_open(groups);
-	incarnations_init(
-	    &groups->incarnations, groups->node, "raft_life", groups->durable ? 0 : groups->incarnation, fence, groups);
+	watch_incarnations(groups, &groups->incarnations, groups->identity);
 }
 
-static struct raft *
-add(struct raft_groups *groups, const char *name, const struct raft_group_machine *machine, void *state,
-    const struct raft_options *options)
+/* Makes a new group one of this node's. */
+static void
+add(struct raft_groups *groups, struct raft *r, const char *name, const struct raft_group_machine *machine, void *state)
 {
-	struct raft *r = raft_create(groups->node, options);
 	[[maybe_unused]] struct raft *twin;
 
 	r->groups = groups;
+	r->incarnations = &groups->incarnations;
 	r->name = memory_copy(name, strlen(name));
 	r->hash = name[0] != '\0' ? fnv_text(FNV_BASIS, name) : 0;
 	r->machine = machine;
 	r->state = state;
 	twin = RB_INSERT(raft_tree, &groups->tree, r);
 	assert(twin == NULL && "there is a group of that name already");
-	return r;
 }
 
 /* ---- the only group of a node -------------------------------------------- */
@@ -134,12 +145,13 @@ struct raft *
 raft_new(struct node *node, const struct raft_machine *machine, const struct raft_options *options)
 {
 	struct raft_groups *groups = create(node);
-	struct raft *r = add(groups, "", &only, NULL, options);
+	struct raft *r = raft_create(node, NULL, 0, options);
 
+	add(groups, r, "", &only, r);
 	groups->is_single = true;
-	r->state = r;
 	r->only_machine = machine;
 	load(groups);
+	identity_begin(r);
 	raft_begin(r);
 	return r;
 }
@@ -174,11 +186,44 @@ struct raft *
 raft_groups_add(struct raft_groups *groups, const char *name, const struct raft_group_machine *machine, void *state,
     const struct raft_options *options)
 {
-	struct raft *r = add(groups, name != NULL ? name : "", machine, state, options);
+	struct raft *r = raft_create(groups->node, NULL, 0, options);
 
+	add(groups, r, name != NULL ? name : "", machine, state);
+	identity_begin(r);
 	storage_claim(r);
 	raft_begin(r);
 	return r;
+}
+
+/* Its members meet each other apart from all other nodes, so a group of a new name begins with new incarnations. */
+struct raft *
+raft_groups_add_among(struct raft_groups *groups, const char *name, const int *members, int count,
+    const struct raft_group_machine *machine, void *state, const struct raft_options *options)
+{
+	struct raft *r = raft_create(groups->node, members, count, options);
+
+	assert(name != NULL && name[0] != '\0' && "such a group needs a name");
+	add(groups, r, name, machine, state);
+	identity_begin(r);
+	r->incarnations = &r->own_incarnations;
+	watch_incarnations(groups, r->incarnations, r->peers[r->self].identity);
+	r->incarnations->among = r->members.has;
+	r->incarnations->group = r->name;
+	storage_claim(r);
+	raft_begin(r);
+	return r;
+}
+
+void
+raft_groups_remove(struct raft *r)
+{
+	struct raft_groups *groups = r->groups;
+
+	assert(!groups->is_single);
+	raft_requests_fail(r, "this node has left the group");
+	RB_REMOVE(raft_tree, &groups->tree, r);
+	raft_end(r);
+	storage_rewrite(groups);
 }
 
 void
@@ -190,10 +235,10 @@ raft_groups_receive(struct raft_groups *groups, const struct message *m)
 
 	if (peer == -1)
 		return;
-	if (!incarnations_admits(&groups->incarnations, peer, m))
-		return;
 	r = raft_groups_find(groups, json_is_string(name) ? json_string_value(name) : "");
-	if (r != NULL)
+	if (r == NULL && name == NULL) /* an announcement, for all groups of all nodes */
+		(void)incarnations_admits(&groups->incarnations, peer, m);
+	if (r != NULL && r->members.has[peer] && incarnations_admits(r->incarnations, peer, m))
 		raft_take(r, peer, m);
 }
 

@@ -71,7 +71,7 @@ have_reached(const struct raft *r, int64_t index)
 	for (int i = 0; i < r->count; i++) {
 		const struct raft_peer *p = &r->peers[i];
 
-		if (!r->membership.change.voters.has[i])
+		if (!r->membership.change.voters.has[i] || (raft_is_voter(r, i) && !identity_is_current(r, i)))
 			continue;
 		if (i == r->self || (p->heard_ms >= r->membership.change.round_ms && p->match_index >= index))
 			reached++;
@@ -123,7 +123,8 @@ hand_over(struct raft *r)
 	int best = -1;
 
 	for (int i = 0; i < r->count; i++)
-		if (raft_is_voter(r, i) && (best == -1 || r->peers[i].match_index > r->peers[best].match_index))
+		if (raft_is_voter(r, i) && identity_is_current(r, i) &&
+		    (best == -1 || r->peers[i].match_index > r->peers[best].match_index))
 			best = i;
 	raft_transfer(r, best);
 	raft_wake(r);

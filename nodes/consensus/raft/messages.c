@@ -1,6 +1,7 @@
 /*
  * The messages as JSON, and their handlers. struct raft_message says what the members mean. Each message also names its
- * "group", unless that has no name. Without a disk it has the sender's incarnation as "life" (incarnation.h).
+ * "group", unless that has no name. Without a disk it has the sender's incarnation as "life" (incarnation.h). A node
+ * that was wiped sends its "identity" instead (identity.c).
  */
 #include <assert.h>
 
@@ -155,23 +156,29 @@ static const struct type {
 /* What follows the members of every type. */
 struct sender {
 	const char *group;
-	int64_t life;
+	int64_t life, identity;
 };
 
 static const struct wire_member sender_members[] = {
     {WIRE_TEXT(struct sender, group), .optional = true},
     {WIRE_INTEGER(struct sender, life), .optional = true},
+    {WIRE_INTEGER(struct sender, identity), .optional = true},
     {},
 };
 
 void
 raft_send(struct raft *r, int peer, enum raft_type type, const struct raft_message *m)
 {
-	const int64_t life = r->groups->incarnations.own;
-	const struct sender sender = {.group = r->name[0] != '\0' ? r->name : NULL, .life = life != 0 ? life : -1};
+	const int64_t life = incarnations_named(r->incarnations);
+	const int64_t identity = r->peers[r->self].identity;
+	const struct sender sender = {
+	    .group = r->name[0] != '\0' ? r->name : NULL,
+	    .life = life != 0 ? life : -1,
+	    .identity = identity != 0 ? identity : -1,
+	};
 	const struct wire_type *wire = &types[type].wire;
 
-	assert(peer != r->self);
+	assert(raft_is_peer(r, peer));
 	if (type < RAFT_VOTE && detour_is_taken(r, peer))
 		detour_send(r, peer, wire_add(r->node, wire_message(r->node, wire, m), sender_members, &sender));
 	else
@@ -186,6 +193,7 @@ raft_take(struct raft *r, int peer, const struct message *m)
 
 	if (type == NULL)
 		return;
+	identity_heard(r, peer, json_integer_value(wire_direct_get(r->node, m, "identity")));
 	election_timer_wake(r, false);
 	type->handle(r, &message);
 	raft_finish(r);

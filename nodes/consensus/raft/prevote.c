@@ -20,6 +20,8 @@
 
 #include "raft_internal.h"
 
+constexpr int SILENT_ROUNDS = 16; /* of prevotes, about 3 s, before a missing majority is logged */
+
 /* ---- asking -------------------------------------------------------------- */
 
 static int64_t
@@ -47,11 +49,39 @@ prevote_stand_if_due(struct raft *r)
  *
  * A learner can tell when it is needed: a node that counts it as a voter asks for its prevote, and cannot get it
  * because its own log is behind. Until then the learner keeps quiet.
+ *
+ * A wiped node waits for a configuration that names it: votes for the earlier server may still be on their way.
  */
 static bool
 may_stand(const struct raft *r)
 {
-	return raft_is_voter(r, r->self) || r->election.is_needed;
+	return identity_is_current(r, r->self) && (raft_is_voter(r, r->self) || r->election.is_needed);
+}
+
+static int64_t
+has_answered(const struct raft_peer *peer)
+{
+	return peer->has_answered;
+}
+
+/* Tells the log why there is no leader, once for each time without one. */
+static void
+report_missing_majority(struct raft *r)
+{
+	struct buffer silent = {};
+	int voters = 0;
+
+	if (r->election.rounds > SILENT_ROUNDS || r->election.rounds++ < SILENT_ROUNDS ||
+	    raft_quorum_value(r, true, has_answered) == true)
+		return;
+	for (int i = 0; i < r->count; i++) {
+		voters += raft_is_voter(r, i);
+		if (i != r->self && raft_is_voter(r, i) && !(r->peers[i].has_answered && identity_is_current(r, i)))
+			buffer_printf(&silent, " %s", node_peer(r->node, i));
+	}
+	node_log(r->node, LOG_LEVEL_WARN, "raft%s%s: lacks a majority of its %d voters; no answer from%s",
+	    r->name[0] != '\0' ? " " : "", r->name, voters, buffer_string(&silent));
+	buffer_free(&silent);
 }
 
 /* Prevotes that came since the leader fell silent still count. The node asks again after about half a time-out. */
@@ -69,7 +99,7 @@ election_campaign(struct raft *r, bool transferred)
 		election_timer_reset(r);
 		return;
 	}
-	if (transferred || r->count == 1) {
+	if (transferred || r->members.count == 1) {
 		election_start(r);
 		return;
 	}
@@ -78,6 +108,7 @@ election_campaign(struct raft *r, bool transferred)
 	r->election.prevote_due = raft_now(r) + base / 2 + (int64_t)node_random(r->node, (uint64_t)base / 4);
 	r->role = ROLE_PRE_CANDIDATE;
 	raft_trace(r, "asks whether to stand in term %" PRId64, r->term + 1);
+	report_missing_majority(r);
 	election_ask(r, true);
 }
 

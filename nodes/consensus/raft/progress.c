@@ -159,6 +159,22 @@ first_next_index(const struct raft *r, const struct raft_peer *p)
 	return log_last(&r->log) + 1;
 }
 
+void
+progress_restart(struct raft *r, int peer)
+{
+	struct raft_peer *p = &r->peers[peer];
+
+	p->progress = PROGRESS_PROBE;
+	p->next_index = first_next_index(r, p);
+	p->match_index = p->round_sent = p->round_acked = 0;
+	p->lease_until = INT64_MIN;
+	p->paused = p->pins_log = false;
+	p->asked_index = p->asked_ms = 0;
+	p->unanswered_ms = INT64_MAX;
+	p->sent_ms = p->moved_ms = p->heard_ms = raft_now(r);
+	p->told_timeout_ms = raft_timeout_ms(r);
+}
+
 /*
  * "Raft handles this by having each leader commit a blank no-op entry into the log at the start of its term."
  * (Raft thesis §6.4)
@@ -168,22 +184,9 @@ first_next_index(const struct raft *r, const struct raft_peer *p)
 void
 progress_begin(struct raft *r)
 {
-	int64_t now = raft_now(r);
-
 	assert(r->role == ROLE_LEADER);
-	for (int i = 0; i < r->count; i++) {
-		struct raft_peer *p = &r->peers[i];
-
-		p->progress = PROGRESS_PROBE;
-		p->next_index = first_next_index(r, p);
-		p->match_index = p->round_sent = p->round_acked = 0;
-		p->lease_until = INT64_MIN;
-		p->paused = p->pins_log = false;
-		p->asked_index = p->asked_ms = 0;
-		p->unanswered_ms = INT64_MAX;
-		p->sent_ms = p->moved_ms = p->heard_ms = now;
-		p->told_timeout_ms = raft_timeout_ms(r);
-	}
+	for (int i = 0; i < r->count; i++)
+		progress_restart(r, i);
 	if (r->latency.known)
 		r->leader_timeout_ms = 0;
 	r->rounds.last = 0;

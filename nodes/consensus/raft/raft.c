@@ -41,7 +41,8 @@ majority_value(
 		if (value <= best || value > at_most)
 			continue;
 		for (int k = 0; k < r->count; k++)
-			reached += voters->has[k] && (k == r->self ? own : of(&r->peers[k])) >= value;
+			reached += voters->has[k] && (k == r->self ? own : of(&r->peers[k])) >= value &&
+				   identity_is_current(r, k);
 		if (reached >= raft_quorum(voters))
 			best = value;
 		else
@@ -168,7 +169,7 @@ flush(struct node *, void *arg)
 {
 	struct raft *r = arg;
 
-	r->turn.flushing = false;
+	r->turn.flush = 0;
 	if (r->role == ROLE_LEADER)
 		replication_flush(r);
 	raft_finish(r);
@@ -177,10 +178,8 @@ flush(struct node *, void *arg)
 void
 raft_wake(struct raft *r)
 {
-	if (r->turn.flushing)
-		return;
-	r->turn.flushing = true;
-	node_after(r->node, 0, flush, r, NULL);
+	if (r->turn.flush == 0)
+		r->turn.flush = node_after(r->node, 0, flush, r, NULL);
 }
 
 /* ---- requests ------------------------------------------------------------ */
@@ -219,7 +218,7 @@ limits_of(const struct node *n)
 }
 
 struct raft *
-raft_create(struct node *node, const struct raft_options *options)
+raft_create(struct node *node, const int *members, int count, const struct raft_options *options)
 {
 	struct raft *r = memory_zero(sizeof(*r));
 
@@ -228,6 +227,15 @@ raft_create(struct node *node, const struct raft_options *options)
 	r->count = node_count(node);
 	r->self = node_index(node);
 	r->peers = memory_zero((size_t)r->count * sizeof(*r->peers));
+	r->members.has = memory_zero((size_t)r->count * sizeof(*r->members.has));
+	r->members.count = members != NULL ? count : r->count;
+	for (int i = 0; i < r->members.count; i++) {
+		const int member = members != NULL ? members[i] : i;
+
+		assert(member >= 0 && member < r->count && !r->members.has[member] && "members are distinct nodes");
+		r->members.has[member] = true;
+	}
+	assert(r->members.has[r->self] && "only its members add a group");
 	configuration_begin(r);
 	detour_forget(r);
 	r->voted_for = r->leader = r->handover.to = -1;
@@ -254,12 +262,16 @@ void
 raft_end(struct raft *r)
 {
 	node_cancel(r->node, r->turn.timer);
+	node_cancel(r->node, r->turn.flush);
 	progress_end(r);
 	raft_requests_free(r);
 	follower_forget(r);
 	log_reset(&r->log, 0, 0, NULL);
 	configuration_end(r);
 	buffer_free(&r->incoming.text);
+	if (r->incarnations == &r->own_incarnations)
+		incarnations_free(r->incarnations);
+	free(r->members.has);
 	free(r->peers);
 	free(r->name);
 	free(r);

@@ -197,6 +197,9 @@ json_t *raft_describe_consensus(const struct raft *, raft_command_text_fn *);
  * Each node of init is a voter or a learner. Only voters count towards majorities. A learner gets the log, runs the
  * state machine and takes requests like any follower, but the others go on without it. The configuration, which says
  * who votes, is part of the log: with --data-dir it outlives restarts, and it holds until the program changes it again.
+ *
+ * A learner's disk may be wiped, if its later inits have "initial_member_ids" (node_is_joining()). It is then a new
+ * server under the old name: it catches up as a learner, and only configurations that add it from then on count it.
  */
 
 /*
@@ -232,8 +235,8 @@ bool raft_is_voter(const struct raft *, int node);
  * a node. A program with several, such as one for each part of its data, uses these functions in place of raft_new(),
  * raft_receive() and raft_free(). All other functions above work on each group.
  *
- * Each group has the nodes of init as its members, and its own voters among them. Groups know nothing of each other:
- * there is no order between the commands of two of them.
+ * A group's members are all nodes of init, or those that the program names. Only they get its log, and it has its own
+ * voters among them. Groups know nothing of each other: there is no order between the commands of two of them.
  */
 struct raft_groups;
 
@@ -248,15 +251,36 @@ struct raft_group_machine {
 /* To be called in start(). With --data-dir this loads the records of all groups. */
 struct raft_groups *raft_groups_new(struct node *);
 /*
- * Starts this node's part in a group, in start() or later. The name is copied, and must not be in use. Messages of a
- * group that was not added yet are dropped. With --data-dir this restores the state machine, and records of groups that
- * are never added are kept. NULL stands for the group without a name, which continues what a program with raft_new()
- * has stored.
+ * Starts this node's part in a group of all nodes, in start() or later. The name is copied, and must not be in use.
+ * Messages of a group that was not added yet are dropped. With --data-dir this restores the state machine, and records
+ * of groups that are never added are kept. NULL stands for the group without a name, which continues what a program
+ * with raft_new() has stored.
  *
  * The program owns the machine and its state. The engine borrows them until raft_groups_free(), and never frees them.
  */
 struct raft *raft_groups_add(struct raft_groups *, const char *name, const struct raft_group_machine *, void *state,
     const struct raft_options *);
+/*
+ * The same for a group of `count` nodes, which needs a name. The members are places in the list of init, and this node
+ * is one of them. The array is copied. Each member must name the same members, whenever it starts. Other nodes know
+ * nothing of the group, so the program must pass their clients' requests on to a member.
+ *
+ * If all members were wiped (node_is_joining(), and none is an initial member), the group begins anew with an empty
+ * log. Give it a name that it has never had, because messages of the old group may still arrive.
+ */
+struct raft *raft_groups_add_among(struct raft_groups *, const char *name, const int *members, int count,
+    const struct raft_group_machine *, void *state, const struct raft_options *);
+/*
+ * Ends this node's part in a group for good, and deletes its records. Waiting requests get error 11 or 0. Never add a
+ * group of that name again. Do not call it from a function of a state machine.
+ */
+void raft_groups_remove(struct raft *);
+/*
+ * Returns the names of the groups that have stored records and were not added yet, as a new array. Returns NULL if no
+ * earlier incarnation has stored anything. A group that has neither voted nor heard a leader has no records, unless
+ * raft_store_snapshot() was called.
+ */
+json_t *raft_groups_stored(const struct raft_groups *);
 /*
  * For a program that adds all its groups in start(), after the last one. If the node has loaded only records of
  * other groups, they are another program's: the node fails, and leaves them alone.

@@ -92,8 +92,11 @@ struct raft *raft_groups_find(const struct raft_groups *, const char *name);
 
 /* ---- raft.c: terms, roles, turns ----------------------------------------- */
 
-/* Creates a node's part in one group. The options are copied. groups.c fills in what the group needs besides. */
-struct raft *raft_create(struct node *, const struct raft_options *);
+/*
+ * Creates a node's part in one group. The options and members are copied; NULL stands for all nodes. groups.c fills in
+ * what the group needs besides.
+ */
+struct raft *raft_create(struct node *, const int *members, int count, const struct raft_options *);
 /* Starts it, once its records are loaded. */
 void raft_begin(struct raft *);
 void raft_end(struct raft *); /* frees it */
@@ -117,6 +120,13 @@ void raft_wake(struct raft *);
 
 /* Logs one decision of the protocol, at level debug. */
 void raft_trace(struct raft *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+
+/* Whether that place is another member of the group. */
+static inline bool
+raft_is_peer(const struct raft *r, int place)
+{
+	return place != r->self && r->members.has[place];
+}
 
 static inline int64_t
 raft_now(const struct raft *r)
@@ -219,6 +229,8 @@ void replication_stamp(struct raft *, int peer, struct raft_message *);
 /* Begins and ends the work of a leader. */
 void progress_begin(struct raft *);
 void progress_end(struct raft *);
+/* Forgets all that was known of a follower, and begins to probe it. */
+void progress_restart(struct raft *, int peer);
 /* Takes what replication_stamp() had added and the follower has sent back. False if it is no answer to this leader. */
 bool progress_heard(struct raft *, const struct raft_message *);
 /* The follower has mentioned its match index in a message about something else. */
@@ -262,7 +274,7 @@ void commit_up_to(struct raft *, int64_t index);
 
 /* Makes a set empty. It may be zeroed, or one in use. */
 void configuration_clear(const struct raft *, struct raft_voters *);
-/* Adds a node to a set. False if there is no such node, or if the set has it already. */
+/* Adds a node to a set. False if the group has no such member, or if the set has it already. */
 bool configuration_add(const struct raft *, struct raft_voters *, int node);
 /* Returns the entry for C_old,new, or with c_old NULL for C_new (a new reference). */
 json_t *configuration_entry(const struct raft *, const struct raft_voters *c_old, const struct raft_voters *c_new);
@@ -270,7 +282,7 @@ json_t *configuration_entry(const struct raft *, const struct raft_voters *c_old
 bool configuration_is_entry(const json_t *command);
 /* Whether a leader of this cluster can have made it. Only such a configuration may get into the log. */
 bool configuration_is_valid(const struct raft *, const json_t *entry);
-/* Makes all nodes voters. */
+/* Makes all members voters. */
 void configuration_begin(struct raft *);
 /* The log has changed: uses the latest configuration in it from now on. */
 void configuration_update(struct raft *);
@@ -279,6 +291,20 @@ void configuration_end(struct raft *); /* frees it */
 bool configuration_is_joint(const struct raft *);
 /* Whether this node knows that it is committed. */
 bool configuration_is_committed(const struct raft *);
+
+/* ---- identity.c: wiped nodes are new servers ----------------------------- */
+
+/* Decides which server this node is in a new group. */
+void identity_begin(struct raft *);
+/* A message has come from the server with that identity. */
+void identity_heard(struct raft *, int peer, int64_t identity);
+
+/* Whether the configuration in use means the server that is at this place now. If not, that server counts nowhere. */
+static inline bool
+identity_is_current(const struct raft *r, int place)
+{
+	return r->peers[place].identity == r->membership.identities[place];
+}
 
 /* ---- membership.c: changing the voters ----------------------------------- */
 
@@ -326,6 +352,8 @@ void storage_claim(struct raft *);
 void storage_begin(struct raft *);
 /* Stores what has changed since the last call. It is durable before any message of this turn leaves. */
 void storage_save(struct raft *);
+/* Replaces all records of the node by those that its groups need now. */
+void storage_rewrite(struct raft_groups *);
 /* The last entry that may be counted as stored here: it is durable. Without a disk, the last one of the log. */
 int64_t storage_synced(const struct raft *);
 
@@ -374,6 +402,8 @@ void raft_call_answer(struct raft_call *, json_t *body);
 
 /* ---- requests.c: client requests ----------------------------------------- */
 
+#define RAFT_FENCED "this node was started again without its memory"
+
 /* Takes a client's command or query. Steals command. Answers with error 11 at a limit. */
 void raft_request_submit(struct raft *, bool is_query, struct raft_client, json_t *command);
 /* Creates a request without a client. Steals command. */
@@ -392,8 +422,8 @@ void raft_requests_reroute(struct raft *);
 void raft_requests_applied(struct raft *, int64_t index, const struct raft_entry *, json_t *body);
 /* A snapshot covers entries up to `index`: nobody can tell what became of the commands proposed there. */
 void raft_requests_covered(struct raft *, int64_t index);
-/* This node takes no part any more: answers everybody with an error. */
-void raft_requests_fence(struct raft *);
+/* This node takes no part any more: answers everybody with an error that has this text. */
+void raft_requests_fail(struct raft *, const char *why);
 /* Answers requests that have waited too long. */
 void raft_requests_tick(struct raft *);
 int64_t raft_requests_next(const struct raft *);

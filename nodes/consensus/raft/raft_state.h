@@ -90,7 +90,8 @@ struct raft_request {
 	json_t *command;           /* owned; NULL once it is in the log */
 	struct raft_client client; /* to be answered; none if a peer has forwarded it: */
 	int peer;                  /* ... this one (-1: none), ... */
-	int64_t peer_id;           /* ... which knows it by this number */
+	int64_t peer_id;           /* ... which knows it by this number ... */
+	int64_t peer_incarnation;  /* ... in this incarnation */
 	int64_t born_ms;
 	int64_t id;    /* forwarded: its number, ... */
 	int leader;    /* ... and to whom */
@@ -126,11 +127,23 @@ struct raft_detour {
 	int64_t direct_ms; /* leader: when the peer last answered while it needed no detour */
 };
 
+/* The requests that one server has forwarded to us. */
+struct raft_forwards {
+	int64_t identity;
+	struct dedup seen;
+};
+
+constexpr int RAFT_IDENTITIES_KEPT = 4; /* servers that have had the same place, whose late messages are recognised */
+
 struct raft_peer {
+	/* identity.c */
+	int64_t identity; /* of the server whose message came last from this place; all below is about that server */
+
 	/* election.c, prevote.c: as a voter */
 	bool vote_granted;             /* it votes for us in the term in which we are a candidate */
 	bool prevote_granted;          /* it would vote for us in the next term */
 	bool prevote_waits;            /* it has asked for our prevote, and is answered when our promise ends */
+	bool has_answered;             /* a request for a prevote, since a leader was heard or the term began */
 	int64_t last_index, last_term; /* the end of its log when it answered */
 
 	/* replication.c, progress.c: as our follower */
@@ -162,7 +175,7 @@ struct raft_peer {
 	size_t snapshot_offset; /* of the chunk on its way */
 
 	/* forwarding.c */
-	struct dedup forwards; /* the requests that it has forwarded to us */
+	struct raft_forwards forwards[RAFT_IDENTITIES_KEPT]; /* the most recently used first */
 
 	/* detour.c */
 	struct raft_detour detour;
@@ -199,7 +212,7 @@ enum role { ROLE_FOLLOWER, ROLE_PRE_CANDIDATE, ROLE_CANDIDATE, ROLE_LEADER };
 struct raft_turn {
 	uint64_t timer;
 	int64_t timer_due;
-	bool flushing; /* replication_flush() will run at the end of this turn */
+	uint64_t flush; /* the timer that runs replication_flush() at the end of this turn; 0: none */
 };
 
 /* election_timer.c, prevote.c: when this node stands for election, and when it may vote. */
@@ -210,6 +223,7 @@ struct raft_election {
 	int64_t promise_until; /* before this it votes for nobody else than its leader */
 	bool gave_way;         /* to another node that asked for prevotes, since a leader was heard or the term began */
 	bool is_needed; /* since then, a node that counts on our vote has asked for it with a log that is behind */
+	int rounds;     /* since then, how often this node has asked for prevotes */
 };
 
 /* transfer.c: handing over leadership. */
@@ -224,6 +238,7 @@ struct raft_handover {
 struct raft_membership {
 	json_t *configuration;           /* the latest one in the log; owned. NULL: there is none, and all nodes vote */
 	struct raft_voters c_old, c_new; /* the same, decoded; c_old is empty unless the configuration is joint */
+	int64_t *identities;             /* by place: the server that it means; owned */
 	struct raft_change change;       /* leader */
 };
 
@@ -266,7 +281,10 @@ struct raft {
 	const struct raft_machine *only_machine; /* raft_new(): what `machine` calls */
 	struct raft_options options;
 	struct raft_limits limits;
-	int count, self; /* nodes are named by their place in the list of init */
+	int count, self;                      /* nodes are named by their place in the list of init */
+	struct raft_voters members;           /* the nodes that get the log */
+	struct incarnations *incarnations;    /* those of `groups`, or if the program has named the members: */
+	struct incarnations own_incarnations; /* ... these */
 
 	/* Figure 2. */
 	enum role role;
@@ -275,7 +293,7 @@ struct raft {
 	int leader;    /* of this term; -1: not known */
 	struct raft_log log;
 	int64_t commit_index, last_applied;
-	struct raft_peer *peers; /* by place; this node's own is not used */
+	struct raft_peer *peers; /* by place; this node's own has only its identity */
 
 	/* Each of these belongs to the modules that its struct names. */
 	struct raft_turn turn;
@@ -302,10 +320,11 @@ RB_PROTOTYPE(raft_tree, raft, entry, by_name)
 
 struct raft_groups {
 	struct node *node;
-	struct raft_tree tree; /* by name */
-	bool is_single;        /* made by raft_new(): there will be no others */
-	int64_t incarnation;   /* the same for each group */
-	struct incarnations incarnations;
+	struct raft_tree tree;            /* by name */
+	bool is_single;                   /* made by raft_new(): there will be no others */
+	int64_t incarnation;              /* the same for each group */
+	int64_t identity;                 /* identity.c: this node's, if it was wiped; otherwise 0 */
+	struct incarnations incarnations; /* of the groups of all nodes */
 
 	/* storage.c */
 	bool durable;

@@ -269,7 +269,7 @@ replication_flush(struct raft *r)
 	assert(r->role == ROLE_LEADER);
 	commit_advance(r);
 	for (int i = 0; i < r->count; i++)
-		if (i != r->self)
+		if (raft_is_peer(r, i))
 			flush[r->peers[i].progress](r, i);
 }
 
@@ -282,7 +282,7 @@ replication_next(const struct raft *r)
 		return INT64_MAX;
 	next = thrifty_next(r);
 	for (int i = 0; i < r->count; i++)
-		if (i != r->self && raft_heartbeat_due(&r->peers[i]) < next)
+		if (raft_is_peer(r, i) && raft_heartbeat_due(&r->peers[i]) < next)
 			next = raft_heartbeat_due(&r->peers[i]);
 	return next;
 }

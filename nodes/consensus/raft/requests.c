@@ -19,8 +19,6 @@
 
 constexpr int TICK_MS = 50; /* how often the age of requests is looked at */
 
-#define FENCED "this node was started again without its memory"
-
 /* ---- answers ------------------------------------------------------------- */
 
 void
@@ -84,15 +82,15 @@ raft_request_move(struct raft *r, struct raft_request *request, enum request_sta
  * forwarded one. With that the other node recognises it when it applies the entry: forwarding_applied().
  */
 static json_t *
-wrap(struct raft *r, struct raft_request *request)
+wrap(struct raft_request *request)
 {
 	json_t *command = request->command;
 
 	request->command = NULL;
 	if (request->peer == -1)
 		return json_pack("[o]", command);
-	return json_pack("[o, i, I, I]", command, request->peer,
-	    (json_int_t)r->peers[request->peer].forwards.incarnation, (json_int_t)request->peer_id);
+	return json_pack("[o, i, I, I]", command, request->peer, (json_int_t)request->peer_incarnation,
+	    (json_int_t)request->peer_id);
 }
 
 json_t *
@@ -105,7 +103,7 @@ raft_request_command(const json_t *entry)
 static void
 propose(struct raft *r, struct raft_request *request)
 {
-	json_t *command = wrap(r, request);
+	json_t *command = wrap(request);
 
 	if (!replication_propose(r, command)) {
 		fail(r, request, ERROR_TEMPORARILY_UNAVAILABLE, "too much is waiting to be committed");
@@ -157,9 +155,9 @@ raft_request_submit(struct raft *r, bool is_query, struct raft_client client, js
 	struct raft_request *request;
 
 	assert((client.request != NULL || client.call != NULL) && command != NULL);
-	if (r->groups->incarnations.is_fenced) {
+	if (r->incarnations->is_fenced) {
 		json_decref(command);
-		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, FENCED));
+		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RAFT_FENCED));
 		return;
 	}
 	if (r->clients.count >= r->limits.requests) {
@@ -277,13 +275,13 @@ is_undone(const struct raft_request *request)
 }
 
 void
-raft_requests_fence(struct raft *r)
+raft_requests_fail(struct raft *r, const char *why)
 {
 	for (int stage = 0; stage < REQUEST_STAGES; stage++) {
 		struct raft_request *request, *next;
 
 		TAILQ_FOREACH_SAFE (request, &r->clients.requests[stage], entry, next)
-			fail(r, request, is_undone(request) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_TIMEOUT, FENCED);
+			fail(r, request, is_undone(request) ? ERROR_TEMPORARILY_UNAVAILABLE : ERROR_TIMEOUT, why);
 	}
 }
 

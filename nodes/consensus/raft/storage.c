@@ -36,15 +36,19 @@ constexpr int PROMISE_MIN_MS = 256;   /* the shortest promise that is stored */
 /* ---- records ------------------------------------------------------------- */
 
 struct record {
-	int64_t starts, index, term, promise_ms;
+	int64_t starts, identity, index, term, promise_ms;
 	int voted_for;
 	json_t *command, *configuration, *state;
 };
 
 #define R struct record
 
-/* This node was started for the Nth time. */
-static const struct wire_member start[] = {{WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1}, {}};
+/* This node was started for the Nth time. A wiped node also has its identity (identity.c). */
+static const struct wire_member start[] = {
+    {WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1},
+    {WIRE_INTEGER(R, identity), .optional = true},
+    {},
+};
 
 /* The current term and vote, which is null if there is none, and the longest promise not to vote. */
 static const struct wire_member vote[] = {
@@ -74,7 +78,10 @@ static const struct wire_member append[] = {
 static json_t *
 incarnation_record(const struct raft_groups *groups)
 {
-	return wire_encode(groups->node, start, &(struct record){.starts = groups->starts});
+	const struct record record = {
+	    .starts = groups->starts, .identity = groups->identity != 0 ? groups->identity : -1};
+
+	return wire_encode(groups->node, start, &record);
 }
 
 /* Returns a record of this group, as new JSON. */
@@ -129,6 +136,7 @@ take_incarnation(struct raft_groups *groups, struct decoded *stored)
 	if (!wire_direct_decode(groups->node, start, stored, &record) || record.starts <= groups->starts)
 		return false;
 	groups->starts = record.starts;
+	groups->identity = record.identity > 0 ? record.identity : 0;
 	return true;
 }
 
@@ -262,6 +270,20 @@ storage_claim(struct raft *r)
 	json_object_del(r->groups->unclaimed, r->name);
 }
 
+json_t *
+raft_groups_stored(const struct raft_groups *groups)
+{
+	json_t *names, *records;
+	const char *name;
+
+	if (groups->starts <= 1)
+		return NULL;
+	names = json_array();
+	json_object_foreach (groups->unclaimed, name, records)
+		json_array_append_new(names, json_string(name));
+	return names;
+}
+
 void
 raft_groups_refuse_others(struct raft_groups *groups)
 {
@@ -281,7 +303,7 @@ static void
 resume(struct raft *r)
 {
 	r->election.promise_until = raft_now(r) + r->storage.promise_ms;
-	if (r->count == 1) {
+	if (r->members.count == 1) {
 		r->term++;
 		r->voted_for = -1;
 	}
@@ -289,14 +311,23 @@ resume(struct raft *r)
 	    log_last(&r->log));
 }
 
-void
-storage_begin(struct raft *r)
+/*
+ * A wiped node has lost its term and its count of starts. So it ignores what was forwarded to it before the first term
+ * in which it leads (become_leader()), and takes the numbers of its own requests from a range that it has drawn.
+ */
+static void
+begin_wiped(struct raft *r, int64_t identity)
+{
+	r->storage.start_term = RAFT_TERM_MAX;
+	r->clients.incarnation = identity;
+	r->clients.next_forward += identity % (INCARNATIONS_MAX / 2) << INCARNATION_SHIFT;
+}
+
+static void
+begin_durable(struct raft *r)
 {
 	struct raft_storage *s = &r->storage;
 
-	r->clients.incarnation = r->groups->durable ? 0 : r->groups->incarnation;
-	if (!r->groups->durable)
-		return;
 	s->start_term = s->term = r->term;
 	s->voted_for = r->voted_for;
 	if (r->groups->starts > 1)
@@ -305,6 +336,17 @@ storage_begin(struct raft *r)
 	s->written = log_last(&r->log);
 	r->log.changed = s->written + 1;
 	s->syncs = node_syncs(r->node);
+}
+
+void
+storage_begin(struct raft *r)
+{
+	if (r->groups->durable)
+		begin_durable(r);
+	else
+		r->clients.incarnation = r->groups->incarnation;
+	if (r->peers[r->self].identity != 0)
+		begin_wiped(r, r->peers[r->self].identity);
 }
 
 /* ---- term and vote ------------------------------------------------------- */
@@ -408,13 +450,16 @@ add_records(struct raft *r, json_t *records)
  * "Once a server completes writing a snapshot, it may delete all log entries up through the last included index" (Raft
  * §7)
  */
-static void
-rewrite(struct raft_groups *groups)
+void
+storage_rewrite(struct raft_groups *groups)
 {
-	json_t *records = json_array(), *kept;
+	json_t *records, *kept;
 	const char *name;
 	struct raft *r;
 
+	if (!groups->durable)
+		return;
+	records = json_array();
 	json_array_append_new(records, incarnation_record(groups));
 	RB_FOREACH (r, raft_tree, &groups->tree)
 		add_records(r, records);
@@ -426,8 +471,7 @@ rewrite(struct raft_groups *groups)
 void
 raft_store_snapshot(struct raft *r)
 {
-	if (r->groups->durable)
-		rewrite(r->groups);
+	storage_rewrite(r->groups);
 }
 
 /* Whether most of what is stored is out of date: RAFT_STORED_FACTOR, RAFT_STORED_BYTES. */
@@ -447,7 +491,7 @@ storage_save(struct raft *r)
 		return;
 	if (r->log.changed <= r->log.base || is_large(r)) {
 		raft_trace(r, "stores a snapshot up to %" PRId64, r->last_applied);
-		rewrite(r->groups);
+		storage_rewrite(r->groups);
 		return;
 	}
 	store_vote(r);

@@ -30,7 +30,8 @@ thrifty_is_pair(const struct raft *r)
 bool
 thrifty_is_pair_with(const struct raft *r, int peer)
 {
-	return thrifty_is_pair(r) && raft_is_voter(r, r->self) && raft_is_voter(r, peer);
+	return thrifty_is_pair(r) && raft_is_voter(r, r->self) && raft_is_voter(r, peer) &&
+	       identity_is_current(r, r->self) && identity_is_current(r, peer);
 }
 
 static int64_t
@@ -59,7 +60,7 @@ is_chosen_among(const struct raft *r, const struct raft_voters *voters, int peer
 	if (!voters->has[peer])
 		return false;
 	for (int i = 0; i < r->count; i++) {
-		if (i == r->self || !voters->has[i] || !is_reliable(r, &r->peers[i]))
+		if (i == r->self || !voters->has[i] || !identity_is_current(r, i) || !is_reliable(r, &r->peers[i]))
 			continue;
 		reliable++;
 		before += i < peer;
