@@ -6,13 +6,15 @@
  * entry that was committed when the query arrived. So each request takes effect at one moment between its arrival and
  * its reply.
  *
- * Clients send read, write and cas. All messages between nodes are Raft's (nodes/consensus/raft/README.md).
+ * Clients send read, write and cas. An administrator sends remove_member and add_member, which make a node a learner or
+ * a voter; a learner's disk may be wiped. All messages between nodes are Raft's (nodes/consensus/raft/README.md).
  *
  * Promises: linearizability, even if the network loses, delays or repeats messages. The store makes progress wherever a
  * majority of the nodes can talk to each other. After a partition, the median time to recover is within two election
  * time-outs (RAFT_TIMEOUT_MIN_MS on a fast network). Error 20 means that there is no such key, and error 22 that a cas
  * found a different value. After error 11 the operation has not happened and never will. After error 0 its outcome is
- * unknown.
+ * unknown. A client may repeat its latest request with the same msg_id, at any node: it is performed once
+ * (client_sessions.h).
  *
  * With --reconfigure-every the leader keeps moving the right to vote to other nodes, by joint consensus (Raft §6).
  * Answers stay linearizable, and all nodes serve clients. Progress then needs a majority of the current voters, of
@@ -106,7 +108,15 @@ handle_update(struct node *n, const struct message *m)
 	if (command == NULL)
 		return;
 	capacity_bound(n, command, CAPACITY_RAFT_BYTES);
-	raft_propose(store->raft, node_defer(n, m), command);
+	raft_propose_once(store->raft, m, command);
+}
+
+static void
+handle_member(struct node *n, const struct message *m)
+{
+	struct store *store = node_state(n);
+
+	raft_administer(store->raft, m);
 }
 
 static void
@@ -181,6 +191,8 @@ static const struct route routes[] = {
     {"read", handle_read},
     {"write", handle_update},
     {"cas", handle_update},
+    {"add_member", handle_member},
+    {"remove_member", handle_member},
     RAFT_ROUTES(handle_raft),
     {},
 };

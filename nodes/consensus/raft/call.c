@@ -30,12 +30,12 @@ withdraw(struct raft *r, const struct raft_call *call)
 				raft_request_free(r, request);
 }
 
-static json_t *
-perform(struct raft *r, bool is_query, json_t *command)
+json_t *
+raft_call(struct raft *r, bool is_query, json_t *command, json_t *tag)
 {
 	struct raft_call call = {};
 
-	raft_request_submit(r, is_query, (struct raft_client){.call = &call}, command);
+	raft_request_submit(r, is_query, (struct raft_client){.call = &call}, command, tag);
 	raft_finish(r);
 	if (call.reply != NULL || task_wait(r->node, &call.task) == TASK_OK)
 		return call.reply;
@@ -48,11 +48,11 @@ perform(struct raft *r, bool is_query, json_t *command)
 json_t *
 task_raft_propose(struct raft *r, json_t *command)
 {
-	return perform(r, false, command);
+	return raft_call(r, false, command, NULL);
 }
 
 json_t *
 task_raft_query(struct raft *r, json_t *query)
 {
-	return perform(r, true, query);
+	return raft_call(r, true, query, NULL);
 }

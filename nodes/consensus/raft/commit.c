@@ -15,11 +15,14 @@ apply(struct raft *r, int64_t index)
 {
 	const struct raft_entry *entry = log_at(&r->log, index);
 	json_t *command = raft_request_command(entry->command), *body = NULL;
+	const json_t *tag = raft_request_tag(entry->command);
 
 	assert(index == r->last_applied + 1);
 	r->last_applied = index;
 	safety_check_committed(r);
-	if (command != NULL)
+	if (tag != NULL)
+		body = raft_sessions_apply(r, index, command, tag);
+	else if (command != NULL)
 		body = r->machine->apply(r->state, command);
 	assert((command == NULL) == (body == NULL));
 	raft_requests_applied(r, index, entry, body);

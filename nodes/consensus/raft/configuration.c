@@ -120,6 +120,17 @@ configuration_is_valid(const struct raft *r, const json_t *entry)
 	return valid;
 }
 
+bool
+configuration_voters_at(const struct raft *r, int64_t index, struct raft_voters *voters)
+{
+	const json_t *entry = log_configuration(&r->log, index);
+
+	if (!decode_voters(r, json_object_get(entry, "voters"), voters))
+		for (int i = 0; i < r->count; i++)
+			configuration_add(r, voters, i);
+	return json_object_get(entry, "old_voters") == NULL;
+}
+
 /* ---- the configuration in use -------------------------------------------- */
 
 static void

@@ -40,6 +40,7 @@ forwarding_send(struct raft *r, struct raft_request *request)
 		.incarnation = r->clients.incarnation,
 		.is_query = request->is_query,
 		.command = request->command,
+		.tag = request->tag,
 		.term = r->term,
 		.match = r->follower.match_index});
 }
@@ -80,13 +81,13 @@ forwarding_ok(struct raft *r, const struct raft_message *m)
 		refused(r, request, m->peer, m->term);
 }
 
-/* The entry is [command, node, incarnation, id] if a node has forwarded it: see wrap() in requests.c. */
+/* The entry begins with [command, node, incarnation, id] if a node has forwarded it: see wrap() in requests.c. */
 void
 forwarding_applied(struct raft *r, const json_t *command, json_t *body)
 {
 	struct raft_request *request;
 
-	if (body == NULL || json_array_size(command) != 4 ||
+	if (body == NULL || json_array_size(command) < 4 ||
 	    json_integer_value(json_array_get(command, 1)) != r->self ||
 	    json_integer_value(json_array_get(command, 2)) != r->clients.incarnation)
 		return;
@@ -161,6 +162,7 @@ forwarding_receive(struct raft *r, const struct raft_message *m)
 		return;
 	}
 	request = raft_request_new(r, m->is_query, json_incref(m->command));
+	request->tag = json_incref(m->tag);
 	request->peer = m->peer;
 	request->peer_id = m->id;
 	request->peer_incarnation = m->incarnation;

@@ -169,22 +169,34 @@ raft_is_reconfiguring(const struct raft *r)
  * latest configuration is not committed or is not a simple majority)" (Raft thesis §4.3)
  */
 bool
-raft_reconfigure(struct raft *r, const int *voters, int count)
+membership_begin(struct raft *r, const struct raft_voters *voters)
 {
-	bool valid = count > 0;
+	const size_t bytes = (size_t)r->count * sizeof(*voters->has);
 
 	if (!forwarding_is_leader(r) || raft_is_reconfiguring(r) || !raft_is_voter(r, r->self))
 		return false;
+	if (memcmp(voters->has, r->membership.c_new.has, bytes) == 0)
+		return true;
 	configuration_clear(r, &r->membership.change.voters);
-	for (int i = 0; valid && i < count; i++)
-		valid = configuration_add(r, &r->membership.change.voters, voters[i]);
-	if (!valid || memcmp(r->membership.change.voters.has, r->membership.c_new.has,
-			  (size_t)r->count * sizeof(*r->membership.c_new.has)) == 0) {
-		membership_forget(r);
-		return valid;
-	}
+	memcpy(r->membership.change.voters.has, voters->has, bytes);
+	r->membership.change.voters.count = voters->count;
 	raft_trace(r, "begins a change of voters");
 	begin_round(r);
-	raft_finish(r);
 	return true;
+}
+
+bool
+raft_reconfigure(struct raft *r, const int *voters, int count)
+{
+	struct raft_voters set = {};
+	bool valid = count > 0;
+
+	configuration_clear(r, &set);
+	for (int i = 0; valid && i < count; i++)
+		valid = configuration_add(r, &set, voters[i]);
+	valid = valid && membership_begin(r, &set);
+	free(set.has);
+	if (valid)
+		raft_finish(r);
+	return valid;
 }

@@ -187,14 +187,14 @@ raft_wake(struct raft *r)
 void
 raft_propose(struct raft *r, struct request *request, json_t *command)
 {
-	raft_request_submit(r, false, (struct raft_client){.request = request}, command);
+	raft_request_submit(r, false, (struct raft_client){.request = request}, command, NULL);
 	raft_finish(r);
 }
 
 void
 raft_query(struct raft *r, struct request *request, json_t *query)
 {
-	raft_request_submit(r, true, (struct raft_client){.request = request}, query);
+	raft_request_submit(r, true, (struct raft_client){.request = request}, query, NULL);
 	raft_finish(r);
 }
 
@@ -238,6 +238,7 @@ raft_create(struct node *node, const int *members, int count, const struct raft_
 	assert(r->members.has[r->self] && "only its members add a group");
 	configuration_begin(r);
 	detour_forget(r);
+	r->sessions = client_sessions_new(node);
 	r->voted_for = r->leader = r->handover.to = -1;
 	r->turn.timer_due = INT64_MAX;
 	for (int i = 0; i < REQUEST_STAGES; i++)
@@ -268,6 +269,7 @@ raft_end(struct raft *r)
 	follower_forget(r);
 	log_reset(&r->log, 0, 0, NULL);
 	configuration_end(r);
+	client_sessions_free(r->sessions);
 	buffer_free(&r->incoming.text);
 	if (r->incarnations == &r->own_incarnations)
 		incarnations_free(r->incarnations);

@@ -145,6 +145,17 @@ void raft_receive(struct raft *, const struct message *);
 void raft_propose(struct raft *, struct request *, json_t *command);
 
 /*
+ * The same for a client that may send its request again, with the same msg_id and to any node (Raft thesis §6.3). Call
+ * it in the handler of that request, which it defers. The command is performed once, and each copy gets its result. A
+ * request that is older than its client's last one, or whose result is forgotten, gets error 0 and is not performed.
+ * Error 11 only says that this copy has done nothing. client_sessions.h says what clients must keep to, and has the
+ * limits. The sessions are a part of Raft's snapshots, so the state machine need not know of them.
+ *
+ * The command must not be an object with the member "raft_member", and a reply must not change after apply().
+ */
+void raft_propose_once(struct raft *, const struct message *, json_t *command);
+
+/*
  * Answers the request with what query() returns. The answer is linearizable (Raft §8), though no entry is written.
  * Consumes the request, steals the query. Error 11 if it was not performed in time.
  */
@@ -227,6 +238,22 @@ bool raft_is_reconfiguring(const struct raft *);
  * midst of a change both the old and the new voters do.
  */
 bool raft_is_voter(const struct raft *, int node);
+
+/*
+ * Handles an administrator's {"type": "add_member" or "remove_member", "node_id": ID} at any node. It makes that node
+ * a voter or a learner, and replies once the change is committed: from then on a removed node may be wiped. The
+ * request has a session, as in raft_propose_once(), so a late copy undoes nothing. Error 22: it is the last voter.
+ * Error 1: there is no such node. Error 0: the change is not complete, and the request should be repeated.
+ */
+void raft_administer(struct raft *, const struct message *);
+
+/*
+ * The two halves of that, for a program with several groups. raft_member_change() returns the request as
+ * {"node_id", "is_member", "tag"} (a new reference), or answers it with an error and returns NULL.
+ * task_raft_change_member() makes such a change (borrowed) in one group, and returns like task_raft_propose().
+ */
+json_t *raft_member_change(struct node *, const struct message *);
+json_t *task_raft_change_member(struct raft *, const json_t *change);
 
 /* ---- several groups in one node ------------------------------------------ */
 

@@ -65,11 +65,12 @@ struct raft_message {
 	int64_t offset;
 	json_t *data; /* a string */
 	bool done;
+	int64_t sessions; /* 1: the snapshot has sessions; -1: it has none */
 
 	/* A client request and its result. */
 	int64_t id, incarnation;
 	bool is_query;
-	json_t *command;
+	json_t *command, *tag;
 	json_t *reply; /* NULL: the request was refused */
 
 	/* Detours and probes. */
@@ -287,6 +288,8 @@ void configuration_begin(struct raft *);
 /* The log has changed: uses the latest configuration in it from now on. */
 void configuration_update(struct raft *);
 void configuration_end(struct raft *); /* frees it */
+/* Sets the voters as of that entry, which is the base or in the log. Returns false if that configuration is joint. */
+bool configuration_voters_at(const struct raft *, int64_t index, struct raft_voters *);
 /* Whether the configuration in use is a C_old,new. */
 bool configuration_is_joint(const struct raft *);
 /* Whether this node knows that it is committed. */
@@ -308,12 +311,28 @@ identity_is_current(const struct raft *r, int place)
 
 /* ---- membership.c: changing the voters ----------------------------------- */
 
+/* As raft_reconfigure(), with a set that is copied. A function of the state machine may call it. */
+bool membership_begin(struct raft *, const struct raft_voters *);
 /* Leader: takes the next step of a change, if there is one and it is time. */
 void membership_advance(struct raft *);
 /* Leader: whether a committed configuration has no place for this node. */
 bool membership_must_step_down(const struct raft *);
 /* Drops the change whose new voters are catching up, if there is one. */
 void membership_forget(struct raft *);
+
+/* ---- administration.c: add_member and remove_member ---------------------- */
+
+/* Whether a command with a tag is an administrator's, and not the state machine's. */
+bool administration_is_command(const json_t *command);
+/* Performs such a command, which is in the entry at `index`. Returns the body of the reply. */
+json_t *administration_apply(struct raft *, int64_t index, const json_t *command);
+
+/* ---- sessions.c: each request once --------------------------------------- */
+
+/* Performs the command of the entry at `index`, unless its tag shows it to be a copy. Returns the body of the reply. */
+json_t *raft_sessions_apply(struct raft *, int64_t index, json_t *command, const json_t *tag);
+/* Replaces both the state machine's state and the sessions (NULL: none), or else neither. Both are borrowed. */
+bool raft_sessions_restore(struct raft *, json_t *state, const json_t *sessions);
 
 /* ---- safety.c: the properties of Figure 3, over all nodes of a simulation --- */
 
@@ -397,6 +416,8 @@ int64_t thrifty_next(const struct raft *);
 
 /* ---- call.c: requests of the program's own tasks -------------------------- */
 
+/* As task_raft_propose() or task_raft_query(), with a tag that may be NULL. Steals command and tag. */
+json_t *raft_call(struct raft *, bool is_query, json_t *command, json_t *tag);
 /* Gives a waiting task its answer. Steals body. */
 void raft_call_answer(struct raft_call *, json_t *body);
 
@@ -404,8 +425,8 @@ void raft_call_answer(struct raft_call *, json_t *body);
 
 #define RAFT_FENCED "this node was started again without its memory"
 
-/* Takes a client's command or query. Steals command. Answers with error 11 at a limit. */
-void raft_request_submit(struct raft *, bool is_query, struct raft_client, json_t *command);
+/* Takes a client's command or query. Steals command and tag (may be NULL). Answers with error 11 at a limit. */
+void raft_request_submit(struct raft *, bool is_query, struct raft_client, json_t *command, json_t *tag);
 /* Creates a request without a client. Steals command. */
 struct raft_request *raft_request_new(struct raft *, bool is_query, json_t *command);
 /* Sends a request that nobody has performed on its way: into the log, to the leader, or to wait for one. */
@@ -416,6 +437,8 @@ void raft_request_answer(struct raft *, struct raft_request *, json_t *body);
 void raft_request_free(struct raft *, struct raft_request *);
 /* The state machine's command in an entry's `command`. Borrowed; NULL for the no-op and configurations. */
 json_t *raft_request_command(const json_t *entry);
+/* The tag in an entry's `command`. Borrowed; NULL if it has none. */
+json_t *raft_request_tag(const json_t *entry);
 /* The leader has changed, has become known, or is lost. */
 void raft_requests_reroute(struct raft *);
 /* The entry at `index` was applied. `body` is the state machine's reply (stolen); NULL if it was not asked. */

@@ -18,6 +18,7 @@
 #include <sys/tree.h>
 
 #include "buffer.h"
+#include "client_sessions.h"
 #include "dedup.h"
 #include "incarnation.h"
 #include "raft.h"
@@ -88,6 +89,7 @@ struct raft_request {
 	enum request_stage stage;
 	bool is_query;
 	json_t *command;           /* owned; NULL once it is in the log */
+	json_t *tag;               /* of its client's request (sessions.c); owned, may be NULL */
 	struct raft_client client; /* to be answered; none if a peer has forwarded it: */
 	int peer;                  /* ... this one (-1: none), ... */
 	int64_t peer_id;           /* ... which knows it by this number ... */
@@ -253,6 +255,7 @@ struct raft_follower {
 struct raft_snapshot {
 	struct buffer text;
 	int64_t index, term; /* of the last entry that it stands for */
+	bool has_sessions;   /* the text is [state, sessions], and not the state alone */
 };
 
 /* read.c: a leader's rounds of heartbeats. */
@@ -306,6 +309,7 @@ struct raft {
 	struct raft_rounds rounds;
 	struct raft_clients clients;
 	struct raft_storage storage;
+	struct client_sessions *sessions;
 
 	struct rtt latency;        /* latency.c */
 	int64_t leader_timeout_ms; /* latency.c: the election time-out that the leader has announced; 0: none */

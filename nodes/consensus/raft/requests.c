@@ -27,6 +27,7 @@ raft_request_free(struct raft *r, struct raft_request *request)
 	TAILQ_REMOVE(&r->clients.requests[request->stage], request, entry);
 	r->clients.count--;
 	json_decref(request->command);
+	json_decref(request->tag);
 	free(request);
 }
 
@@ -80,17 +81,31 @@ raft_request_move(struct raft *r, struct raft_request *request, enum request_sta
 /*
  * What becomes the entry's command: [command] for the leader's own client, or [command, node, incarnation, id] for a
  * forwarded one. With that the other node recognises it when it applies the entry: forwarding_applied().
+ * If the request has a tag, that comes last.
  */
 static json_t *
 wrap(struct raft_request *request)
 {
-	json_t *command = request->command;
+	json_t *entry = json_array();
 
+	json_array_append_new(entry, request->command);
 	request->command = NULL;
-	if (request->peer == -1)
-		return json_pack("[o]", command);
-	return json_pack("[o, i, I, I]", command, request->peer, (json_int_t)request->peer_incarnation,
-	    (json_int_t)request->peer_id);
+	if (request->peer != -1) {
+		json_array_append_new(entry, json_integer(request->peer));
+		json_array_append_new(entry, json_integer(request->peer_incarnation));
+		json_array_append_new(entry, json_integer(request->peer_id));
+	}
+	if (request->tag != NULL)
+		json_array_append(entry, request->tag);
+	return entry;
+}
+
+json_t *
+raft_request_tag(const json_t *entry)
+{
+	const size_t size = json_array_size(entry);
+
+	return size == 2 || size == 5 ? json_array_get(entry, size - 1) : NULL;
 }
 
 json_t *
@@ -150,24 +165,27 @@ raft_request_new(struct raft *r, bool is_query, json_t *command)
 }
 
 void
-raft_request_submit(struct raft *r, bool is_query, struct raft_client client, json_t *command)
+raft_request_submit(struct raft *r, bool is_query, struct raft_client client, json_t *command, json_t *tag)
 {
 	struct raft_request *request;
 
 	assert((client.request != NULL || client.call != NULL) && command != NULL);
 	if (r->incarnations->is_fenced) {
 		json_decref(command);
+		json_decref(tag);
 		answer_client(client, node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, RAFT_FENCED));
 		return;
 	}
 	if (r->clients.count >= r->limits.requests) {
 		json_decref(command);
+		json_decref(tag);
 		answer_client(client,
 		    node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "%zu requests are waiting", r->clients.count));
 		return;
 	}
 	request = raft_request_new(r, is_query, command);
 	request->client = client;
+	request->tag = tag;
 	election_timer_wake(r, true);
 	raft_request_route(r, request);
 }

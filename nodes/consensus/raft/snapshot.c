@@ -76,7 +76,11 @@ static void
 make(struct raft *r)
 {
 	json_t *state = r->machine->snapshot(r->state);
+	json_t *sessions = client_sessions_snapshot(r->sessions);
 
+	r->outgoing.has_sessions = sessions != NULL;
+	if (sessions != NULL)
+		state = json_pack("[o, o]", state, sessions);
 	buffer_free(&r->outgoing.text);
 	encode_value(&r->outgoing.text, state);
 	json_decref(state);
@@ -115,6 +119,7 @@ snapshot_send(struct raft *r, int peer)
 	    .offset = (int64_t)p->snapshot_offset,
 	    .data = memory_made(json_stringn(r->outgoing.text.bytes + p->snapshot_offset, length)),
 	    .done = p->snapshot_offset + length == r->outgoing.text.length,
+	    .sessions = r->outgoing.has_sessions ? 1 : -1,
 	};
 	replication_stamp(r, peer, &m);
 	raft_send(r, peer, RAFT_SNAPSHOT, &m);
@@ -177,13 +182,15 @@ install(struct raft *r, int64_t index, int64_t term, json_t *configuration)
 static void
 complete(struct raft *r, json_t *configuration)
 {
-	json_t *state = decode_json(r->incoming.text.bytes, r->incoming.text.length);
+	json_t *whole = decode_json(r->incoming.text.bytes, r->incoming.text.length);
+	json_t *state = r->incoming.has_sessions ? json_array_get(whole, 0) : whole;
+	const json_t *sessions = r->incoming.has_sessions ? json_array_get(whole, 1) : NULL;
 
-	if (state != NULL && r->machine->restore(r->state, state))
+	if (state != NULL && raft_sessions_restore(r, state, sessions))
 		install(r, r->incoming.index, r->incoming.term, configuration);
 	else
 		node_log(r->node, LOG_LEVEL_ERROR, "raft: dropped a snapshot that is none");
-	json_decref(state);
+	json_decref(whole);
 	buffer_free(&r->incoming.text);
 	r->incoming.index = 0;
 }
@@ -200,6 +207,7 @@ take_chunk(struct raft *r, const struct raft_message *m)
 		buffer_free(&r->incoming.text);
 		r->incoming.index = m->index;
 		r->incoming.term = m->index_term;
+		r->incoming.has_sessions = m->sessions == 1;
 	}
 	if (m->index != r->incoming.index || m->index_term != r->incoming.term || m->offset < 0 ||
 	    (size_t)m->offset != r->incoming.text.length || length > RAFT_SNAPSHOT_BYTES - r->incoming.text.length)

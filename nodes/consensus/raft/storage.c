@@ -38,7 +38,7 @@ constexpr int PROMISE_MIN_MS = 256;   /* the shortest promise that is stored */
 struct record {
 	int64_t starts, identity, index, term, promise_ms;
 	int voted_for;
-	json_t *command, *configuration, *state;
+	json_t *command, *configuration, *state, *sessions;
 };
 
 #define R struct record
@@ -58,12 +58,13 @@ static const struct wire_member vote[] = {
     {},
 };
 
-/* The state machine after an entry, and the latest configuration up to there. It stands for all these entries. */
+/* The state machine, the sessions and the configuration after an entry. It stands for all entries up to there. */
 static const struct wire_member snapshot[] = {
     {WIRE_NUMBER(R, index), .as = "snapshot", .min = 1},
     {WIRE_NUMBER(R, term), .min = 1},
     {WIRE_JSON(R, configuration), .optional = true},
     {WIRE_JSON(R, state)},
+    {WIRE_JSON(R, sessions), .optional = true},
     {},
 };
 
@@ -106,11 +107,13 @@ static json_t *
 snapshot_record(struct raft *r)
 {
 	json_auto_t *state = r->machine->snapshot(r->state);
+	json_auto_t *sessions = client_sessions_snapshot(r->sessions);
 	const struct record record = {
 	    .index = r->last_applied,
 	    .term = log_term(&r->log, r->last_applied),
 	    .configuration = log_configuration(&r->log, r->last_applied),
 	    .state = state,
+	    .sessions = sessions,
 	};
 
 	return encode(r, snapshot, &record);
@@ -163,7 +166,7 @@ take_snapshot(struct raft *r, struct decoded *stored)
 		return false;
 	if (record.configuration != NULL && !configuration_is_valid(r, record.configuration))
 		return false;
-	if (!r->machine->restore(r->state, record.state))
+	if (!raft_sessions_restore(r, record.state, record.sessions))
 		return false;
 	log_reset(&r->log, record.index, record.term, record.configuration);
 	r->commit_index = r->last_applied = r->storage.snapshot_index = record.index;

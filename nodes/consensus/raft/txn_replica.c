@@ -96,7 +96,15 @@ handle_txn(struct node *n, const struct message *m)
 	if (txn_reads_only(txn))
 		raft_query(replica->raft, node_defer(n, m), json_incref(txn));
 	else
-		raft_propose(replica->raft, node_defer(n, m), command_of(n, txn));
+		raft_propose_once(replica->raft, m, command_of(n, txn));
+}
+
+static void
+handle_member(struct node *n, const struct message *m)
+{
+	struct txn_replica *replica = node_state(n);
+
+	raft_administer(replica->raft, m);
 }
 
 static void
@@ -148,6 +156,8 @@ txn_replica_describe_timer(struct node *n)
 
 const struct route txn_replica_routes[] = {
     {"txn", handle_txn},
+    {"add_member", handle_member},
+    {"remove_member", handle_member},
     RAFT_ROUTES(handle_raft),
     {},
 };

@@ -1,0 +1,142 @@
+/*
+ * An administrator's add_member and remove_member (Raft thesis §4.1 has them as AddServer and RemoveServer).
+ *
+ * The administrator repeats its request at other nodes, and a late copy must not undo a later change. So the request is
+ * a command of the log, with a session like any other (sessions.c):
+ *
+ *	{"raft_member": ID, "votes": true or false}
+ *
+ * Its result follows from the configuration before its entry, so it is the same on all nodes. If that configuration is
+ * as the command wants it, the change is complete. Otherwise the result is error 11, which a session does not keep, and
+ * the leader begins the change (membership.c). The node that has the administrator proposes the command until it gets
+ * another result. That also begins the change again if it was given up, or lost with its leader.
+ */
+#include <sys/param.h>
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "raft_internal.h"
+#include "task.h"
+
+constexpr int AGAIN_MIN_MS = 10; /* before the command is proposed again; each pause is twice as long */
+constexpr int AGAIN_MAX_MS = 320;
+
+/* ---- when the command is applied ----------------------------------------- */
+
+bool
+administration_is_command(const json_t *command)
+{
+	return json_object_get(command, "raft_member") != NULL;
+}
+
+/* An old entry that is applied late, as after a restart, begins nothing: later entries may have overruled it. */
+static bool
+is_news(const struct raft *r, int64_t index)
+{
+	return log_term(&r->log, index) == r->term && r->log.configuration_index < index;
+}
+
+/* `voters` are those before the entry. They become what the command wants. */
+static json_t *
+decide(struct raft *r, int64_t index, struct raft_voters *voters, int node, bool votes)
+{
+	if (voters->has[node] == votes)
+		return json_pack("{s:s}", "type", votes ? "add_member_ok" : "remove_member_ok");
+	if (!votes && voters->count == 1)
+		return node_error_body(ERROR_PRECONDITION_FAILED, "%s is the last member", node_peer(r->node, node));
+	voters->has[node] = votes;
+	voters->count += votes ? 1 : -1;
+	if (is_news(r, index))
+		(void)membership_begin(r, voters);
+	return NULL;
+}
+
+json_t *
+administration_apply(struct raft *r, int64_t index, const json_t *command)
+{
+	const char *id = json_string_value(json_object_get(command, "raft_member"));
+	const int node = id != NULL ? node_find(r->node, id) : -1;
+	struct raft_voters voters = {};
+	json_t *result = NULL;
+
+	if (node == -1 || !r->members.has[node])
+		return node_error_body(ERROR_NODE_NOT_FOUND, "this cluster has no such node");
+	if (configuration_voters_at(r, index, &voters))
+		result = decide(r, index, &voters, node, json_is_true(json_object_get(command, "votes")));
+	free(voters.has);
+	return result != NULL ? result : node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the voters are changing");
+}
+
+/* ---- at the node that has the administrator ------------------------------ */
+
+json_t *
+raft_member_change(struct node *n, const struct message *m)
+{
+	json_auto_t *tag = client_sessions_tag(m);
+	const char *id;
+
+	if (tag == NULL) {
+		node_error(n, m, ERROR_NOT_SUPPORTED, "only clients may send %s, with a msg_id", m->type);
+		return NULL;
+	}
+	if (!node_unpack(n, m, "{s:s}", "node_id", &id))
+		return NULL;
+	if (node_find(n, id) == -1) {
+		node_error(n, m, ERROR_NODE_NOT_FOUND, "this cluster has no such node");
+		return NULL;
+	}
+	return json_pack("{s:s, s:b, s:O}", "node_id", id, "is_member", strcmp(m->type, "add_member") == 0, "tag", tag);
+}
+
+/* The change may yet happen after an error 11, so the administrator never gets that one. */
+json_t *
+task_raft_change_member(struct raft *r, const json_t *change)
+{
+	struct node *const n = r->node;
+	const int64_t end_ms = node_now_ms(n) + NODE_DEADLINE_MS;
+	json_auto_t *command = json_pack(
+	    "{s:O, s:O}", "raft_member", json_object_get(change, "node_id"), "votes", json_object_get(change, "is_member"));
+
+	for (int64_t pause_ms = AGAIN_MIN_MS; node_now_ms(n) < end_ms; pause_ms = MIN(2 * pause_ms, AGAIN_MAX_MS)) {
+		json_t *reply = raft_call(r, false, json_incref(command), json_incref(json_object_get(change, "tag")));
+
+		if (json_integer_value(json_object_get(reply, "code")) != ERROR_TEMPORARILY_UNAVAILABLE)
+			return reply;
+		json_decref(reply);
+		if (task_sleep(n, pause_ms) != TASK_OK)
+			return NULL;
+	}
+	return node_error_body(ERROR_TIMEOUT, "the change is not complete yet");
+}
+
+/* What a task needs from the handler that starts it. */
+struct errand {
+	struct raft *raft;
+	struct request *request;
+	json_t *change;
+};
+
+static void
+run_errand(struct node *, void *arg)
+{
+	const struct errand errand = *(struct errand *)arg; /* the original ends at the first wait */
+	json_t *reply = task_raft_change_member(errand.raft, errand.change);
+
+	request_reply(errand.request, reply != NULL ? reply : node_error_body(ERROR_TIMEOUT, "the node is ending"));
+	json_decref(errand.change);
+}
+
+void
+raft_administer(struct raft *r, const struct message *m)
+{
+	struct errand errand = {.raft = r, .change = raft_member_change(r->node, m)};
+
+	if (errand.change == NULL)
+		return;
+	errand.request = node_defer(r->node, m);
+	if (node_task(r->node, run_errand, &errand))
+		return;
+	request_error(errand.request, ERROR_TEMPORARILY_UNAVAILABLE, "too many requests are waiting");
+	json_decref(errand.change);
+}
