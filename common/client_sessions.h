@@ -12,10 +12,10 @@
  *
  * The thesis lets clients register, so that an unknown client is one whose session has expired. Here they do not. So
  * the table keeps a summary of the expired sessions: it sorts names into CLIENT_SESSIONS_BUCKETS buckets, and keeps the
- * highest name and the highest msg_id of each. A request with a higher name or a higher msg_id is certainly new. Clients
- * that are numbered in the order of their arrival, as Maelstrom's are, are therefore never refused when they begin. A
- * client that returns after its session has expired is refused only if its bucket also had a client with a higher
- * msg_id, and only until its own msg_id has passed that one.
+ * highest name and the highest msg_id of each. A request with a higher name or a higher msg_id is certainly new.
+ * Clients that are numbered in the order of their arrival, as Maelstrom's are, are therefore never refused when they
+ * begin. A client that returns after its session has expired is refused only if its bucket also had a client with a
+ * higher msg_id, and only until its own msg_id has passed that one.
  */
 #ifndef CLIENT_SESSIONS_H
 #define CLIENT_SESSIONS_H

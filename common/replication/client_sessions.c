@@ -115,7 +115,8 @@ note_expired(struct client_sessions *table, struct tag tag)
 	json_object_set_new(table->expired, bucket.key, encode_tag(tag));
 }
 
-/* Returns whether a client may have had a session that has expired, and sets the highest msg_id that it can have had. */
+/* Returns whether a client may have had a session that has expired, and sets the highest msg_id that it can have had.
+ */
 static bool
 may_have_expired(const struct client_sessions *table, const char *client, int64_t *msg_id)
 {
@@ -197,7 +198,8 @@ recall_expired(struct client_sessions *table, struct tag tag)
 	if (!may_have_expired(table, tag.client, &highest) || tag.msg_id > highest)
 		return NULL;
 	put(table, (struct tag){.client = tag.client, .msg_id = highest}, NULL);
-	return node_error_body(ERROR_TIMEOUT, "the session of %s has expired: this request may have been performed", tag.client);
+	return node_error_body(
+	    ERROR_TIMEOUT, "the session of %s has expired: this request may have been performed", tag.client);
 }
 
 json_t *
@@ -215,8 +217,9 @@ client_sessions_recall(struct client_sessions *table, const json_t *json)
 		return NULL;
 	if (tag.msg_id == session->msg_id && session->result != NULL)
 		return json_incref(session->result);
-	return node_error_body(ERROR_TIMEOUT, "the session of %s is at msg_id %lld: this request may have been performed",
-	    tag.client, (long long)session->msg_id);
+	return node_error_body(ERROR_TIMEOUT,
+	    "the session of %s is at msg_id %lld: this request may have been performed", tag.client,
+	    (long long)session->msg_id);
 }
 
 void
@@ -224,7 +227,8 @@ client_sessions_record(struct client_sessions *table, const json_t *json, json_t
 {
 	struct tag tag;
 
-	if (decode_tag(json, &tag) && json_integer_value(json_object_get(result, "code")) != ERROR_TEMPORARILY_UNAVAILABLE)
+	if (decode_tag(json, &tag) &&
+	    json_integer_value(json_object_get(result, "code")) != ERROR_TEMPORARILY_UNAVAILABLE)
 		put(table, tag, result);
 }
 

@@ -95,8 +95,8 @@ task_raft_change_member(struct raft *r, const json_t *change)
 {
 	struct node *const n = r->node;
 	const int64_t end_ms = node_now_ms(n) + NODE_DEADLINE_MS;
-	json_auto_t *command = json_pack(
-	    "{s:O, s:O}", "raft_member", json_object_get(change, "node_id"), "votes", json_object_get(change, "is_member"));
+	json_auto_t *command = json_pack("{s:O, s:O}", "raft_member", json_object_get(change, "node_id"), "votes",
+	    json_object_get(change, "is_member"));
 
 	for (int64_t pause_ms = AGAIN_MIN_MS; node_now_ms(n) < end_ms; pause_ms = MIN(2 * pause_ms, AGAIN_MAX_MS)) {
 		json_t *reply = raft_call(r, false, json_incref(command), json_incref(json_object_get(change, "tag")));

@@ -87,8 +87,7 @@ forwarding_applied(struct raft *r, const json_t *command, json_t *body)
 {
 	struct raft_request *request;
 
-	if (body == NULL || json_array_size(command) < 4 ||
-	    json_integer_value(json_array_get(command, 1)) != r->self ||
+	if (body == NULL || json_array_size(command) < 4 || json_integer_value(json_array_get(command, 1)) != r->self ||
 	    json_integer_value(json_array_get(command, 2)) != r->clients.incarnation)
 		return;
 	request = forwarding_find(r, json_integer_value(json_array_get(command, 3)));
