@@ -1,0 +1,181 @@
+/* The state of a node of the sharded store, and what its modules offer each other. Programs include sharding.h. */
+#ifndef SHARDING_INTERNAL_H
+#define SHARDING_INTERNAL_H
+
+#include "client_sessions.h"
+#include "kv_map.h"
+#include "ring.h"
+#include "rtt.h"
+#include "sharding.h"
+
+constexpr int SHARDS = 8;
+constexpr int GROUPS_MAX = SHARDS;     /* that serve shards */
+constexpr int CONTROLLER = GROUPS_MAX; /* in place of a group's number */
+constexpr int RETRY_MS = 25;           /* before a refused request is tried again */
+constexpr int PATIENCE_MS = 900;       /* clients wait for a second or longer */
+constexpr int WAIT_MAX_MS = 3500;      /* for another group's reply */
+
+/* ---- the controller's state ---------------------------------------------- */
+
+/* A shard's last move. Moves are numbered from 1, across all shards. */
+struct plan {
+	int64_t move; /* 0: the shard has never moved */
+	int from, to; /* groups; `to` is the owner */
+};
+
+enum standing { GROUP_MEMBER, GROUP_JOINING, GROUP_LEAVING, GROUP_LEFT };
+
+struct configuration {
+	struct plan plans[SHARDS];
+	int64_t finished; /* the last move that is finished; only the one after it can be in progress */
+	int group_count;
+	enum standing standings[GROUPS_MAX];
+	int64_t eras[GROUPS_MAX]; /* how often each group has come back after it had left */
+};
+
+struct controller {
+	struct raft *raft;                  /* NULL: it runs on other nodes, ... */
+	struct configuration configuration; /* ... and this is what it has told us last */
+	struct client_sessions *sessions;   /* of administrators */
+	const struct node *node;
+};
+
+/* ---- a group's state ----------------------------------------------------- */
+
+/* What a group has of a shard. */
+struct shard {
+	int64_t step; /* the last one that the group has taken; 0: none */
+	bool serves;
+	int heir;          /* the group for which it was last frozen; -1: none */
+	struct kv_map map; /* its bytes are -1 after a step, until a client's command counts them */
+	struct client_sessions *sessions;
+};
+
+/* This node's replica of a group. */
+struct replica {
+	struct raft *raft; /* NULL: it has none, and the rest is not used */
+	int64_t era;
+	struct shard shards[SHARDS];
+	struct node *node;
+	uint64_t erasing;     /* the timer that takes dropped shards off the disk; 0: none */
+	size_t dropped_bytes; /* since it was set */
+};
+
+/* A command of a move, for the old or the new owner. */
+struct step {
+	enum { FREEZE, INSTALL, DROP } kind;
+	int64_t number;
+	int heir;                  /* FREEZE: the new owner */
+	json_t *values, *sessions; /* INSTALL: borrowed; the sessions may be NULL */
+};
+
+/* ---- the node ------------------------------------------------------------ */
+
+/* Where to ask for a shard: it belonged to this group after that move. */
+struct way {
+	int64_t move;
+	int owner;
+};
+
+struct sharding {
+	struct node *node;
+	struct sharding_options options; /* `everywhere` is also set if the cluster or its data call for it */
+	struct ring to_shard, to_group;
+	struct raft_groups *raft_groups;
+	struct controller controller;
+	struct replica replicas[GROUPS_MAX];
+
+	/* groups.c */
+	bool is_behind; /* the configuration seems out of date */
+
+	/* routing.c */
+	struct way ways[SHARDS];
+
+	/* calls.c */
+	int contacts[GROUPS_MAX + 1]; /* which of each group's members to ask first, from 0 */
+	struct rtt round_trips;
+};
+
+/* ---- owners.c: which group owns which shard ------------------------------ */
+
+/* Makes the first configuration. All nodes come to the same result. */
+void owners_begin(struct configuration *, const struct ring *to_group);
+/* The number of the last move that was planned. */
+int64_t owners_last_move(const struct configuration *);
+/* Whether shards may move to this group. */
+bool owners_takes_shards(const struct configuration *, int group);
+/* Ends the joining and leaving of the groups that need no more moves. */
+void owners_settle(struct configuration *);
+/*
+ * Chooses the next move, once the last one is finished. Returns its shard and sets its plan, or returns -1 if there is
+ * none. `anyway`: move a shard even if no group joins or leaves.
+ */
+int owners_choose(const struct configuration *, const struct ring *to_group, bool anyway, struct plan *);
+
+/* ---- controller.c: the controller's state machine ------------------------ */
+
+extern const struct raft_group_machine controller_machine; /* its state is a struct controller */
+
+/* These return a command for it, as a new reference. Any query is answered with the configuration. */
+json_t *controller_plan(int shard, const struct plan *);
+json_t *controller_finish(int64_t move);
+json_t *controller_change(int group, bool is_member, json_t *tag);
+/* Takes the configuration from the reply to a query. Does nothing after an error. */
+void controller_learn(struct controller *, const json_t *reply);
+
+/* ---- replica.c: a group's state machine ---------------------------------- */
+
+extern const struct raft_group_machine replica_machine; /* its state is a struct replica */
+
+/* Makes the state of a new group, which has no values and serves no shard. */
+void replica_init(struct replica *, struct node *, int64_t era);
+/* Frees that state. Its Raft group must have ended. */
+void replica_free(struct replica *);
+/* Returns the command for a step, as a new reference. Its reply has a "shard": after FREEZE, with the shard's data. */
+json_t *replica_step(int shard, const struct step *);
+/* Returns the shard that a command is for, or -1 if it names none. */
+int replica_shard_of(const json_t *command);
+
+/* ---- groups.c: which node runs which group ------------------------------- */
+
+/* The members of a group or of the controller, as places in the list of init. */
+struct members {
+	int first, count;
+};
+
+struct members sharding_members(const struct sharding *, int group);
+/* The group that a node belongs to, unless groups are everywhere. */
+int sharding_group_of(const struct sharding *, int node);
+/* This node's part in a group or in the controller, or NULL. */
+struct raft *sharding_raft(const struct sharding *, int group);
+
+/* ---- calls.c: asking a group, wherever it runs --------------------------- */
+
+constexpr int64_t ANY_ERA = -1;
+
+struct call {
+	int group;
+	int64_t era; /* the group must be in this one, or ANY_ERA */
+	bool is_query;
+	json_t *command; /* borrowed. Unless it is a query, it must be harmless if it is applied twice */
+	bool has_left;   /* set once it was sent to another node: a copy may then be applied later, despite error 11 */
+};
+
+/* Returns the group's reply (a new reference), errors included, or NULL if the node is ending. Runs in a task. */
+json_t *task_sharding_call(struct sharding *, struct call *);
+/* Whether that is error 11. */
+bool sharding_is_refusal(const json_t *reply);
+
+/* ---- routing.c: finding a shard's owner ---------------------------------- */
+
+/* The newest way to a shard that this node knows. */
+struct way routing_find(struct sharding *, int shard);
+/* Takes note of a way, if it is newer. */
+void routing_learn(struct sharding *, int shard, struct way);
+
+/* ---- moves.c: moving shards ---------------------------------------------- */
+
+/* The task that moves shards while this node leads the controller. Its argument is the struct sharding. */
+void moves_run(struct node *, void *sharding);
+
+#endif
