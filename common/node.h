@@ -171,7 +171,7 @@ bool is_client(const char *id);
  * has sent this node a message, or a client has sent this node anything other
  * than init, or NODE_STARTUP_MS have passed since init. If the queue already
  * holds NODE_STARTUP_QUEUE_MAX messages, the new one is dropped and logged, as
- * if the network had lost it.
+ * if the network had lost it. A node that eddy has restarted sends at once.
  */
 void node_send(struct node *, const char *dest, json_t *body);
 

@@ -3,6 +3,7 @@
  * node or service that does not exist yet, and it starts them all in parallel.
  * So messages to peers and services wait here until there is a sign that the
  * receiver exists: a message from it, any request of a client, or enough time.
+ * A node that eddy has restarted needs no sign.
  */
 #include "startup_queue.h"
 
@@ -71,6 +72,12 @@ startup_queue_end(struct node *node)
 {
 	node->startup_over = true;
 	release(node, NULL);
+}
+
+void
+node_skip_startup(struct node *node)
+{
+	node->startup_over = true;
 }
 
 void

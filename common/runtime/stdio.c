@@ -370,6 +370,8 @@ node_main(const struct program *program, int argc, char *argv[])
 	if (seed != NULL)
 		return turns_main(program, argc, argv, seed);
 	process.node = node_new(program, &stdio_host, &process);
+	if (getenv(NODE_RESTARTED_VARIABLE) != NULL)
+		node_skip_startup(process.node);
 	configured = node_configure(process.node, argc, argv, &text);
 	if (configured == CONFIGURE_OK && node_is_durable(process.node) && node_refuses_disk(program, &text))
 		configured = CONFIGURE_BAD;

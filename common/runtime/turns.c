@@ -108,6 +108,8 @@ take_turn(struct turns *t, const char *line, size_t length)
 		errx(1, "EDDY_SEED is set, but this is no turn of `eddy sim --cooperative`: %.200s", line);
 	if (t->stored == NULL)
 		t->stored = json_incref(json_object_get(turn, "stored"));
+	if (json_is_true(json_object_get(turn, "restarted")))
+		node_skip_startup(t->node);
 	t->watched |= json_is_true(json_object_get(turn, "watched"));
 	t->wall_ms = json_integer_value(json_object_get(turn, "wall"));
 	if (paused != NULL)

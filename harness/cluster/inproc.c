@@ -474,6 +474,8 @@ begin(struct inproc *inproc, struct buffer *error)
 	watchdog_enter(inproc->server.id, "its start", NULL, 0);
 	inproc->node = node_new(inproc->options->program, &host, inproc);
 	node_watch_queue(inproc->node, host_queued);
+	if (inproc->server.incarnation > 0)
+		node_skip_startup(inproc->node);
 	configured = configure(inproc, error);
 	watchdog_leave();
 	if (!configured)

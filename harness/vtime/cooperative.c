@@ -78,7 +78,7 @@ spawn_seeded(struct cooperative *c, bool invite, struct buffer *error)
 	if (invite)
 		started = (c->pipes[ANSWER].fd = fork_server_invite(&c->child, c->options, error)) != -1;
 	else
-		started = spawn_node(&c->child, c->options, -1, error);
+		started = spawn_node(&c->child, c->options, -1, false, error);
 	unsetenv("EDDY_SEED");
 	unsetenv(CHECKED_RANDOM_VARIABLE);
 	unsetenv("PYTHONHASHSEED");

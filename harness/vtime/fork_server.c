@@ -97,7 +97,7 @@ fork_server_invite(struct spawned *process, const struct node_options *options, 
 	    setenv("EDDY_FORK_PROGRAM", self != NULL ? self : "", 1) == -1)
 		memory_exhausted();
 	free(self);
-	started = spawn_node(process, options, ends[1], error);
+	started = spawn_node(process, options, ends[1], false, error);
 	unsetenv("EDDY_FORK");
 	unsetenv("EDDY_FORK_PROGRAM");
 	close(ends[1]);

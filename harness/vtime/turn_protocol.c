@@ -56,6 +56,8 @@ turn_protocol_begin(struct guest *guest, const struct buffer *message)
 	guest->resumed = false;
 	if (!p->greeted && guest->server.events.state != NULL)
 		buffer_append_string(&p->input, ",\"watched\":true");
+	if (!p->greeted && guest->server.incarnation > 0)
+		buffer_append_string(&p->input, ",\"restarted\":true");
 	if (!p->greeted)
 		put_records(p, guest->node.disk);
 	if (message != NULL) {

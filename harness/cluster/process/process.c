@@ -207,7 +207,7 @@ process_revive(struct server *server, struct buffer *error)
 	end_child(process);
 	server->incarnation++;
 	framing_free(&process->framing);
-	if (!spawn_node(&process->child, process->options, -1, error))
+	if (!spawn_node(&process->child, process->options, -1, true, error))
 		return false;
 	process->killed = process->ended = process->asked = server->died = false;
 	pipes_begin(process);
@@ -234,7 +234,7 @@ server_process(struct loop *loop, struct net *net, const struct node_options *op
 	struct process *process = memory_zero(sizeof(*process));
 
 	assert(!loop_is_virtual(loop));
-	if (!log_open(process, log_path, error) || !spawn_node(&process->child, options, -1, error)) {
+	if (!log_open(process, log_path, error) || !spawn_node(&process->child, options, -1, false, error)) {
 		log_close(process);
 		free(process);
 		return NULL;

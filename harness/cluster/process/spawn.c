@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/runtime/host.h"
 #include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
 #include "harness/os/confine.h"
@@ -134,7 +135,7 @@ struct launch {
 	size_t argc;
 	int shared; /* becomes its descriptor 3; -1: none does */
 	const char *directory;
-	bool no_files, is_confined;
+	bool no_files, is_confined, is_restart;
 	const char *const *env; /* as in struct node_options */
 };
 
@@ -207,6 +208,8 @@ child(int pipes[PIPES][2], const struct launch *launch)
 	if (launch->is_confined && (setenv("TMPDIR", launch->directory, 1) == -1 || !confine_node(false)))
 		give_up(fault, (struct fault){FAULT_CONFINEMENT, errno});
 	set_variables(launch->env);
+	if (launch->is_restart)
+		setenv(NODE_RESTARTED_VARIABLE, "1", 1);
 	exec(launch->argv, launch->argc);
 	give_up(fault, (struct fault){FAULT_EXEC, errno});
 }
@@ -326,12 +329,13 @@ spawn(struct spawned *spawned, const char *bin, char *const args[], struct buffe
 }
 
 bool
-spawn_node(struct spawned *spawned, const struct node_options *node, int shared, struct buffer *error)
+spawn_node(struct spawned *spawned, const struct node_options *node, int shared, bool is_restart, struct buffer *error)
 {
 	struct launch launch = {.shared = shared,
 	    .directory = node->directory,
 	    .no_files = node->no_files,
 	    .is_confined = confine_mode() != CONFINE_NOTHING,
+	    .is_restart = is_restart,
 	    .env = node->env};
 
 	if (launch.is_confined && !workdir_prepare(error))

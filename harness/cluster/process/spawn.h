@@ -26,8 +26,11 @@ struct spawned {
  * with one line in `error`, if it cannot be started.
  */
 bool spawn(struct spawned *, const char *bin, char *const args[], struct buffer *error);
-/* The same as a node's options say. Unless `shared` is -1, the program gets that descriptor as its descriptor 3. */
-bool spawn_node(struct spawned *, const struct node_options *, int shared, struct buffer *error);
+/*
+ * The same as a node's options say. Unless `shared` is -1, the program gets that descriptor as its descriptor 3. For a
+ * restart it gets NODE_RESTARTED_VARIABLE.
+ */
+bool spawn_node(struct spawned *, const struct node_options *, int shared, bool is_restart, struct buffer *error);
 
 /* Sends a signal to the whole process group, if there is one. */
 void spawned_signal(const struct spawned *, int signal);

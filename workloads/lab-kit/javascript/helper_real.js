@@ -2,8 +2,8 @@
 const fs = require("fs");
 
 // Nodes start side by side, and Maelstrom cuts a node off if it writes to one that is not there yet. So a node's first
-// messages wait until somebody has written to it, or for this long.
-const STARTUP_MS = 2000;
+// messages wait until somebody has written to it, or for this long. When eddy restarts a node, all others exist.
+const STARTUP_MS = process.env.EDDY_RESTARTED ? 0 : 2000;
 
 const { setTimeout, clearTimeout } = globalThis; // helper_timers.js replaces the global ones
 const nowMs = () => Number(process.hrtime.bigint() / BigInt(1000000));
@@ -111,7 +111,7 @@ module.exports = (take) => {
     if (turn.body && turn.body.type === "init") {
       disk = folder ? new Disk(folder, turn.body.node_id) : undefined;
       Object.assign(turn, { stored: disk ? disk.load() : [], watched: true });
-      startingUntil = nowMs() + STARTUP_MS;
+      startingUntil = STARTUP_MS > 0 ? nowMs() + STARTUP_MS : 0;
     } else if (turn.body || nowMs() >= startingUntil) {
       startingUntil = 0;
     }

@@ -3,8 +3,8 @@ import json, os, select, sys, time
 from typing import Any, Iterator, Optional
 
 # Nodes start side by side, and Maelstrom cuts a node off if it writes to one that is not there yet. So a node's first
-# messages wait until somebody has written to it, or for this long.
-STARTUP_MS = 2000
+# messages wait until somebody has written to it, or for this long. When eddy restarts a node, all others exist.
+STARTUP_MS = 0 if "EDDY_RESTARTED" in os.environ else 2000
 
 
 def now_ms() -> int:
@@ -76,7 +76,7 @@ class Host:
             if body.get("type") == "init":
                 self.disk = Disk(self.folder, body["node_id"]) if self.folder else None
                 turn.update(stored=self.disk.load() if self.disk else [], watched=True)
-                self.starting_until = now_ms() + STARTUP_MS
+                self.starting_until = now_ms() + STARTUP_MS if STARTUP_MS else None
             elif body or now_ms() >= (self.starting_until or 0):
                 self.starting_until = None
             yield {**turn, "now": now_ms(), "wall": time.time_ns() // 1_000_000}

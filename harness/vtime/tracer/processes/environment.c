@@ -4,6 +4,7 @@
  */
 #include "processes.h"
 
+#include "common/runtime/host.h"
 #include "harness/shell/shell_words.h"
 #include "harness/vtime/tracer/files/paths.h"
 #include "harness/vtime/vtime.h"
@@ -47,13 +48,15 @@ set(struct shell_words *chosen, const char *variable)
 }
 
 void
-environment_choose(struct shell_words *chosen, const struct node_options *options)
+environment_choose(struct shell_words *chosen, const struct node_options *options, bool is_restart)
 {
 	for (char **variable = environ; *variable != NULL; variable++)
 		if (options->cooperative || vtime_passes_on(*variable))
 			set(chosen, *variable);
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
 		set(chosen, settings[i]);
+	if (is_restart)
+		set(chosen, NODE_RESTARTED_VARIABLE "=1");
 	if (paths_have_temporary(options)) {
 		set(chosen, "TMPDIR=" PATHS_TEMPORARY);
 		set(chosen, JAVA_SETTING " -Djava.io.tmpdir=" PATHS_TEMPORARY); /* Java ignores TMPDIR */

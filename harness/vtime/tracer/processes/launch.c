@@ -59,8 +59,9 @@ become_traced(struct progress *progress)
 }
 
 static void
-execute(struct progress *progress, const char *path, const struct node_options *options)
+execute(struct progress *progress, const char *path, const struct guest *guest)
 {
+	const struct node_options *options = guest->node.options;
 	struct arena arena = {0};
 	struct shell_words words = {.arena = &arena}, environment = {.arena = &arena};
 
@@ -70,7 +71,7 @@ execute(struct progress *progress, const char *path, const struct node_options *
 	words.items[words.count] = NULL;
 	if (server_data_dir(options) != NULL && program_has_runtime(path))
 		server_confine_data_dir(&arena, words.items);
-	environment_choose(&environment, options);
+	environment_choose(&environment, options, guest->server.incarnation > 0);
 	if (options->no_files) /* a program that cooperates, under an observer */
 		os_forbid_files();
 	require(progress, "Landlock", confine_node(true));
@@ -224,7 +225,7 @@ launch_program(struct machine *m, const char *directory, struct buffer *error)
 		require(progress, "dup2",
 		    channel == -1 || (dup2(socket, channel) != -1 && fcntl(channel, F_SETFD, 0) != -1));
 		require(progress, "chdir", chdir(directory) == 0);
-		execute(progress, path, m->guest->node.options);
+		execute(progress, path, m->guest);
 	}
 	if (follow(pid, progress) != STOP_EXIT) {
 		family_add(m, NULL, m->root = pid);

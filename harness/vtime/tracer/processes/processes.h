@@ -208,7 +208,7 @@ bool launch_has_personality(void);
 bool launch_program(struct machine *, const char *directory, struct buffer *error);
 
 /* Fills an empty list with the variables of a program, sorted, and ends it with NULL. */
-void environment_choose(struct shell_words *, const struct node_options *);
+void environment_choose(struct shell_words *, const struct node_options *, bool is_restart);
 
 /* Gives the machine its first process, a new one or a copy. Returns false with a message in `error`. */
 bool snapshot_start(struct machine *, struct buffer *error);

@@ -59,8 +59,7 @@ func (s *server) keep(news []int, from string) {
 }
 
 func (s *server) tell(neighbour string) {
-	for {
-		s.Sleep(time.Duration(150+rand.Intn(100)) * time.Millisecond)
+	for ; ; s.Sleep(time.Duration(150+rand.Intn(100)) * time.Millisecond) {
 		news := list(s.lacking[neighbour])
 		if len(news) == 0 {
 			continue

@@ -12,7 +12,7 @@ import (
 )
 
 // Nodes start side by side, and Maelstrom cuts a node off if it writes to one that is not there yet. So a node's first
-// messages wait until somebody has written to it, or for this long.
+// messages wait until somebody has written to it, or for this long. When eddy restarts a node, all others exist.
 const startupMs = 2000
 
 // realHost plays the simulator's part under `eddy test` and Maelstrom, with the real clock and a real file.
@@ -79,7 +79,9 @@ func (h *realHost) next() (t turn, ok bool) {
 	}
 	if t.Type() == "init" {
 		t.Stored, t.Watched = h.load(t.Dest), true
-		h.startingUntil = h.now() + startupMs
+		if os.Getenv("EDDY_RESTARTED") == "" {
+			h.startingUntil = h.now() + startupMs
+		}
 	} else if t.Body != nil || h.now() >= h.startingUntil {
 		h.startingUntil = never
 		_, _ = h.held.WriteTo(&h.messages)
