@@ -21,6 +21,7 @@ enum error {
 	ERROR_KEY_ALREADY_EXISTS = 21,      /* definite */
 	ERROR_PRECONDITION_FAILED = 22,     /* definite */
 	ERROR_TXN_CONFLICT = 30,            /* definite */
+	ERROR_NOT_A_MEMBER = 40,            /* definite, but only eddy's fault `membership` knows it */
 };
 
 /* Returns whether a code is marked definite above; other codes are indefinite. */

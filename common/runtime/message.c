@@ -19,6 +19,7 @@ error_is_definite(int code)
 	case ERROR_KEY_ALREADY_EXISTS:
 	case ERROR_PRECONDITION_FAILED:
 	case ERROR_TXN_CONFLICT:
+	case ERROR_NOT_A_MEMBER:
 		return true;
 	default:
 		return false;

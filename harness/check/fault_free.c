@@ -74,8 +74,12 @@ fault_free_note(struct fault_free *fault_free, const struct op *op)
 	unsigned bit;
 	bool ends;
 
-	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0 || strcmp(op->f, "aftermath") == 0)
+	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0)
 		return;
+	if (strcmp(op->f, "aftermath") == 0) { /* a wipe may come after the end of its fault */
+		fault_free->changed = op->time;
+		return;
+	}
 	bit = bit_of(op->f, &ends);
 	if ((fault_free->ignored & bit) != 0)
 		return;

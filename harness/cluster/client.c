@@ -11,22 +11,29 @@
 #include <string.h>
 
 #include "client.h"
+#include "client_retry.h"
 #include "encode.h"
 #include "harness/os/zeroed_array.h"
 #include "harness/value/sentence.h"
 #include "memory.h"
+#include "node_errors.h"
 
 struct client {
 	struct clients *all;
 	int number;
 	struct endpoint *endpoint;
 	int64_t next_msg_id;
-	int64_t answered_id; /* the msg_id of the last request that got its reply in time; 0: none */
+	int64_t answered_id; /* the msg_id of the last request that was sent once, and got its reply in time; 0: none */
+	bool may_retry;      /* see client_allow_retries() */
+	struct random random;
 
 	/* The request under way. */
 	bool waiting;
 	bool continues; /* see client_continue() */
-	int64_t msg_id, sent;
+	bool is_repeated;
+	struct retry_plan plan;
+	const char *dest;
+	int64_t msg_id, sent, timeout_ms;
 	uint64_t timeout;
 	struct arena *arena;
 	answer_fn *answer;
@@ -141,6 +148,7 @@ finish(struct client *client, enum answer answer, const struct value *body)
 	client->waiting = false;
 	if (client->endpoint != NULL) {
 		endpoint_pause(client->endpoint);
+		net_hit_next(client->endpoint, RETRY_MIXED, 0);
 		loop_cancel(client->all->loop, client->timeout);
 	}
 	client->timeout = 0;
@@ -322,9 +330,38 @@ receive(void *arg, const struct envelope *envelope)
 		report_stray(client, envelope->src, body);
 		return true;
 	}
-	client->answered_id = client->msg_id;
+	client->answered_id = client->is_repeated ? 0 : client->msg_id;
 	client_answer(client, body);
 	return true;
+}
+
+static bool
+has_code(const struct value *body, enum error wanted)
+{
+	const struct value *code = value_get(body, "code");
+
+	return code != NULL && code->type == VALUE_INT && code->integer == wanted;
+}
+
+static bool
+is_from_outsider(const struct client *client, const struct value *body)
+{
+	return client->all->knows_members && has_code(body, ERROR_NOT_A_MEMBER);
+}
+
+bool
+client_refuses_attempt(const struct client *client, const struct value *body)
+{
+	return client->is_repeated && (has_code(body, ERROR_TEMPORARILY_UNAVAILABLE) || is_from_outsider(client, body));
+}
+
+const char *
+client_error_name(const struct client *client, const struct value *body, bool *definite)
+{
+	const char *name = error_body_name(body, definite);
+
+	*definite = (*definite || is_from_outsider(client, body)) && !client_refuses_attempt(client, body);
+	return is_from_outsider(client, body) ? ERROR_NAME_NOT_A_MEMBER : name;
 }
 
 /* ---- requests ------------------------------------------------------------------ */
@@ -336,13 +373,75 @@ client_continue(struct client *client)
 }
 
 void
+client_allow_retries(struct client *client, uint64_t seed, uint64_t key)
+{
+	client->may_retry = true;
+	random_seed(&client->random, seed, "retry", key);
+}
+
+void
+client_forbid_retries(struct client *client)
+{
+	client->may_retry = false;
+}
+
+static void retry(void *arg);
+
+static void
+send_attempt(struct client *client, enum net_request request)
+{
+	const struct clients *all = client->all;
+
+	if (client->plan.attempts_left > 0)
+		client->timeout = loop_after(all->loop, client->plan.wait_ms * MS_NS, retry, client);
+	else
+		client->timeout = loop_after(all->loop, client->timeout_ms * MS_NS, timed_out, client);
+	net_hit_next(client->endpoint, client->plan.way, client->plan.delay_ms);
+	net_mark_request(all->net, request);
+	net_send(all->net, client_id(client), client->dest, client->line.bytes, client->line.length);
+	net_mark_request(all->net, REQUEST_FIRST);
+	endpoint_resume(client->endpoint);
+}
+
+void
+client_repeat(struct client *client, const char *dest)
+{
+	client->waiting = client->is_repeated = true;
+	client->dest = dest;
+	client->sent = client_now(client);
+	send_attempt(client, REQUEST_REPEATED);
+}
+
+static const char *
+next_node(const struct client *client)
+{
+	const struct clients *all = client->all;
+
+	for (int i = 0; all->nodes != NULL && i < all->node_count; i++)
+		if (strcmp(all->nodes[i], client->dest) == 0)
+			return all->nodes[(i + client->plan.next) % all->node_count];
+	return client->dest;
+}
+
+static void
+retry(void *arg)
+{
+	struct client *client = arg;
+
+	client->plan = (struct retry_plan){.attempts_left = client->plan.attempts_left - 1,
+	    .wait_ms = client->timeout_ms / 2,
+	    .next = client->plan.next};
+	client_repeat(client, next_node(client));
+}
+
+void
 client_request(struct client *client, const char *dest, struct arena *arena, const struct value *body,
     int64_t timeout_ms, answer_fn *answer, void *arg)
 {
 	const bool continues = client->continues;
 
 	assert(!client->waiting && body->type == VALUE_MAP);
-	client->continues = false;
+	client->continues = client->is_repeated = false;
 	client->waiting = true;
 	client->msg_id = ++client->next_msg_id;
 	client->sent = client_now(client);
@@ -358,11 +457,13 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	buffer_append_char(&client->line, '}');
 	if (client->endpoint == NULL)
 		return;
-	client->timeout = loop_after(client->all->loop, timeout_ms * MS_NS, timed_out, client);
-	net_mark_sequel(client->all->net, continues);
-	net_send(client->all->net, client_id(client), dest, client->line.bytes, client->line.length);
-	net_mark_sequel(client->all->net, false);
-	endpoint_resume(client->endpoint);
+	client->dest = dest;
+	client->timeout_ms = timeout_ms;
+	client->plan = (struct retry_plan){};
+	if (client->may_retry)
+		client->plan = retry_plan_draw(
+		    net_get_retry(client->all->net, dest), timeout_ms, client->all->node_count, &client->random);
+	send_attempt(client, continues ? REQUEST_SEQUEL : REQUEST_FIRST);
 }
 
 /* ---- without a network ---------------------------------------------------------- */

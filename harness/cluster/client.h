@@ -36,7 +36,10 @@ struct clients {
 	struct arena scratch;     /* then the last reply is read into this first */
 	struct overdue **overdue; /* by the number of a client: its last request that has timed out, or NULL */
 	size_t overdue_length;
-	struct arena *late; /* keeps the late replies; NULL: nobody notes them */
+	struct arena *late;       /* keeps the late replies; NULL: nobody notes them */
+	const char *const *nodes; /* among which a repeated request may move; NULL: it stays at its node */
+	int node_count;
+	bool knows_members; /* the run changes the cluster's members, so error 40 has a meaning */
 };
 void clients_free(struct clients *);
 /* Call it with each message that a node sends to a client, even to a closed one. It notes replies that are late. */
@@ -84,6 +87,22 @@ void client_request(struct client *, const char *dest, struct arena *, const str
     answer_fn *, void *arg);
 /* Says that the next request belongs to the same operation as the last one. The log of messages records that. */
 void client_continue(struct client *);
+
+/*
+ * Exposes the client's requests to the fault `retry` (client_retry.h), until client_forbid_retries(). Their fates
+ * follow from the seed and from `key` alone.
+ */
+void client_allow_retries(struct client *, uint64_t seed, uint64_t key);
+void client_forbid_retries(struct client *);
+/* Sends the last request again, with the same msg_id and callback. That request must have ended. */
+void client_repeat(struct client *, const char *dest);
+/*
+ * Returns the name of an error that answers the last request, as error_body_name() does. If the request was repeated,
+ * an error that only refuses one attempt is not definite.
+ */
+const char *client_error_name(const struct client *, const struct value *body, bool *definite);
+/* Returns whether an error refuses only one of several attempts of the last request. */
+bool client_refuses_attempt(const struct client *, const struct value *body);
 
 /* ---- without a network, the owner does its work ---- */
 

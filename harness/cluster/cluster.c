@@ -26,11 +26,12 @@ struct member {
 	struct disk *disk; /* of a simulated node; NULL in real time */
 	FILE *log;         /* stderr of a simulated node; may be NULL */
 	bool dead, paused;
-	bool stalled;         /* it has been paused since it was last started */
-	bool stopped;         /* it has ever been killed or paused by a fault */
-	uint64_t restart;     /* the event that restarts it after a failure of its disk; 0: none */
-	bool overdue;         /* its init timed out during a pause */
-	struct client *again; /* the client that sends init after a restart */
+	bool stalled;                        /* it has been paused since it was last started */
+	bool stopped;                        /* it has ever been killed or paused by a fault */
+	uint64_t restart;                    /* the event that restarts it after a failure of its disk; 0: none */
+	bool overdue;                        /* its init timed out during a pause */
+	struct client *again;                /* the client that sends init after a restart */
+	const struct value *initial_members; /* see cluster_wipe(); NULL: it was never wiped */
 	loop_fn *revived;
 	void *revived_arg;
 };
@@ -185,8 +186,9 @@ init_answered(void *arg, enum answer answer, const struct value *body)
 }
 
 static const struct value *
-init_body(struct cluster *cluster, const char *id)
+init_body(const struct member *member, const char *id)
 {
+	const struct cluster *cluster = member->cluster;
 	struct arena *arena = cluster->arena;
 	struct value *body = value_collection(arena, VALUE_MAP), *ids = value_collection(arena, VALUE_VECTOR);
 
@@ -195,6 +197,8 @@ init_body(struct cluster *cluster, const char *id)
 	value_put_string(arena, body, "type", value_string(arena, "init"));
 	value_put_string(arena, body, "node_id", value_string(arena, id));
 	value_put_string(arena, body, "node_ids", ids);
+	if (member->initial_members != NULL)
+		value_put_string(arena, body, "initial_member_ids", member->initial_members);
 	return body;
 }
 
@@ -271,8 +275,8 @@ start_member(void *arg)
 	}
 	buffer_free(&error);
 	member->client = client_open(cluster->clients);
-	client_request(member->client, id, cluster->arena, init_body(cluster, id), init_timeout_ms(cluster),
-	    init_answered, member);
+	client_request(
+	    member->client, id, cluster->arena, init_body(member, id), init_timeout_ms(cluster), init_answered, member);
 }
 
 static void
@@ -372,7 +376,7 @@ begin_again(struct member *member)
 		return;
 	}
 	member->again = client_open(cluster->clients);
-	client_request(member->again, id, cluster->arena, init_body(cluster, id), init_timeout_ms(cluster),
+	client_request(member->again, id, cluster->arena, init_body(member, id), init_timeout_ms(cluster),
 	    init_answered_again, member);
 }
 
@@ -515,6 +519,22 @@ cluster_revive(struct cluster *cluster, int node, loop_fn *revived, void *arg)
 	member->revived_arg = arg;
 	begin_again(member);
 	return true;
+}
+
+void
+cluster_wipe(struct cluster *cluster, int node, const struct value *members)
+{
+	struct member *member = &cluster->members[node];
+	const bool restarts = cluster_kill(cluster, node);
+	struct buffer error = {};
+
+	member->initial_members = members;
+	if (member->disk != NULL)
+		disk_wipe(member->disk);
+	if (!server_wipe(member->server, &error))
+		fail(member, (struct ending){.kind = ENDING_NOT_STARTED}, &error);
+	else if (restarts)
+		begin_again(member);
 }
 
 bool

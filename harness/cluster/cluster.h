@@ -81,6 +81,11 @@ bool cluster_kill(struct cluster *, int node);
  * init, unless it is killed before that. Returns false, and calls nothing, if the node was alive.
  */
 bool cluster_revive(struct cluster *, int node, loop_fn *revived, void *arg);
+/*
+ * Kills a node, wipes its disk, and starts it again, unless a kill keeps it down. From now on its init has `members` as
+ * its initial_member_ids. That value must outlive the cluster.
+ */
+void cluster_wipe(struct cluster *, int node, const struct value *members);
 /* Pauses a node until cluster_resume(), or until it is killed. Returns false if it is dead or already paused. */
 bool cluster_pause(struct cluster *, int node);
 /*

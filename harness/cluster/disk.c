@@ -139,3 +139,9 @@ disk_crash(struct disk *disk)
 	disk->durable += left;
 	disk->bytes.length = disk->durable;
 }
+
+void
+disk_wipe(struct disk *disk)
+{
+	disk->bytes.length = disk->durable = 0;
+}

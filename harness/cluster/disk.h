@@ -53,5 +53,7 @@ uint64_t disk_disturbances(const struct disk *);
  * a record may be torn at any byte.
  */
 void disk_crash(struct disk *);
+/* Removes all that is on the disk. */
+void disk_wipe(struct disk *);
 
 #endif

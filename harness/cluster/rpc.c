@@ -162,7 +162,7 @@ error_is_named(const char *name)
 	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
 		if (strcmp(errors[i].name, name) == 0)
 			return true;
-	return strcmp(name, "unknown") == 0;
+	return strcmp(name, "unknown") == 0 || strcmp(name, ERROR_NAME_NOT_A_MEMBER) == 0;
 }
 
 const char *

@@ -40,6 +40,8 @@ const struct value *rpc_body(struct arena *, const struct rpc *, const struct va
 /* Returns whether a body fits the schema of the reply. If not, `why` gets the reason in one line. */
 bool rpc_fits(const struct rpc *, const struct value *body, struct buffer *why);
 
+#define ERROR_NAME_NOT_A_MEMBER "not-a-member" /* error 40 in a run with the fault `membership` */
+
 /*
  * Returns Maelstrom's name of an error code, "abort" for 14, or "unknown", and sets whether the error is definite: the
  * operation has not happened and never will.
@@ -47,7 +49,7 @@ bool rpc_fits(const struct rpc *, const struct value *body, struct buffer *why);
 const char *error_name(int64_t code, bool *definite);
 /* The same for the body of an error message, whose code may be missing or no integer. */
 const char *error_body_name(const struct value *body, bool *definite);
-/* Returns whether these functions give that name to some code. */
+/* Returns whether some code has that name. */
 bool error_is_named(const char *name);
 
 #endif

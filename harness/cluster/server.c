@@ -574,6 +574,12 @@ server_revive(struct server *server, struct buffer *error)
 	return server->kind->revive(server, error);
 }
 
+bool
+server_wipe(struct server *server, struct buffer *error)
+{
+	return server->kind->wipe == NULL || server->kind->wipe(server, error);
+}
+
 void
 server_ready(struct server *server)
 {

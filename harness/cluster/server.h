@@ -229,6 +229,12 @@ void server_kill(struct server *);
  * in `error`, if it cannot be started.
  */
 bool server_revive(struct server *, struct buffer *error);
+/*
+ * Makes a killed node's next incarnation start without the files of the earlier ones. A process in real time gets a new
+ * working directory, which also replaces its --data-dir, so nothing of the user's is deleted. Returns false, with one
+ * line in `error`, if that fails.
+ */
+bool server_wipe(struct server *, struct buffer *error);
 /* Says that a revived node has answered init: see endpoint_ready(). */
 void server_ready(struct server *);
 /*

@@ -31,6 +31,7 @@ struct tail {
 struct server_kind {
 	void (*kill)(struct server *); /* ends the node at once; the server stays in the network */
 	bool (*revive)(struct server *, struct buffer *error);
+	bool (*wipe)(struct server *, struct buffer *error); /* NULL: it has no files */
 	void (*pause)(struct server *);
 	void (*resume)(struct server *);
 	/* NULL: the node uses the machine's clocks. */

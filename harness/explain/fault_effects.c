@@ -4,7 +4,10 @@
 #include "fault_words.h"
 #include "harness/network/fault_kinds.h"
 #include "harness/network/loop.h"
+#include "harness/network/net_retry.h"
 #include "single_words.h"
+
+constexpr int64_t RETRY_DELAY_MIN_NS = 5 * MS_NS; /* far more than the usual transit */
 
 /* ---- where and when a fault acts ------------------------------------------------------ */
 
@@ -201,9 +204,27 @@ delays(const struct trace *trace, const struct transcript_row *fault, const stru
 	       (delay_at(trace, fault, m->src) > 0 || delay_at(trace, fault, m->dest) > 0);
 }
 
+/* A client's messages have no latency, so only this fault makes one late before it is due. */
+static enum need_kind
+effect_of_retry(const struct transcript *t, const struct transcript_row *fault, const struct trace_message *m)
+{
+	const struct trace_message *request =
+	    transcript_entry(t, m)->request != NULL ? transcript_entry(t, m)->request : m;
+
+	if (!trace_is_client(t->trace, request->src) || request->is_repeated || !lasts_at(fault, request->sent_ns) ||
+	    !fault_hits(t->trace, fault, request->dest))
+		return NEED_FAULT;
+	if (m->dropped != NULL && strcmp(m->dropped, NET_RETRY) == 0)
+		return NEED_LOST;
+	return m->copies > 0 && m->ended_ns - m->queued_ns - m->sent_ns >= RETRY_DELAY_MIN_NS ? NEED_DELAYED
+											      : NEED_FAULT;
+}
+
 enum need_kind
 fault_effect(const struct transcript *t, const struct transcript_row *fault, const struct trace_message *m)
 {
+	if (is_of_kind(fault, FAULT_RETRY))
+		return effect_of_retry(t, fault, m);
 	if (loses(t->trace, fault, m))
 		return NEED_LOST;
 	if (delays(t->trace, fault, m))

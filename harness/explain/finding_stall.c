@@ -303,10 +303,27 @@ find_unjudged(struct finding *finding, const struct evidence *evidence)
 	return false;
 }
 
+/* See harness/run/judge/membership_result.h. The administrator's requests are not in the history. */
+static bool
+find_membership(struct finding *finding, const struct evidence *evidence)
+{
+	const struct value *errors = value_get(value_get(evidence->results, "membership"), "errors");
+
+	if (!evidence_is_invalid(evidence, "membership"))
+		return false;
+	finding->title = SENTENCE("members-unchanged", "The cluster fails to change its members");
+	finding->promised =
+	    "Once the faults have ended, every change of members gets an answer, and some change succeeds.";
+	finding_printf(
+	    finding, seen, "The administrator found that %s.", evidence_text(evidence_item(errors, 0), "title"));
+	return true;
+}
+
 bool
 finding_of_stall(struct finding *finding, const struct evidence *evidence)
 {
 	return find_survivors(finding, evidence) || find_liveness(finding, evidence) ||
+	       find_membership(finding, evidence) ||
 	       (!evidence->ignores_stats && finding_of_never(finding, evidence, evidence_has_failed)) ||
 	       find_availability(finding, evidence) || find_unjudged(finding, evidence);
 }

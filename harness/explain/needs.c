@@ -256,7 +256,7 @@ add_fault(struct finder *f, size_t number)
 	const char *words = fault_words(f->arena, f->t->history, fault->op);
 	size_t first, count, named;
 
-	if (is_fault(fault, FAULT_KILL) || is_fault(fault, FAULT_PAUSE))
+	if (is_fault(fault, FAULT_KILL) || is_fault(fault, FAULT_PAUSE) || is_fault(fault, FAULT_MEMBERSHIP))
 		add(f, number, NEED_FAULT, NULL, words);
 	if (number < f->t->count && fault[1].kind == TRANSCRIPT_AFTERMATH)
 		add(f, number, NEED_FAULT, NULL, fault[1].op->value->text);

@@ -184,7 +184,7 @@ without_reply(const struct wording *w, const struct trace_message *m)
 		return "";
 	if (value_get(m->body, "msg_id") == NULL)
 		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, true) ? "no direct reply" : "";
-	if (w->row->op != NULL && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
+	if (w->row->op != NULL && !m->is_repeated && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
 		return ""; /* a node has passed it on, and the reply is in the client's own row */
 	if (transcript_entry(w->t, m)->shares_id)
 		return "msg_id reused";
@@ -248,6 +248,8 @@ word_message(struct wording *w, struct explanation_row *words)
 	words->outcome = reply != NULL ? abridge_message(&w->e->finding, reply, w->body_bytes) : without_reply(w, m);
 	if (m->untrue)
 		note(w, "forged");
+	else if (transcript_entry(w->t, m)->previous != NULL)
+		note(w, "repeats row %zu", transcript_entry(w->t, transcript_entry(w->t, m)->previous)->row);
 	else
 		note_cause(w);
 	note_arrival(w, false);

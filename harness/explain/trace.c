@@ -8,6 +8,7 @@
 
 #include "array.h"
 #include "common/json/plain.h"
+#include "harness/network/net_retry.h"
 #include "harness/value/bisect.h"
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
@@ -270,6 +271,7 @@ add_sent(struct trace *trace, int64_t id, int64_t time, struct sending sending)
 	    .is_segment = why != NULL && value_is_string(why, "socket"),
 	    .old = why != NULL && value_is_string(why, "old"),
 	    .is_sequel = why != NULL && value_is_string(why, "sequel"),
+	    .is_repeated = why != NULL && value_is_string(why, NET_RETRY),
 	    .cause = read_cause(trace, sending.cause),
 	    .sent_ns = bounded(time),
 	    .ended_ns = bounded(time),

@@ -41,11 +41,12 @@ struct trace_message {
 	const char *dropped; /* why it was dropped: "partition", "loss", "killed" and so on; NULL: it was not */
 	int copies;          /* how often it was received */
 	size_t last_copy;    /* the place of the last time */
-	int cause;       /* as the simulator has recorded it: the index of a message, TRACE_TIMER or TRACE_UNKNOWN */
-	bool untrue;     /* the fault `lie` has made it up */
-	bool is_segment; /* it is one of TCP or UDP, and its body is eddy's description of that */
-	bool old;        /* a service has answered from an old state, and its newest one would have done otherwise */
-	bool is_sequel;  /* it is a further request of the operation that its client has begun */
+	int cause;        /* as the simulator has recorded it: the index of a message, TRACE_TIMER or TRACE_UNKNOWN */
+	bool untrue;      /* the fault `lie` has made it up */
+	bool is_segment;  /* it is one of TCP or UDP, and its body is eddy's description of that */
+	bool old;         /* a service has answered from an old state, and its newest one would have done otherwise */
+	bool is_sequel;   /* it is a further request of the operation that its client has begun */
+	bool is_repeated; /* its client has sent the same request before */
 	uint32_t step_count;
 	uint32_t bytes; /* of its body; 0 in a brief trace */
 };

@@ -204,7 +204,7 @@ struct caller {
 static bool
 has_moved_on(const struct caller *c, const struct trace_message *request)
 {
-	if (c->next == NULL || c->next->time > request->sent_ns || request->is_sequel)
+	if (c->next == NULL || c->next->time > request->sent_ns || request->is_sequel || request->is_repeated)
 		return false;
 	return c->current == NULL || c->has_asked || c->current->time < request->sent_ns ||
 	       (strcmp(c->current->f, request->type) != 0 && strcmp(c->next->f, request->type) == 0);
@@ -238,6 +238,17 @@ find_operations(struct arena *arena, struct transcript *t)
 	}
 }
 
+/* Returns whether a request has a reply that reached its client before that of another attempt. */
+static bool
+is_answered_before(const struct transcript *t, const struct trace_message *request, const struct trace_message *other)
+{
+	const struct trace_message *reply = transcript_entry(t, request)->reply;
+	const struct trace_message *rival = transcript_entry(t, other)->reply;
+
+	return reply != NULL && reply->copies > 0 &&
+	       (rival == NULL || rival->copies == 0 || reply->ended < rival->ended);
+}
+
 size_t
 transcript_row_of(const struct transcript *t, const struct op *op)
 {
@@ -254,6 +265,9 @@ transcript_row_of(const struct transcript *t, const struct op *op)
 		    transcript_entry(t, row->message)->reply == NULL &&
 		    row->message->dest != t->rows[last].message->dest)
 			continue; /* a node has passed it on */
+		if (t->rows[last].message != NULL && row->message != NULL && row->message->is_repeated &&
+		    is_answered_before(t, t->rows[last].message, row->message))
+			continue;
 		last = i;
 		if (row->message != NULL && strcmp(row->message->type, op->f) == 0)
 			named = i;

@@ -32,6 +32,7 @@ struct transcript_entry {
 	size_t row; /* 0: it is the first init of a node, or the reply to that */
 	/* A reply names the request's msg_id, or else goes back to the sender of its recorded cause. */
 	const struct trace_message *request, *reply;
+	const struct trace_message *previous; /* of a request that a client repeats: its attempt before this one */
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
 	bool changes_nothing; /* of a write or cas to lin-kv or seq-kv: the key already had that value */

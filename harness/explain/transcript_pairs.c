@@ -29,8 +29,9 @@ call_key(const struct trace *trace, int caller, int callee, const struct value *
 
 struct pairing {
 	const struct transcript *t;
-	struct number_map calls; /* by call_key(): the last such request that has arrived */
-	size_t *starts;          /* by endpoint: the place of its last init */
+	struct number_map calls;    /* by call_key(): the last such request that has arrived */
+	struct number_map attempts; /* by call_key(): the last attempt of a request that a client has sent */
+	size_t *starts;             /* by endpoint: the place of its last init */
 };
 
 /* A node that restarts uses its ids again. One that passes on the bodies of others may even have two open at once. */
@@ -61,6 +62,47 @@ note_request(struct pairing *p, const struct trace_message *m, const struct valu
 }
 
 static void
+note_attempt(struct pairing *p, const struct trace_message *m, const struct value *id)
+{
+	int64_t *last = number_map_add(&p->attempts, call_key(p->t->trace, m->src, ANYONE, id), NONE);
+
+	if (*last != NONE && !m->is_repeated)
+		return; /* a node has passed it on */
+	if (*last != NONE)
+		transcript_entry(p->t, m)->previous = &p->t->trace->messages[*last];
+	*last = m - p->t->trace->messages;
+}
+
+/*
+ * Pairs a reply to a request that its client has repeated, and returns whether it is one. Its attempt is its recorded
+ * cause, or else the unanswered one that reached its sender first, or else one that reached another node.
+ */
+static bool
+answers_attempt(struct pairing *p, const struct trace_message *m, const struct value *id)
+{
+	const struct transcript *t = p->t;
+	const int64_t last = *number_map_add(&p->attempts, call_key(t->trace, m->dest, ANYONE, id), NONE);
+	const struct trace_message *best = NULL;
+
+	if (last == NONE || !t->trace->messages[last].is_repeated)
+		return false;
+	for (const struct trace_message *a = &t->trace->messages[last]; a != NULL;
+	     a = transcript_entry(t, a)->previous) {
+		if (a->copies == 0 || a->ended > m->sent || transcript_entry(t, a)->reply != NULL)
+			continue;
+		if (a == trace_cause(t->trace, m)) {
+			best = a;
+			break;
+		}
+		if (best == NULL || (a->dest == m->src && (best->dest != m->src || a->ended < best->ended)))
+			best = a;
+	}
+	if (best != NULL)
+		pair(t, best, m);
+	return true;
+}
+
+static void
 note_reply(struct pairing *p, const struct trace_message *m, const struct value *id)
 {
 	const struct transcript *t = p->t;
@@ -85,9 +127,14 @@ pair_by_ids(struct arena *arena, const struct transcript *t)
 
 		if (id != NULL && e->what == TRACE_RECEIVE && value_get(m->body, "in_reply_to") == NULL)
 			note_request(&p, m, id);
-		else if (id != NULL && e->what == TRACE_SEND)
+		else if (id == NULL && e->what == TRACE_SEND && trace_is_client(trace, m->src) &&
+			 value_get(m->body, "msg_id") != NULL)
+			note_attempt(&p, m, value_get(m->body, "msg_id"));
+		else if (id != NULL && e->what == TRACE_SEND &&
+			 !(trace_is_client(trace, m->dest) && answers_attempt(&p, m, id)))
 			note_reply(&p, m, id);
 	}
+	number_map_free(&p.attempts);
 	number_map_free(&p.calls);
 }
 

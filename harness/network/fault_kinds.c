@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "liar.h"
+#include "net_retry.h"
 
 static void
 draw_loss(struct random *random, int64_t values[FAULT_VALUES])
@@ -82,6 +83,30 @@ static void
 lie(struct net *net, const char *node, const int64_t values[FAULT_VALUES])
 {
 	net_lie(net, node, (int)values[0], (int)values[1]);
+}
+
+/* A write that is repeated at once is invisible. The long delays let other writes, and failovers, come in between. */
+static void
+draw_retry(struct random *random, int64_t values[FAULT_VALUES])
+{
+	values[0] = ONE_OF(random, 100, 300, 600);
+	values[1] = ONE_OF(random, 200, 1000, 2000, 5000);
+}
+
+static void
+disturb_clients(struct net *net, const char *node, const int64_t values[FAULT_VALUES])
+{
+	net_set_retry(net, node,
+	    (struct net_retry){.permille = (int)values[0],
+		.delay_ms = values[1],
+		.way = (enum retry_way)values[2],
+		.next = (int)values[3]});
+}
+
+static void
+draw_membership(struct random *random, int64_t values[FAULT_VALUES])
+{
+	values[0] = ONE_OF(random, 0, 1);
 }
 
 static int64_t
@@ -204,6 +229,28 @@ const struct fault faults[FAULT_ROWS] = {
 	.ranges = {{0, FAULT_DELAY_MS_MAX}, {0, NET_LAG_TYPES - 1}},
 	.draw = draw_lag,
 	.disturb = lag},
+    [FAULT_RETRY] = {.name = "retry",
+	.start_f = "start-retry",
+	.stop_f = "stop-retry",
+	.words = {.before = "the clients of ",
+	    .after = " suffer losses and delays, and retry",
+	    .healing = "the retries end"},
+	.values = {"permille", "delay-ms", "way", "next"},
+	.ranges = {{0, 1000}, {0, FAULT_DELAY_MS_MAX}, {0, RETRY_WAYS - 1}, {0, FAULT_NODES_MAX}},
+	.optional = 2,
+	.stalls = true,
+	.hits_all = true,
+	.draw = draw_retry,
+	.disturb = disturb_clients},
+    [FAULT_MEMBERSHIP] = {.name = "membership",
+	.start_f = "start-membership",
+	.stop_f = "stop-membership",
+	.words = {.before = "the administrator decides to remove ",
+	    .healing = "the administrator decides to add all nodes back"},
+	.values = {"wipe"},
+	.ranges = {{0, 1}},
+	.stalls = true,
+	.draw = draw_membership},
     [FAULT_HOLD] = {.name = "hold",
 	.start_f = "hold",
 	.stop_f = "release-all",

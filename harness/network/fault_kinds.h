@@ -13,17 +13,19 @@
  * ones start.
  */
 enum fault_kind {
-	FAULT_PARTITION, /* nodes do not receive each other's messages (partition.h) */
-	FAULT_LOSS,      /* some messages between the targets and other nodes are lost */
-	FAULT_DUPLICATE, /* some of them arrive twice, the second time later */
-	FAULT_SLOW,      /* they arrive later and in another order; also those between targets and services */
-	FAULT_SERVICE,   /* the services answer the targets late, or not at all */
-	FAULT_CLOCK,     /* the targets' wall clocks jump, and their monotonic clocks drift */
-	FAULT_DISK,      /* the targets' disks sync slowly, and some writes fail, which ends the node */
-	FAULT_PAUSE,     /* the targets are paused (SIGSTOP, then SIGCONT) */
-	FAULT_KILL,      /* the targets are killed (SIGKILL), perhaps within a turn, and started again at the end */
-	FAULT_LIE,       /* the targets' messages to other nodes are altered, forged or withheld (liar.h) */
-	FAULT_LAG,       /* one request of each target to a service is delayed, while later ones pass */
+	FAULT_PARTITION,  /* nodes do not receive each other's messages (partition.h) */
+	FAULT_LOSS,       /* some messages between the targets and other nodes are lost */
+	FAULT_DUPLICATE,  /* some of them arrive twice, the second time later */
+	FAULT_SLOW,       /* they arrive later and in another order; also those between targets and services */
+	FAULT_SERVICE,    /* the services answer the targets late, or not at all */
+	FAULT_CLOCK,      /* the targets' wall clocks jump, and their monotonic clocks drift */
+	FAULT_DISK,       /* the targets' disks sync slowly, and some writes fail, which ends the node */
+	FAULT_PAUSE,      /* the targets are paused (SIGSTOP, then SIGCONT) */
+	FAULT_KILL,       /* the targets are killed (SIGKILL), perhaps within a turn, and started again at the end */
+	FAULT_LIE,        /* the targets' messages to other nodes are altered, forged or withheld (liar.h) */
+	FAULT_LAG,        /* one request of each target to a service is delayed, while later ones pass */
+	FAULT_RETRY,      /* requests to the targets, or the replies, are lost or late, and clients repeat them */
+	FAULT_MEMBERSHIP, /* the targets are removed from the cluster, and added again at the end (administrator.h) */
 	/* Interceptions act once, on the messages that are under way between some nodes (net_intercept()). */
 	FAULT_HOLD,    /* they wait; the stop releases all that wait */
 	FAULT_COPY,    /* they go on, and copies of them wait; the same stop */
@@ -35,12 +37,16 @@ enum fault_kind {
 #define FAULT_ROWS  ((int)FAULT_TIMER + 1) /* with interceptions and timers */
 
 #define FAULT_BIT(kind) (1u << (kind)) /* a kind in a set of kinds */
-#define FAULT_VALUES    2              /* the most parameters that a target has */
+#define FAULT_VALUES    4              /* the most parameters that a target has */
+
+/* The kinds that need more of a node than the workload's protocol. They never change the draws of other faults. */
+#define FAULTS_EXTENDING (FAULT_BIT(FAULT_RETRY) | FAULT_BIT(FAULT_MEMBERSHIP))
 
 /* Limits of parameters. */
 #define FAULT_DELAY_MS_MAX 1000000
 #define FAULT_MESSAGES_MAX 1000000
 #define FAULT_CHANGES_MAX  1000000
+#define FAULT_NODES_MAX    1000
 #define FAULT_JUMP_MS_MAX  INT64_C(1000000000)
 #define DRIFT_PPM_MAX      50000 /* of a clock, in parts per million, in either direction */
 
@@ -77,13 +83,14 @@ struct fault {
 	const char *did, *undid, *was_so;
 	unsigned case_of; /* an interception: the kinds of which it is a case; otherwise 0 */
 	enum interception interception;
-	int optional; /* so many of its last parameters may be left out, and are then 0 */
-	bool stalls;  /* it can stall a node, so that late replies are excused */
+	int optional;  /* so many of its last parameters may be left out, and are then 0 */
+	bool stalls;   /* it can stall a node or a request, so that late replies are excused */
+	bool hits_all; /* when it is drawn, all nodes are its targets, with the same parameters */
 	/* Draws the parameters of one target; NULL: it has none. */
 	void (*draw)(struct random *, int64_t values[FAULT_VALUES]);
 	/*
 	 * Begins the fault at one node, or ends it if all parameters are 0. NULL for the faults of links, and for those
-	 * of a node's process, clocks or disk: fault_start_at() knows them.
+	 * of a node's process, clocks, disk or membership: fault_start_at() knows them.
 	 */
 	void (*disturb)(struct net *, const char *node, const int64_t values[FAULT_VALUES]);
 };

@@ -7,6 +7,7 @@
 
 #include "encode.h"
 #include "harness/value/excerpt.h"
+#include "net_retry.h"
 #include "step_line.h"
 #include "utf8.h"
 
@@ -124,8 +125,8 @@ remark_on(const struct message_log *log, const struct envelope *envelope)
 {
 	if (envelope->cargo != NULL)
 		return "socket";
-	if (log->is_sequel)
-		return "sequel";
+	if (log->request != REQUEST_FIRST)
+		return log->request == REQUEST_SEQUEL ? "sequel" : NET_RETRY;
 	return envelope->untrue ? "lie" : log->old ? "old" : NULL;
 }
 

@@ -12,7 +12,7 @@
  *
  * "why":"lie" marks the drop of a message that a liar has withheld or altered, and the sending and receiving of one
  * that it has made up. "why":"old" marks the sending of an answer of seq-kv that its newest state would not have given.
- * "why":"sequel" marks each request of an operation but its first.
+ * "why":"sequel" marks each request of an operation but its first, and "why":"retry" a request that is sent again.
  * "why":"socket" marks the sending and receiving of a segment of TCP or UDP (ip.h).
  *
  * Where the simulator knows why a node has sent a message, the line of its sending has "cause":N with the id of the
@@ -51,7 +51,8 @@ struct message_log {
 	bool show_sent, show_received;
 	net_show_fn *show; /* NULL: they are shown on stderr */
 	void *show_arg;
-	bool old, is_sequel; /* see net_mark_old() and net_mark_sequel() */
+	bool old;                 /* see net_mark_old() */
+	enum net_request request; /* see net_mark_request() */
 	struct net_trigger trigger;
 	int64_t delivered; /* the id of the last message that was received */
 	int64_t queued_ns; /* of the next one */

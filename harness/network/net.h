@@ -83,6 +83,7 @@ enum net_touch {
 	TOUCH_SERVICE,
 	TOUCH_LAG,
 	TOUCH_LIE,
+	TOUCH_RETRY,
 	TOUCH_INTERCEPTION,
 	NET_TOUCHES
 };
@@ -258,8 +259,9 @@ void net_on_stored(struct net *, void (*fn)(void *arg, const char *service, cons
 void net_stored(struct net *, const char *service, const char *key, const char *json);
 /* While it is set, the log of messages marks what is sent as a service's answer from an old state. */
 void net_mark_old(struct net *, bool);
-/* The same for a further request of an operation that a client has begun. */
-void net_mark_sequel(struct net *, bool);
+/* The same for a client's request that is not the first one of its operation. */
+enum net_request { REQUEST_FIRST, REQUEST_SEQUEL, REQUEST_REPEATED };
+void net_mark_request(struct net *, enum net_request);
 /* Why a simulated node has got a turn. A zeroed one is unknown. */
 struct net_trigger {
 	enum { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER } kind;

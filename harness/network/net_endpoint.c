@@ -364,9 +364,9 @@ net_mark_old(struct net *net, bool old)
 }
 
 void
-net_mark_sequel(struct net *net, bool is_sequel)
+net_mark_request(struct net *net, enum net_request request)
 {
-	net->message_log.is_sequel = is_sequel;
+	net->message_log.request = request;
 }
 
 struct net_trigger

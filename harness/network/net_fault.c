@@ -153,8 +153,8 @@ release_late(void *arg)
 	packet_await_late(dest);
 }
 
-static void
-postpone(struct endpoint *dest, struct packet *packet, int64_t ns)
+void
+packet_postpone(struct endpoint *dest, struct packet *packet, int64_t ns)
 {
 	packet->deadline += ns;
 	packet_push(&dest->late, packet);
@@ -168,7 +168,7 @@ hold_back(struct endpoint *dest, struct packet *packet, enum chance chance, int6
 	int64_t delay = (int64_t)random_exponential(&dest->net->chances[chance], (uint64_t)(mean_ms * MS_NS));
 	int64_t longest = HELD_BACK_MAX * mean_ms * MS_NS;
 
-	postpone(dest, packet, delay < longest ? delay : longest);
+	packet_postpone(dest, packet, delay < longest ? delay : longest);
 }
 
 /* Returns whether this is the request that its sender's lag waits for. */
@@ -223,6 +223,8 @@ travel(struct endpoint *dest, struct packet *packet)
 	bool between_nodes = src->is_node && dest->is_node, with_service = packet->between_servers && !between_nodes;
 	uint64_t *touched = dest->net->stats.touched;
 
+	if (!packet->between_servers && retry_takes(dest, packet))
+		return;
 	if (with_service && src->services_silent) {
 		touched[TOUCH_SERVICE]++;
 		packet_lose(dest, packet, "service");
@@ -232,7 +234,7 @@ travel(struct endpoint *dest, struct packet *packet)
 	}
 	if (with_service && src->lag_ms > 0 && is_to_lag(dest, packet)) {
 		touched[TOUCH_LAG]++;
-		postpone(dest, packet, src->lag_ms * MS_NS);
+		packet_postpone(dest, packet, src->lag_ms * MS_NS);
 		packet->src->lag_ms = 0;
 		return;
 	}

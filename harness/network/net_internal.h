@@ -13,6 +13,7 @@
 #include "liar.h"
 #include "message_log.h"
 #include "net.h"
+#include "net_retry.h"
 #include "packet.h"
 
 /* Faults that need a random draw. Each has a stream of its own, so that one fault does not change another's draws. */
@@ -72,8 +73,9 @@ struct endpoint {
 	bool services_silent;
 	int64_t lag_ms; /* net_lag(); 0: no request is waited for */
 	enum net_lag_type lag_type;
-	int lies;          /* per thousand messages from it */
-	struct liar *liar; /* NULL: it has never lied */
+	struct net_retry retry; /* of a node: net_set_retry(); of a client: net_hit_next() */
+	int lies;               /* per thousand messages from it */
+	struct liar *liar;      /* NULL: it has never lied */
 
 	struct packet_queue withheld; /* by net_intercept() */
 
@@ -190,6 +192,13 @@ void packet_shape(struct endpoint *dest, struct packet *);
 struct packet *packet_duplicate(struct endpoint *dest, const struct packet *);
 /* Sets the event that posts the receiver's late messages when they are due. */
 void packet_await_late(struct endpoint *dest);
+/* Posts a message this much later. It waits outside the receiver's queue. */
+void packet_postpone(struct endpoint *dest, struct packet *, int64_t ns);
+
+/* ---- net_retry.c ----------------------------------------------------------- */
+
+/* Applies net_hit_next() to a message from or to a client. Returns false if the message is left alone. */
+bool retry_takes(struct endpoint *dest, struct packet *);
 
 /* ---- net_down.c ------------------------------------------------------------ */
 

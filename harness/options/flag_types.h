@@ -84,8 +84,8 @@ void names_add(struct parsing *, struct names *, const char *name);
  */
 bool names_split(struct parsing *, const struct flag *, struct names *, const char *text, char separator);
 
-/* For --node, --nodes, --nodes-file and --node-count. */
-extern const struct flag_type flag_host, flag_nodes, flag_nodes_file, flag_node_count;
+/* For --node, --nodes, --nodes-file, --node-count and --spare. */
+extern const struct flag_type flag_host, flag_nodes, flag_nodes_file, flag_node_count, flag_spare;
 /* Names the nodes as these flags say. Returns false after flag_bad() if a name cannot be used. */
 bool names_finish(struct parsing *);
 

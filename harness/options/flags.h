@@ -54,6 +54,7 @@ enum flag_need {
 	NEEDS_POWER_FAILURES = 1 << 6,
 	NEEDS_PROCESS = 1 << 7,
 	NEEDS_RACE_DETECTOR = 1 << 8,
+	NEEDS_MAX_DOWN = 1 << 9,
 };
 
 struct flag {

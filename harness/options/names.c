@@ -88,6 +88,25 @@ write_list(const struct options *o, const struct flag *flag, struct buffer *line
 
 const struct flag_type flag_nodes = {.parse = parse_list, .write = write_list};
 
+static bool
+parse_spare(struct parsing *p, const struct flag *flag, const char *value)
+{
+	struct names spared = {};
+
+	if (!names_split(p, flag, &spared, value, ','))
+		return false;
+	p->options->test.nemesis.limits.spared = spared.items;
+	return true;
+}
+
+static void
+write_spare(const struct options *o, const struct flag *flag, struct buffer *line)
+{
+	flag_put_list(o, flag, o->test.nemesis.limits.spared, line);
+}
+
+const struct flag_type flag_spare = {.parse = parse_spare, .write = write_spare};
+
 /* Takes the names in a file, which it reads into `text`. */
 static bool
 read_names(struct parsing *p, const struct flag *flag, const char *path, struct buffer *text)

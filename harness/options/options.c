@@ -186,6 +186,29 @@ finish_liars(struct parsing *p)
 		   o->cluster.node_count);
 }
 
+static bool
+has_node(const struct cluster_options *cluster, const char *name)
+{
+	for (int i = 0; i < cluster->node_count; i++)
+		if (strcmp(cluster->nodes[i], name) == 0)
+			return true;
+	return false;
+}
+
+/* A misspelt name would spare nothing. A swarm has not drawn its nodes yet. */
+static bool
+finish_spare(struct parsing *p)
+{
+	const struct test_options *o = &p->options->test;
+
+	for (const char *const *name = o->nemesis.limits.spared; !p->options->swarm && name != NULL && *name != NULL;
+	     name++)
+		if (!has_node(&o->cluster, *name))
+			return flag_bad(p, "--spare: there is no node '%s'. The nodes are %s to %s", *name,
+			    o->cluster.nodes[0], o->cluster.nodes[o->cluster.node_count - 1]);
+	return true;
+}
+
 /*
  * For `--bin python3 -- node.py`: an interpreter by its name alone, which Maelstrom would not find. Nodes run in
  * another directory, so the script's path is made absolute.
@@ -408,7 +431,7 @@ finish(struct parsing *p)
 		return false;
 	/* A short form may add clients. */
 	return short_form_finish(p) && finish_concurrency(p) && finish_model(p) && finish_liveness(p) &&
-	       finish_core(p) && finish_adversary(p) && finish_liars(p);
+	       finish_core(p) && finish_adversary(p) && finish_liars(p) && finish_spare(p);
 }
 
 static enum parse

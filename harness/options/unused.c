@@ -43,6 +43,12 @@ has_lies(const struct options *o)
 }
 
 static bool
+has_max_down(const struct options *o)
+{
+	return o->swarm || o->test.nemesis.limits.max_down > 0;
+}
+
+static bool
 has_power_failures(const struct options *o)
 {
 	return may_inject(o, FAULT_DISK) && !o->test.cluster.node.keep_unsynced;
@@ -77,6 +83,7 @@ static const struct rule {
     {NEEDS_DRAWN_RUN, is_drawn, "on a scenario, which lists its operations and faults"},
     {NEEDS_PARTITIONS, has_partitions, "without --nemesis partition"},
     {NEEDS_LIES, has_lies, "without --nemesis lie"},
+    {NEEDS_MAX_DOWN, has_max_down, "without --max-down"},
     {NEEDS_TRACER, is_traced, "unless the program is traced"},
     {NEEDS_POWER_FAILURES, has_power_failures, "without --nemesis disk, or with --keep-unsynced"},
     {NEEDS_PROCESS, is_process, "without --bin"},

@@ -57,6 +57,8 @@ static const struct {
     {"availability", NULL, "ok-fraction", "ok-fraction"},
     {"net", "all", "msgs-per-op", "messages per operation"},
     {"net", "servers", "msgs-per-op", "between servers"},
+    {"membership", NULL, "changes", "changes"},
+    {"membership", NULL, "wiped-nodes", "nodes wiped"},
     {"liveness", NULL, "milliseconds", "milliseconds"},
     {"liveness", NULL, "probes", "operations"},
     {"liveness", NULL, "failures", "failures"},
@@ -241,7 +243,7 @@ print_checker(const struct run *run, const char *name, const struct value *resul
 		print_by_f(result);
 	else if (strcmp(name, "exceptions") == 0)
 		print_exceptions(result);
-	else if (strcmp(name, "liveness") == 0)
+	else if (strcmp(name, "liveness") == 0 || strcmp(name, "membership") == 0)
 		print_unproven(result);
 	else if (strcmp(name, "protocol") == 0)
 		print_protocol(run);

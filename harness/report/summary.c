@@ -127,6 +127,7 @@ static void
 print_progress(struct arena *arena, const struct summary *s)
 {
 	const struct value *liveness = value_get(s->results, "liveness");
+	const struct value *members = value_get(s->results, "membership");
 
 	if (value_get(s->results, "availability") != NULL && s->check != NULL) {
 		if (s->check->availability == AVAILABILITY_TOTAL)
@@ -141,6 +142,11 @@ print_progress(struct arena *arena, const struct summary *s)
 		    arena_printf(arena, "within %" PRId64 " ms", evidence_number(liveness, "milliseconds")));
 	if (value_get(liveness, "survivors") != NULL)
 		print_survivors(arena, value_get(liveness, "survivors"));
+	if (evidence_number(members, "changes") > 0)
+		print_promise("nodes can leave and join",
+		    arena_printf(arena, "%s, %s wiped",
+			words_count(arena, (size_t)evidence_number(members, "changes"), "change"),
+			words_count(arena, (size_t)evidence_number(members, "wiped-nodes"), "node")));
 }
 
 /* ---- the figures ------------------------------------------------------------------------------- */

@@ -25,6 +25,7 @@ struct progress {
 
 static const char *const phases[] = {
     [PHASE_MAIN] = "main",
+    [PHASE_MEMBERS] = "membership",
     [PHASE_LIVENESS] = "liveness",
     [PHASE_RECOVERY] = "recovery",
     [PHASE_FINAL] = "final",

@@ -134,6 +134,7 @@ run_phases(struct test *test)
 	run_report_silence(test);
 	if (test->generator != NULL) {
 		keep_faults(test);
+		test->run->administration = generator_administration(test->generator);
 		count_left(test);
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}

@@ -64,16 +64,17 @@ struct run {
 	int64_t first_fault_ns; /* when a fault first had an effect, on the history's clock; INT64_MAX: none had */
 	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */
 	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
-	struct disk_use disks;        /* in the end; only of a run with budgets */
-	bool threaded;                /* a traced node has run several threads */
-	bool raced;                   /* the seed was allowed to switch between threads */
-	bool kept_answers, kept_end;  /* these rules (rules.h) were applied in full, and have found no error */
-	uint64_t hash;                /* of all events of a simulation: the same for the same seed */
-	double work;                  /* what a simulation has cost: see budget_work() */
-	int64_t duration_ns;          /* on the run's clock, which is virtual in a simulation */
-	struct machine_stalls stalls; /* only of a run in real time */
-	struct remarks remarks;       /* only of a run whose messages are kept */
-	struct buffer store_path;     /* the directory with the stored results; empty: nothing was stored */
+	struct administration administration; /* under the fault `membership` */
+	struct disk_use disks;                /* in the end; only of a run with budgets */
+	bool threaded;                        /* a traced node has run several threads */
+	bool raced;                           /* the seed was allowed to switch between threads */
+	bool kept_answers, kept_end;          /* these rules (rules.h) were applied in full, and have found no error */
+	uint64_t hash;                        /* of all events of a simulation: the same for the same seed */
+	double work;                          /* what a simulation has cost: see budget_work() */
+	int64_t duration_ns;                  /* on the run's clock, which is virtual in a simulation */
+	struct machine_stalls stalls;         /* only of a run in real time */
+	struct remarks remarks;               /* only of a run whose messages are kept */
+	struct buffer store_path;             /* the directory with the stored results; empty: nothing was stored */
 };
 
 /*

@@ -11,6 +11,7 @@
 #include "harness/run/judge/budgets.h"
 #include "harness/run/judge/failure.h"
 #include "harness/run/judge/judge.h"
+#include "harness/run/judge/membership_result.h"
 #include "harness/run/workload/workload.h"
 #include "progress.h"
 
@@ -159,6 +160,7 @@ judge(struct test *test)
 		progress_checking(test->progress);
 		run_check_test(test);
 		judge_further(run, test->options, &test->inspection, &test->reminders, test->retries.proof);
+		membership_judge(run, test->options);
 		check_budgets(test);
 		if (test->warning != NULL)
 			judge_warn(run, test->warning);

@@ -200,7 +200,8 @@ can_renumber(const struct parts *parts)
 	       parts->choices.count == 0;
 }
 
-/* With a third of liars a right node fails, too. So no node is removed if that leaves so many. */
+/* With a third of liars a right node fails, too. So no node is removed if that leaves so many. A spared node stays,
+ * since the program depends on it. */
 bool
 shrinker_can_remove(const struct parts *parts, int node)
 {
@@ -208,6 +209,9 @@ shrinker_can_remove(const struct parts *parts, int node)
 
 	for (int i = 0; i <= left; i++)
 		liars += i != node && fault_list_lies(&parts->faults, i);
+	for (const char *const *name = parts->options.test.nemesis.limits.spared; name != NULL && *name != NULL; name++)
+		if (strcmp(*name, parts->options.test.cluster.nodes[node]) == 0)
+			return false;
 	return left > 3 * liars && left > parts->options.test.nemesis.liars && can_renumber(parts);
 }
 

@@ -247,7 +247,7 @@ append_name(struct buffer *list, const char *name)
 
 /* Returns the faults that the user allows, or else those that the node withstands. */
 static unsigned
-allowed_faults(const struct options *o)
+tolerated_faults(const struct options *o)
 {
 	unsigned kinds = o->test.nemesis.faults;
 
@@ -255,6 +255,27 @@ allowed_faults(const struct options *o)
 		if (promise_includes(promise_of(o), faults[i].name))
 			kinds |= FAULT_BIT(i);
 	return kinds;
+}
+
+/* The same without those that are drawn apart, so that naming them changes nothing else about a seed. */
+static unsigned
+allowed_faults(const struct options *o)
+{
+	return tolerated_faults(o) & ~FAULTS_EXTENDING;
+}
+
+/* Draws those. A user who has named only such faults gets some in every run. */
+static unsigned
+draw_extending_faults(const struct drawing *d, const struct options *o)
+{
+	const unsigned allowed = tolerated_faults(o) & FAULTS_EXTENDING;
+	const bool is_chosen = o->test.nemesis.faults != 0;
+	unsigned kinds = 0;
+
+	for (int i = 0; i < FAULT_KINDS; i++)
+		if ((allowed & FAULT_BIT(i)) != 0 && draw(d, faults[i].name, 8) < (is_chosen ? 6 : 3))
+			kinds |= FAULT_BIT(i);
+	return kinds == 0 && is_chosen && allowed_faults(o) == 0 ? allowed : kinds;
 }
 
 /*
@@ -587,6 +608,7 @@ draw_all(struct swarm *swarm, const struct options *o, uint64_t seed, struct buf
 	d.time_scale = o->time_scale > 1 && draw(&d, "brisk", BRISK_EVERY) > 0 ? o->time_scale : 1;
 	state_bytes = draw_state_bytes(&d, o);
 	draw_flags(&d, o, promise);
+	d.faults |= draw_extending_faults(&d, o);
 	drawn = d.words.count;
 	add_given(&d, o);
 	if (!parse(swarm, &d, o, text))
@@ -673,7 +695,8 @@ swarm_explain(const struct options *o)
 	if (o->test.quiet || o->test.nemesis.faults != 0 || promise_of(o) != &promise_unlisted)
 		return;
 	for (int i = 0; i < FAULT_KINDS; i++)
-		if (i != FAULT_LIE && i != FAULT_LAG && !promise_includes(&promise_unlisted, faults[i].name))
+		if (i != FAULT_LIE && i != FAULT_LAG && (FAULT_BIT(i) & FAULTS_EXTENDING) == 0 &&
+		    !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
 	    "eddy: %s does not say which faults it tolerates, so only partitions are drawn. "

@@ -446,9 +446,18 @@ guest_file_bytes(const struct server *server)
 	return guest->driver->file_bytes != NULL ? guest->driver->file_bytes(guest) : 0;
 }
 
+static bool
+guest_wipe(struct server *server, struct buffer *error)
+{
+	struct guest *guest = (struct guest *)server;
+
+	return guest->driver->wipe == NULL || guest->driver->wipe(guest, error);
+}
+
 static const struct server_kind guest_kind = {
     .kill = guest_kill,
     .revive = guest_start,
+    .wipe = guest_wipe,
     .pause = guest_pause,
     .resume = guest_resume,
     .clocks = guest_disturb_clocks,

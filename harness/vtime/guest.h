@@ -32,6 +32,8 @@ struct guest_driver {
 	bool (*intercept)(struct guest *, const char *line, size_t length);
 	/* Frees `lasting`, after the last process of the run has ended. May be NULL. */
 	void (*finish)(struct guest *);
+	/* Does server_wipe(). May be NULL. */
+	bool (*wipe)(struct guest *, struct buffer *error);
 	/* Does server_file_bytes(). May be NULL. */
 	int64_t (*file_bytes)(const struct guest *);
 };

@@ -185,6 +185,7 @@ const struct workload bank_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.reusable = true,

@@ -52,6 +52,7 @@ const struct workload echo_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
 
     .checker.check = check_echo,

@@ -5,8 +5,12 @@
  * works on a key of its own, until so many processes have had to do with the
  * key that the group goes on to the next one. With --clients unique all
  * workers share a pool of keys, as in transactions; for chain see cas_chain.h.
+ *
+ * Maelstrom's groups work for at most ten nodes. In a larger cluster eddy makes groups of LARGE_GROUP workers, each at
+ * a node of its own, so that the checker's work on a key does not grow with the cluster.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include "cas_chain.h"
 #include "harness/explain/finding.h"
@@ -17,6 +21,7 @@
 
 #define VALUES        5  /* 0 to 4 */
 #define PROCESSES_MAX 20 /* of one key */
+#define LARGE_GROUP   10
 #define TIMEOUT_MS    1000
 #define WRITES_MAX    8 /* to a key, of unique values: each that times out may double the checker's work */
 
@@ -39,10 +44,29 @@ struct state {
 	struct cas_chain chain;
 };
 
+static bool
+is_large(const struct test_options *options)
+{
+	return 2 * options->cluster.node_count > PROCESSES_MAX && !options->as_maelstrom;
+}
+
+/* In a large cluster, the last group may be smaller. */
 static int
 group_size(const struct test_options *options)
 {
-	return 2 * options->cluster.node_count;
+	return is_large(options) ? LARGE_GROUP : 2 * options->cluster.node_count;
+}
+
+static int
+group_count(const struct workers *workers, int size)
+{
+	return (workers->count + size - 1) / size;
+}
+
+static int
+size_of(const struct workers *workers, int group, int size)
+{
+	return MIN(size, workers->count - group * size);
 }
 
 /* Maelstrom makes sure of the first two; to the third it would look for a key for ever. */
@@ -54,6 +78,8 @@ refuse(struct arena *arena, const struct test_options *options)
 	if (has_client_pattern(options, CLIENT_PATTERN_UNIQUE) && options->key_count > KEY_POOL_COUNT_MAX)
 		return arena_printf(
 		    arena, "lin-kv uses at most %d keys at a time: give it a lower --key-count", KEY_POOL_COUNT_MAX);
+	if (is_large(options))
+		return NULL;
 	if (workers < size)
 		return arena_printf(arena,
 		    "lin-kv cannot run a key with %d workers, two for each node, when there are only %d: give it "
@@ -67,7 +93,7 @@ refuse(struct arena *arena, const struct test_options *options)
 	if (size > PROCESSES_MAX)
 		return arena_printf(arena,
 		    "lin-kv lets at most %d processes work on a key, but a group of two for each node has %d: take at "
-		    "most %d nodes",
+		    "most %d nodes, or judge the run in eddy's way",
 		    PROCESSES_MAX, size, PROCESSES_MAX / 2);
 	return NULL;
 }
@@ -117,8 +143,8 @@ choose_group(struct random *random, const struct workers *workers, int size)
 	int chosen = 0;
 	uint64_t seen = 0;
 
-	for (int i = 0; i < workers->count / size; i++)
-		if (any_free(workers, i * size, size) && random_below(random, ++seen) == 0)
+	for (int i = 0; i < group_count(workers, size); i++)
+		if (any_free(workers, i * size, size_of(workers, i, size)) && random_below(random, ++seen) == 0)
 			chosen = i;
 	return chosen;
 }
@@ -127,12 +153,12 @@ choose_group(struct random *random, const struct workers *workers, int size)
 static void
 renew_keys(struct state *state, const struct workers *workers, int size)
 {
-	for (int i = 0; i < workers->count / size; i++) {
+	for (int i = 0; i < group_count(workers, size); i++) {
 		struct group counted = state->groups[i];
 
-		if (!any_free(workers, i * size, size))
+		if (!any_free(workers, i * size, size_of(workers, i, size)))
 			continue;
-		if (!count_processes(&counted, workers->processes + i * size, size))
+		if (!count_processes(&counted, workers->processes + i * size, size_of(workers, i, size)))
 			state->groups[i] = (struct group){.key = state->next_key++};
 	}
 }
@@ -275,12 +301,13 @@ generate(
 		return true;
 	}
 	if (state->groups == NULL)
-		begin_groups(state, arena, workers->count / size);
+		begin_groups(state, arena, group_count(workers, size));
 	renew_keys(state, workers, size);
 	group = choose_group(random, workers, size);
-	count_processes(&state->groups[group], workers->processes + group * size, size);
 	first = group * size;
-	readers = group == 0 ? size / 2 : 0;
+	size = size_of(workers, group, size);
+	count_processes(&state->groups[group], workers->processes + first, size);
+	readers = group == 0 || is_large(options) ? size / 2 : 0;
 	reads = any_free(workers, first, readers) &&
 		(!any_free(workers, first + readers, size - readers) || random_below(random, 2) == 0);
 	draw(random, arena, value_int(arena, draw_key(random, &state->groups[group], options->live_keys)), reads, next);
@@ -407,6 +434,7 @@ const struct workload lin_kv_workload = {
     .client.ops = ops,
     .client.phrases = phrases,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.reusable = true,

@@ -215,6 +215,7 @@ const struct workload register_workload = {
     .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
     .client.idempotent = idempotent,
     .client.reusable = true,

@@ -340,6 +340,7 @@ const struct workload txn_list_append_workload = {
     .client.unique = unique,
     .client.phrases = phrases,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
     .client.reusable = true,
 

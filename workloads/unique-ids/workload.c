@@ -53,6 +53,7 @@ const struct workload unique_ids_workload = {
 
     .client.ops = ops,
     .client.invoke = invoke,
+    .client.asks_any_node = true,
     .client.catches_errors = true,
     .client.reusable = true,
 

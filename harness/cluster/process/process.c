@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "harness/os/os.h"
+#include "harness/os/workdir.h"
 #include "memory.h"
 #include "process_internal.h"
 
@@ -193,6 +194,7 @@ process_free(struct server *server)
 	framing_free(&process->framing);
 	buffer_free(&process->input);
 	buffer_free(&process->line);
+	arena_free(&process->wiped);
 	free(process);
 }
 
@@ -215,9 +217,35 @@ process_revive(struct server *server, struct buffer *error)
 	return true;
 }
 
+static bool
+process_wipe(struct server *server, struct buffer *error)
+{
+	struct process *process = (struct process *)server;
+	struct node_options *options = arena_alloc(&process->wiped, sizeof(*options));
+	char *directory = workdir_new(error);
+	size_t count = 0;
+	char **args;
+
+	if (directory == NULL)
+		return false;
+	*options = *process->options;
+	while (options->args != NULL && options->args[count] != NULL)
+		count++;
+	args = arena_zero(&process->wiped, (count + 1) * sizeof(*args));
+	for (size_t i = 0; i < count; i++)
+		args[i] = options->args[i];
+	server_confine_data_dir(&process->wiped, args);
+	options->args = args;
+	options->directory = arena_copy(&process->wiped, directory, strlen(directory));
+	process->options = options;
+	free(directory);
+	return true;
+}
+
 static const struct server_kind process_kind = {
     .kill = process_kill,
     .revive = process_revive,
+    .wipe = process_wipe,
     .pause = process_pause,
     .resume = process_resume,
     .stop = process_stop,

@@ -17,6 +17,7 @@
 struct process {
 	struct server server; /* must be first */
 	const struct node_options *options;
+	struct arena wiped;   /* has the options of a node whose disk was wiped */
 	struct spawned child; /* its descriptors are -1 once closed */
 	int pidfd;            /* -1: the system has none, and `timer` polls for the end instead */
 	uint64_t timer;

@@ -1,6 +1,7 @@
 /* Applies the events of faults to the network and the nodes, and says what the history records of them. */
 #include "fault.h"
 
+#include "administrator.h"
 #include "array.h"
 #include "harness/cluster/cluster.h"
 
@@ -142,6 +143,9 @@ fault_start_at(const struct fault_world *world, enum fault_kind kind, const stru
 	case FAULT_DISK:
 		cluster_disturb_disk(world->cluster, target->node, (int)values[0], values[1]);
 		return true;
+	case FAULT_MEMBERSHIP:
+		administrator_remove(world->administrator, target->node, values[0] == 1);
+		return true;
 	default:
 		faults[kind].disturb(world->net, node, values);
 		return true;
@@ -157,7 +161,10 @@ fault_stop_at(const struct fault_world *world, enum fault_kind kind, int node)
 		return cluster_revive(world->cluster, node, NULL, NULL);
 	if (kind == FAULT_PAUSE)
 		return cluster_resume(world->cluster, node);
-	return fault_start_at(world, kind, &nothing);
+	if (kind != FAULT_MEMBERSHIP)
+		return fault_start_at(world, kind, &nothing);
+	administrator_restore(world->administrator, node);
+	return true;
 }
 
 static const struct value *

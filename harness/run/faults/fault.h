@@ -13,6 +13,7 @@
 #include "harness/value/value.h"
 #include "partition.h"
 
+struct administrator;
 struct cluster;
 struct single_fault;
 
@@ -63,6 +64,7 @@ struct fault_world {
 	struct cluster *cluster;
 	const char *const *nodes;
 	int node_count;
+	struct administrator *administrator; /* only needed for the fault `membership` */
 };
 
 /* Returns whether a set of the kinds that --nemesis names allows this kind. An interception is a case of them. */

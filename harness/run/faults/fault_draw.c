@@ -55,11 +55,20 @@ choose(int n, int count, struct random *random)
 	return nodes;
 }
 
+/* A change of members takes time, so it is wasted on an empty set, and all nodes can never leave. */
+static enum spec
+draw_spec(enum fault_kind kind, struct random *random)
+{
+	if (kind == FAULT_MEMBERSHIP)
+		return (enum spec)ONE_OF(random, SPEC_ONE, SPEC_ONE, SPEC_MINORITY, SPEC_MAJORITY);
+	return faults[kind].hits_all ? SPEC_ALL : (enum spec)random_below(random, SPECS);
+}
+
 static void
 draw_targets(struct fault_event *event, int n, struct random *random, struct arena *arena)
 {
-	enum spec spec = (enum spec)random_below(random, SPECS);
 	const struct fault *fault = &faults[event->kind];
+	const enum spec spec = draw_spec(event->kind, random);
 	struct fault_target *targets;
 	int *nodes;
 
@@ -68,9 +77,11 @@ draw_targets(struct fault_event *event, int n, struct random *random, struct are
 	nodes = choose(n, event->target_count, random);
 	targets = arena_zero(arena, (size_t)(event->target_count + 1) * sizeof(*targets));
 	for (int i = 0; i < event->target_count; i++) {
-		targets[i].node = nodes[i];
-		if (fault->draw != NULL)
+		if (i > 0 && fault->hits_all)
+			targets[i] = targets[0];
+		else if (fault->draw != NULL)
 			fault->draw(random, targets[i].values);
+		targets[i].node = nodes[i];
 	}
 	event->targets = targets;
 	free(nodes);

@@ -4,8 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "harness/network/loop.h"
+#include "harness/network/net_retry.h"
 #include "single_fault.h"
 
 #define NEVER INT64_MAX
@@ -152,6 +154,18 @@ perform_single(struct nemesis *nemesis, const struct fault_event *event, int64_t
 	}
 }
 
+/* Returns the kinds that are in force and may keep a cluster from recovering. */
+static unsigned
+hampering(const struct nemesis *nemesis)
+{
+	unsigned kinds = 0;
+
+	for (int kind = 0; kind <= FAULT_HOLD; kind++)
+		if (kind != FAULT_RETRY && nemesis->streams[kind].event != NULL)
+			kinds |= FAULT_BIT(kind);
+	return kinds;
+}
+
 /* Applies an event, and writes it to the history. */
 static void
 perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
@@ -162,6 +176,7 @@ perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 		perform_single(nemesis, event, now);
 	else
 		perform_whole(nemesis, event, now);
+	fault_bounds_note(&nemesis->bounds, event, now, hampering(nemesis) == 0);
 	end_applying(nemesis, now);
 }
 
@@ -190,6 +205,8 @@ draw_event(struct nemesis *nemesis, struct fault_event *event, enum fault_kind k
 	else
 		fault_draw(
 		    event, kind, nemesis->partitions, nemesis->world.node_count, &nemesis->streams[kind].random, arena);
+	if (!(kind == FAULT_KILL && nemesis->aim.is_at_recovery))
+		fault_bounds_redraw(&nemesis->bounds, event, arena);
 	if (kind == FAULT_KILL && event->start)
 		aim_draw(&nemesis->aim, event, arena);
 	event->time = now;
@@ -255,21 +272,79 @@ schedule(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 	due = now + (nemesis->gap_ns > 0 ? (int64_t)random_below(random, (uint64_t)nemesis->gap_ns) : 0);
 	if (nemesis->long_kills && event->kind == FAULT_KILL && event->start && random_below(random, 4) == 0)
 		keep_quiet(nemesis, now);
-	if (event->kind == FAULT_KILL && !event->start)
+	if (event->kind == FAULT_KILL && !event->start && nemesis->bounds.gap_ns == 0)
 		due = aim_draw_recovery(&nemesis->aim, now, due);
-	nemesis->streams[event->kind].due = due > nemesis->quiet_until ? due : nemesis->quiet_until;
+	if (nemesis->bounds.gap_ns == 0)
+		due = MAX(due, nemesis->quiet_until);
+	else if (event->kind != FAULT_RETRY && now < nemesis->quiet_until)
+		due += nemesis->quiet_until - now;
+	nemesis->streams[event->kind].due = due;
 }
 
-void
+/* Ends the other faults, and lets the next event of this kind come once the cluster has rested. */
+static void
+begin_rest(struct nemesis *nemesis, enum fault_kind waiting, int64_t now)
+{
+	const unsigned in_force = hampering(nemesis);
+	const int64_t end = in_force != 0 ? now + nemesis->bounds.gap_ns : fault_bounds_rested_at(&nemesis->bounds);
+
+	nemesis->quiet_until = end + 1;
+	for (enum fault_kind kind = 0; kind <= FAULT_HOLD; kind++) {
+		int64_t *due = &nemesis->streams[kind].due;
+
+		if ((in_force & ~nemesis->clocked & FAULT_BIT(kind)) != 0)
+			nemesis_order(nemesis, &(struct fault_event){.time = now + 1, .kind = kind});
+		else if ((in_force & FAULT_BIT(kind)) != 0)
+			*due = now;
+		else if (kind != FAULT_RETRY && *due <= end)
+			*due = kind == waiting ? end : end + 1 + MAX(*due - now, 0);
+	}
+}
+
+/* Returns whether the next event of a kind would take nodes down too early, and then puts it off. */
+static bool
+must_rest(struct nemesis *nemesis, enum fault_kind kind, int64_t now)
+{
+	const unsigned down = hampering(nemesis) & FAULTS_DOWNING;
+
+	if (nemesis->bounds.gap_ns == 0 || (FAULT_BIT(kind) & FAULTS_DOWNING & ~down) == 0 ||
+	    fault_bounds_rested_at(&nemesis->bounds) <= now)
+		return false;
+	if (down != 0)
+		nemesis->streams[kind].due = MAX(now, nemesis->streams[__builtin_ctz(down)].due) + 1;
+	else
+		begin_rest(nemesis, kind, now);
+	return true;
+}
+
+/* Takes the next event of the list, within the bounds. Returns false if nothing is left of it. */
+static bool
+take_listed(struct nemesis *nemesis, struct fault_event *event, int64_t now)
+{
+	const bool is_ordered = nemesis->list == &nemesis->ordered;
+	struct arena *arena = &nemesis->history->arena;
+	const char *why;
+
+	*event = nemesis->list->events[nemesis->next++];
+	if (is_ordered && event->start && nemesis->bounds.gap_ns > 0 && now < nemesis->quiet_until)
+		return false;
+	why = fault_bounds_trim(&nemesis->bounds, event, now, arena);
+	if (why != NULL && !is_ordered)
+		note_twice(nemesis->history, now, SINGLE_NO_EFFECT,
+		    value_printf(arena, "the fault %s %s", faults[event->kind].name, why));
+	return why == NULL || event->target_count > 0;
+}
+
+bool
 nemesis_act(struct nemesis *nemesis, int64_t now)
 {
 	struct fault_event *event = arena_zero(&nemesis->history->arena, sizeof(*event));
 	bool listed = listed_due(nemesis) == nemesis_due(nemesis);
 
 	nemesis_end_wait(nemesis, now);
-	if (listed)
-		*event = nemesis->list->events[nemesis->next++];
-	else
+	if (listed ? !take_listed(nemesis, event, now) : must_rest(nemesis, (enum fault_kind)next_kind(nemesis), now))
+		return false;
+	if (!listed)
 		draw_event(nemesis, event, (enum fault_kind)next_kind(nemesis), now);
 	if (nemesis->announce != NULL)
 		nemesis->announce(nemesis->arg, event);
@@ -280,6 +355,7 @@ nemesis_act(struct nemesis *nemesis, int64_t now)
 	nemesis->faults |= FAULT_BIT(event->kind);
 	if (!listed)
 		schedule(nemesis, event, now);
+	return true;
 }
 
 void
@@ -291,6 +367,8 @@ nemesis_heal(struct nemesis *nemesis, unsigned kinds, int64_t now)
 		if ((nemesis->faults & kinds & FAULT_BIT(kind)) != 0 && faults[kind].stop_f != NULL)
 			perform(nemesis, &stop, now);
 	}
+	if ((nemesis->faults & kinds & FAULT_BIT(FAULT_RETRY)) != 0)
+		net_hurry_retries(nemesis->world.net);
 }
 
 /* ---- faults that last ---------------------------------------------------- */
@@ -324,6 +402,7 @@ nemesis_leave_core(
 	size_t first = ordered->count;
 
 	nemesis->clocked = 0;
+	nemesis->quiet_until = 0;
 	core_draw(ordered, &outage, promise, allowed, random, &nemesis->history->arena);
 	for (size_t i = first; i < ordered->count; i++)
 		ordered->events[i].time = time;
@@ -379,7 +458,7 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 	    .partitions = plan->partitions,
 	    .gap_ns = (int64_t)(2 * plan->interval_s * (double)S_NS),
 	    .clocked = list == NULL ? plan->faults : 0,
-	    .long_kills = plan->long_kills && plan->adversary == TACTIC_NONE,
+	    .long_kills = plan->long_kills && plan->adversary == TACTIC_NONE && plan->limits.max_down == 0,
 	    .list = list != NULL ? list : &nemesis->ordered,
 	    .history = history,
 	};
@@ -388,6 +467,7 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 	for (size_t i = 0; list != NULL && i < list->count; i++)
 		nemesis->faults |= FAULT_BIT(list->events[i].kind);
 	aim_init(&nemesis->aim, &nemesis->world, seed);
+	fault_bounds_init(&nemesis->bounds, &plan->limits, world, seed, &history->arena);
 	choose_liars(nemesis, plan);
 	nemesis->outage = outage_none(world->node_count, nemesis->liars, &history->arena);
 }

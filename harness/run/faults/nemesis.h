@@ -12,6 +12,7 @@
 
 #include "aim.h"
 #include "fault.h"
+#include "fault_bounds.h"
 #include "harness/value/history.h"
 #include "harness/value/value_table.h"
 #include "healthy_core.h"
@@ -33,6 +34,7 @@ struct nemesis_plan {
 	int64_t liars;         /* how many nodes lie, fewer than all; 0: as many as are less than a third */
 	enum tactic adversary; /* with one, faults follow what nodes do (adversary.h), unless they are listed */
 	uint64_t plans_seed;   /* the adversary has the plans of the run with this seed; 0: those of its own */
+	struct fault_limits limits;
 	struct core_promise core; /* with one, the last faults stay in place during a first liveness phase */
 };
 
@@ -42,9 +44,10 @@ struct nemesis {
 	unsigned clocked; /* the kinds that begin and end by the clock */
 	int64_t gap_ns;   /* gaps are uniform in [0, gap_ns) */
 	bool long_kills;
-	int64_t quiet_until; /* no fault begins before this time, which is the end of a long kill */
-	int64_t changed;     /* when a fault last began or ended */
-	bool *liars;         /* by node: whether it lies at any time of the run */
+	int64_t
+	    quiet_until; /* no fault begins before this time, which ends a long kill or the rest before nodes go down */
+	int64_t changed; /* when a fault last began or ended */
+	bool *liars;     /* by node: whether it lies at any time of the run */
 	struct {
 		struct random random;
 		int64_t due;                     /* when the next event of this kind happens */
@@ -60,6 +63,7 @@ struct nemesis {
 	struct outage outage;      /* what they have left in force */
 	struct touches touches;    /* those of them that have acted on anything */
 	struct aim aim;
+	struct fault_bounds bounds;
 	bool is_applying;        /* an event, whose outcome is not in the history yet */
 	struct buffer aftermath; /* strings that follow that outcome */
 	/* Is told of each such event before it acts, since a node may crash by it. May be NULL. */
@@ -79,8 +83,11 @@ void nemesis_order(struct nemesis *, const struct fault_event *);
 
 /* Returns the time of the next event, in nanoseconds since the start; INT64_MAX: there is none. */
 int64_t nemesis_due(const struct nemesis *);
-/* Performs the next event at the time `now`, and schedules the one after it. */
-void nemesis_act(struct nemesis *, int64_t now);
+/*
+ * Performs the next event at the time `now`, and schedules the one after it. Returns false if the bounds have put the
+ * event off, or have forbidden it.
+ */
+bool nemesis_act(struct nemesis *, int64_t now);
 /* Performs the kill that waits for a call of its node (aim.h), if there is one. Call it before healing, too. */
 void nemesis_end_wait(struct nemesis *, int64_t now);
 /* Draws no more faults by the clock, and orders the events of core_draw() for this time. */
@@ -97,7 +104,7 @@ void nemesis_heal(struct nemesis *, unsigned kinds, int64_t now);
 
 /* Writes to the history that a node has sent a request to a silent service: :unanswered, with the node's id. */
 void nemesis_unanswered(struct nemesis *, int64_t now, const char *node);
-/* Writes to the history what a kill has done to a node's files: :aftermath, with a copy of the text. */
+/* Writes to the history what a kill or a wipe has done to a node's files: :aftermath, with a copy of the text. */
 void nemesis_aftermath(struct nemesis *, int64_t now, const char *text);
 /* Notes the numbers in a value that a service has taken; and writes all of them to the history. */
 void nemesis_stored(struct nemesis *, const char *json);

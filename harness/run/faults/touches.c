@@ -1,6 +1,7 @@
 /* The network and the disks count what each kind of fault acts on. This compares these counts between events. */
 #include "touches.h"
 
+#include "administrator.h"
 #include "harness/cluster/cluster.h"
 
 /* A kill, a pause, a clock's jump and an early timer act on a node by themselves. */
@@ -21,10 +22,13 @@ effects_of(const struct fault_world *world, enum fault_kind kind)
 	    [FAULT_SERVICE] = TOUCH_SERVICE,
 	    [FAULT_LIE] = TOUCH_LIE,
 	    [FAULT_LAG] = TOUCH_LAG,
+	    [FAULT_RETRY] = TOUCH_RETRY,
 	};
 
 	if (acts_on_node(kind))
 		return 0;
+	if (kind == FAULT_MEMBERSHIP)
+		return world->administrator != NULL ? administrator_report(world->administrator).changes : 0;
 	if (kind == FAULT_DISK)
 		return world->cluster != NULL ? cluster_disk_disturbances(world->cluster) : 0;
 	return net_stats(world->net)->touched[(int)kind < FAULT_KINDS ? touches[kind] : TOUCH_INTERCEPTION];

@@ -27,6 +27,8 @@
 
 #define GAP_MAX_NS (INT64_C(1000000000) * S_NS) /* the gap without any rate */
 
+#define MEMBERS_PATIENCE_S 30 /* for each of the last changes of members, unless --liveness gives a time */
+
 /* The interval at which a message budget is checked while no operation begins. */
 #define BUDGET_TICK_NS (10 * MS_NS)
 
@@ -148,8 +150,11 @@ main_is_over(struct generator *g)
 		if (soonest > now)
 			return generator_wake_at(g, soonest);
 		if (fault <= now) {
-			nemesis_act(&g->nemesis, generator_elapsed(g));
+			const bool has_happened = nemesis_act(&g->nemesis, generator_elapsed(g));
+
 			generator_trace(g);
+			if (!has_happened)
+				continue;
 			reaction_to_fault(g, &g->nemesis.done.events[g->nemesis.done.count - 1]);
 			generator_next_turn(g);
 		} else {
@@ -236,9 +241,8 @@ conclude_liveness(struct generator *g)
 }
 
 static void
-conclude_main(struct generator *g)
+follow_main(struct generator *g)
 {
-	end_main(g);
 	if (g->options->schedule.liveness_s > 0) {
 		probing_begin(g);
 	} else if (has_final(g)) {
@@ -247,6 +251,30 @@ conclude_main(struct generator *g)
 	} else {
 		end(g);
 	}
+}
+
+static void
+on_members_back(void *arg)
+{
+	follow_main(arg);
+	generator_advance(arg);
+}
+
+static void
+conclude_main(struct generator *g)
+{
+	struct administrator *administrator = g->nemesis.world.administrator;
+	const double liveness_s = g->options->schedule.liveness_s;
+
+	end_main(g);
+	if (administrator == NULL || administrator_is_settled(administrator)) {
+		follow_main(g);
+		return;
+	}
+	g->progress.phase = PHASE_MEMBERS;
+	generator_heal(g, 0);
+	administrator_conclude(
+	    administrator, (int64_t)((liveness_s > 0 ? liveness_s : MEMBERS_PATIENCE_S) * (double)S_NS));
 }
 
 /* A scenario has no fault at the very end of its main phase, so that phase must outlast the one that survivors face. */
@@ -378,10 +406,33 @@ on_fault(void *arg, const struct fault_event *event)
 }
 
 static void
+on_wiped(void *arg, const char *text)
+{
+	generator_note_aftermath(arg, text);
+}
+
+/* The faults that involve clients. A liar could do anything in a client's name, so no request moves to one. */
+static void
+prepare_clients(struct generator *g)
+{
+	const struct test_options *o = g->options;
+	struct nemesis *nemesis = &g->nemesis;
+
+	g->clients->node_count = o->cluster.node_count;
+	if (o->workload->client.asks_any_node && (nemesis->faults & FAULT_BIT(FAULT_LIE)) == 0)
+		g->clients->nodes = o->cluster.nodes;
+	g->clients->knows_members = (nemesis->faults & FAULT_BIT(FAULT_MEMBERSHIP)) != 0;
+	if (g->clients->knows_members)
+		nemesis->world.administrator = administrator_new(g->clients, &nemesis->world, nemesis->bounds.spared,
+		    o->seed, &g->history->arena, &(struct administrator_events){on_wiped, on_members_back, g});
+}
+
+static void
 make_nemesis(struct generator *g, struct cluster *cluster)
 {
 	const struct test_options *o = g->options;
-	const struct fault_world world = {g->net, cluster, o->cluster.nodes, o->cluster.node_count};
+	const struct fault_world world = {
+	    .net = g->net, .cluster = cluster, .nodes = o->cluster.nodes, .node_count = o->cluster.node_count};
 	struct nemesis_plan plan = o->nemesis;
 
 	plan.long_kills = o->workload->faults.long_kills;
@@ -389,7 +440,10 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	g->nemesis.announce = on_fault;
 	g->nemesis.aim_reached = end_wait_of_kill;
 	g->nemesis.arg = g;
-	if (plan.adversary != TACTIC_NONE && plan.list == NULL) {
+	prepare_clients(g);
+	/* The adversary strikes at once, so it cannot take nodes down if the cluster must rest first. */
+	plan.faults &= ~FAULTS_EXTENDING & (g->nemesis.bounds.gap_ns > 0 ? ~FAULTS_DOWNING : ~0u);
+	if (plan.adversary != TACTIC_NONE && plan.list == NULL && plan.faults != 0) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_injected, g);
 		g->nemesis.clocked &= ~adversary_kinds(g->adversary);
 	}
@@ -456,6 +510,14 @@ generator_liveness(const struct generator *g, struct arena *arena)
 								: result;
 }
 
+struct administration
+generator_administration(const struct generator *g)
+{
+	const struct administrator *administrator = g->nemesis.world.administrator;
+
+	return administrator != NULL ? administrator_report(administrator) : (struct administration){};
+}
+
 struct generator_answers
 generator_answers(const struct generator *g, int node)
 {
@@ -474,6 +536,7 @@ generator_free(struct generator *g)
 	if (g->lasting.has_begun)
 		net_watch(g->net, NULL);
 	survivors_free(g->survivors);
+	administrator_free(g->nemesis.world.administrator);
 	nemesis_free(&g->nemesis);
 	liveness_free(&g->liveness);
 	client_patterns_free(&g->patterns);

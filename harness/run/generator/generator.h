@@ -6,6 +6,8 @@
  * after a silent recovery the workers do the final operations. A message
  * budget can end the main phase early.
  *
+ * With the fault `membership`, the administrator first adds all nodes back (administrator.h).
+ *
  * With --liveness eddy adds a phase before the recovery: faults end, and
  * operations go on until every node has done every kind of operation
  * (liveness.h), or for a limited time. They are in the history like any
@@ -23,6 +25,7 @@
 #include "harness/cluster/client.h"
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
+#include "harness/run/faults/administrator.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/value/history.h"
 #include "op_list.h"
@@ -65,7 +68,7 @@ struct schedule {
 
 /* The progress of a run, to be shown to people. */
 struct generator_progress {
-	enum { PHASE_MAIN, PHASE_LIVENESS, PHASE_RECOVERY, PHASE_FINAL, PHASE_DONE } phase;
+	enum { PHASE_MAIN, PHASE_MEMBERS, PHASE_LIVENESS, PHASE_RECOVERY, PHASE_FINAL, PHASE_DONE } phase;
 	int64_t started; /* when the generator started, on the loop's clock */
 	uint64_t invoked, ok, fail, info;
 	size_t final_from; /* index in the history where the final phase begins; SIZE_MAX: it has not begun */
@@ -107,6 +110,8 @@ void generator_release(struct generator *);
 
 /* Returns the result of the liveness phase, {:valid? ...}, in the arena; NULL if there was none. */
 const struct value *generator_liveness(const struct generator *, struct arena *);
+/* Returns what the administrator has achieved. It is all zero without the fault `membership`. */
+struct administration generator_administration(const struct generator *);
 /* Closes the workers' clients and frees the generator. Operations under way are dropped. NULL is allowed. */
 void generator_free(struct generator *);
 

@@ -134,6 +134,11 @@ generator_invoke(struct generator *g, struct worker *worker, const struct op_tem
 
 	generator_prepare(g, worker);
 	op.client = client_number(worker->client);
+	/* The time of an operation stays the same when others are left out, and then so does its fate. */
+	if ((g->nemesis.faults & FAULT_BIT(FAULT_RETRY)) != 0 && g->progress.phase == PHASE_MAIN)
+		client_allow_retries(worker->client, g->options->seed, (uint64_t)op.time);
+	else
+		client_forbid_retries(worker->client);
 	record(g, &op);
 	keep_op(g, worker, &op);
 	g->progress.invoked++;

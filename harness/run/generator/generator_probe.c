@@ -249,6 +249,6 @@ void
 probing_begin(struct generator *g)
 {
 	g->progress.phase = PHASE_LIVENESS;
-	if (!test_has_core(g->options) || !begin_lasting(g))
+	if (!test_has_core(g->options) || g->healed != 0 || !begin_lasting(g))
 		begin_healed(g);
 }

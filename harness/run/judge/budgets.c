@@ -51,6 +51,8 @@ static const struct known_figure {
     [MEASURE_DISK_BYTES] = {"disk-bytes", "bytes on the fullest disk in the end", TREND_FALLS, MISSES_NO_COST},
     [MEASURE_BUSIEST_DISK] = {"busiest-disk-percent", "% of all that was stored went to the disk of one node",
 	TREND_ANY, MISSES_NO_COST},
+    [MEASURE_CHANGES] = {"membership-changes", "changes of members were acknowledged", TREND_FALLS, MISSES_NO_COST},
+    [MEASURE_WIPED] = {"wiped-nodes", "different nodes were removed and wiped", TREND_FALLS, MISSES_NO_COST},
     {"servers.msgs-per-op", SENTENCE("budget-messages-per-op", "messages between nodes for each operation"), TREND_ANY,
 	MISSES_MESSAGES},
     {"servers.send-count", "messages between nodes", TREND_FALLS, MISSES_MESSAGES},

@@ -143,7 +143,8 @@ failure_is_flood(const char *failure)
 bool
 failure_is_signature(const char *text)
 {
-	static const char sections[] = "workload protocol availability liveness budgets claim storm crash signal";
+	static const char sections[] =
+	    "workload protocol availability liveness membership budgets claim storm crash signal";
 
 	for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
 		if (!has_word(sections, word, strcspn(word, ": ")))
@@ -443,6 +444,8 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 	add_protocol(failure, run);
 	if (!stall_leads)
 		add_stall(failure, run);
+	if (failure[0] == '\0') /* any other failure may be the reason for this one */
+		add_part(failure, run, "membership", "errors", "kind");
 	add_excused(failure, run);
 }
 

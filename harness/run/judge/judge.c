@@ -190,7 +190,8 @@ replace_workload_result(struct run *run, const struct value *result)
 bool
 judge_has_failure(const struct run *run)
 {
-	static const char *const sections[] = {"crash", "claim", "storm", "availability", "liveness", NULL};
+	static const char *const sections[] = {
+	    "crash", "claim", "storm", "availability", "liveness", "membership", NULL};
 	char failure[FAILURE_MAX];
 
 	failure_of_run(failure, run);

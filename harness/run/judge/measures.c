@@ -237,7 +237,8 @@ measure_exchanges(
 		if (op->type != OP_OK || (exchange = trace_exchange(trace, history, op)).reply == NULL)
 			continue;
 		operations++;
-		if (exchange.reply->src != exchange.request->dest && measured[MEASURE_STRAY].number++ == 0)
+		if (exchange.reply->src != exchange.request->dest && !exchange.request->is_repeated &&
+		    measured[MEASURE_STRAY].number++ == 0)
 			measured[MEASURE_STRAY].message = exchange.reply;
 		for (const struct trace_message *m = exchange.request; m <= exchange.reply; m++) {
 			struct part *part = &parts[m->src];
@@ -264,6 +265,8 @@ measures_take(struct measured measured[MEASURES], struct arena *arena, const str
 	    (struct measured){.number = (int64_t)run->disks.fullest, .absence = run->disks.why_no_fullest};
 	measured[MEASURE_BUSIEST_DISK] = (struct measured){
 	    .number = share(run->disks.most_stored, run->disks.stored), .absence = run->disks.why_no_stored};
+	measured[MEASURE_CHANGES].number = (int64_t)run->administration.changes;
+	measured[MEASURE_WIPED].number = run->administration.wiped;
 	measure_answers(measured, &run->history);
 	measure_messages(measured, arena, trace);
 	measure_exchanges(measured, arena, &run->history, trace);

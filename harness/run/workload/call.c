@@ -185,7 +185,7 @@ throw_error(struct call *call, const struct value *body)
 	const struct value *code = value_get(body, "code");
 	struct buffer message = {0};
 	bool definite;
-	const char *name = error_body_name(body, &definite);
+	const char *name = client_error_name(call->client, body, &definite);
 
 	value_put_keyword(arena, data, "type", value_keyword(arena, "rpc-error"));
 	value_put_keyword(arena, data, "code", code != NULL ? code : &value_nil);
@@ -355,7 +355,7 @@ error_answered(struct call *call, const struct value *body)
 	const struct value *text = value_get(body, "text"), *code = value_get(body, "code");
 	struct value *error;
 	bool definite;
-	const char *name = error_body_name(body, &definite);
+	const char *name = client_error_name(call->client, body, &definite);
 
 	if (code == NULL || !value_is_integer(code))
 		report_malformed(call, body, "an error needs an integer as its \"code\"");
@@ -401,6 +401,7 @@ is_expected(const struct call *call, const struct value *error)
 	const struct value *code = value_get(error, "code");
 
 	return call->workload->client.expects_error != NULL && code != NULL && code->type == VALUE_INT &&
+	       !client_refuses_attempt(call->client, error) &&
 	       call->workload->client.expects_error(call, code->integer);
 }
 

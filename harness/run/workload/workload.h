@@ -254,6 +254,9 @@ struct workload_client {
 	bool (*expects_error)(const struct call *, int64_t code);
 	/* true: a worker keeps its client after an :info (jepsen.client/Reusable). false: it opens a new one. */
 	bool reusable;
+	/* true: no answer depends on the node that gives it, so under the fault `retry` a request may move to another.
+	 */
+	bool asks_any_node;
 	/*
 	 * true: replies have arrays that grow with the run. They are then kept in shared pieces, so that memory does
 	 * not follow their bytes. Take their items with value_at().
@@ -368,7 +371,7 @@ struct workload {
 	 * run crashes, as in Maelstrom.
 	 */
 	const char *(*refuse)(struct arena *, const struct test_options *);
-	int nodes_max; /* the largest cluster that refuse() accepts; 0: any */
+	int nodes_max; /* the largest cluster that Maelstrom accepts, and that swarms draw by default; 0: any */
 
 	struct workload_generator generator;
 	struct workload_client client;

@@ -145,6 +145,7 @@ vtime_traced(const struct simulated_node *node, struct buffer *error)
 	    .turn = traced_turn,
 	    .end = traced_end,
 	    .finish = files_end,
+	    .wipe = files_wipe,
 	    .file_bytes = files_bytes};
 
 	return vtime_can_trace(error) ? guest_new(&driver, node, error) : NULL;

@@ -13,6 +13,34 @@
 
 static int nodes; /* that have files; 0: the run is over */
 
+/* Fills a node's empty directory, and begins to follow what a power failure would do to it. */
+static bool
+furnish(const struct guest *guest, struct buffer *error)
+{
+	const struct simulated_node *node = &guest->node;
+	struct files *files = guest->lasting;
+
+	if (node->options->node_files != NULL && !node_files_copy(node->options->node_files, files->directory, error))
+		return false;
+	if (!node->options->power_fails)
+		return true;
+	if ((files->attic = workdir_new(error)) == NULL)
+		return false;
+	files->power = power_new(files->directory, files->attic, node->seed, node->index);
+	return true;
+}
+
+static void
+forget_power(struct files *files)
+{
+	if (files->attic != NULL) {
+		power_free(files->power);
+		rmdir(files->attic);
+	}
+	free(files->attic);
+	files->attic = NULL;
+}
+
 bool
 files_begin(struct guest *guest, const char *directory, struct buffer *error)
 {
@@ -23,14 +51,17 @@ files_begin(struct guest *guest, const char *directory, struct buffer *error)
 	guest->lasting = files;
 	guest->server.changes.are_seen = true;
 	nodes++;
-	if (node->options->node_files != NULL && !node_files_copy(node->options->node_files, directory, error))
-		return false;
-	if (!node->options->power_fails)
-		return true;
-	if ((files->attic = workdir_new(error)) == NULL)
-		return false;
-	files->power = power_new(directory, files->attic, node->seed, node->index);
-	return true;
+	return furnish(guest, error);
+}
+
+bool
+files_wipe(struct guest *guest, struct buffer *error)
+{
+	struct files *files = guest->lasting;
+
+	forget_power(files);
+	workdir_clear(files->directory);
+	return furnish(guest, error);
 }
 
 void
@@ -56,11 +87,7 @@ files_end(struct guest *guest)
 	buffer_free(&files->moment);
 	for (int i = 0; i < FILES_OUTSIDE_MAX; i++)
 		free(files->outside[i]);
-	if (files->attic != NULL) {
-		power_free(files->power);
-		rmdir(files->attic);
-	}
-	free(files->attic);
+	forget_power(files);
 	free(files);
 	buffer_free(&error);
 	if (--nodes > 0)

@@ -21,6 +21,8 @@ void files_write_back(struct guest *);
 void files_lose(struct guest *);
 /* To be called when the run is over. Copies the files to the store, if there is one. */
 void files_end(struct guest *);
+/* Puts the directory of a killed node back into its first state. Returns false with a message in `error`. */
+bool files_wipe(struct guest *, struct buffer *error);
 /* Returns the path of the node's directory. */
 const char *files_directory(const struct guest *);
 /* Does server_file_bytes(). */
