@@ -17,6 +17,7 @@ static const struct program *program;
 static char option[64];           /* that the store needs; may be empty */
 static struct buffer whole, file; /* as the node has written it, and as it finds it */
 static struct random chance;
+static char node_ids[128] = "[\"n0\",\"n1\",\"n2\"]";
 
 static bool
 load(void *arg, const char *dir, const char *id, struct buffer *bytes)
@@ -37,8 +38,12 @@ start_node(struct fake *fake)
 	fake->node = node_new(program, &host, fake);
 	assert_int_equal(node_configure(fake->node, option[0] != '\0' ? 3 : 2, argv, &text), CONFIGURE_OK);
 	node_turn(fake->node, 1000);
-	fake_say(fake, "{\"src\":\"c0\",\"dest\":\"n1\",\"body\":{\"type\":\"init\",\"msg_id\":1,\"node_id\":\"n1\","
-		       "\"node_ids\":[\"n0\",\"n1\",\"n2\"]}}");
+	buffer_printf(&text,
+	    "{\"src\":\"c0\",\"dest\":\"n1\",\"body\":{\"type\":\"init\",\"msg_id\":1,\"node_id\":\"n1\","
+	    "\"node_ids\":%s}}",
+	    node_ids);
+	fake_say(fake, buffer_string(&text));
+	buffer_free(&text);
 }
 
 /* Returns how many bytes of the file a node keeps, or -1 if it reports damage. */
@@ -150,7 +155,7 @@ damage_the_replacement(size_t replaced)
 		assert_int_equal(kept_bytes(), -1);
 }
 
-/* Takes the option from the expected.json beside a node's file. */
+/* Takes the option and the cluster from the expected.json beside a node's file. */
 static void
 find_option(const char *records)
 {
@@ -162,6 +167,7 @@ find_option(const char *records)
 	expected = json_load_file(path, JSON_ALLOW_NUL, NULL);
 	text = json_string_value(json_object_get(expected, "option"));
 	strlcpy(option, text != NULL ? text : "", sizeof(option));
+	node_ids[json_dumpb(json_object_get(expected, "node_ids"), node_ids, sizeof(node_ids) - 1, 0)] = '\0';
 }
 
 /* Raft keeps the records of groups that it does not know. These programs have no such groups. */

@@ -120,6 +120,9 @@ refuses_a_malformed_init(void **unused)
 	    {"'node_id':'n0','node_ids':['n1','n0','n1']", "node_ids holds an id twice"},
 	    {"'node_id':'n0','node_ids':[]", "node_id is not among node_ids"},
 	    {"'node_id':'n0','node_ids':['n1','n2']", "node_id is not among node_ids"},
+	    {"'node_id':'n0','node_ids':['n0'],'initial_member_ids':'n0'", "initial_member_ids is not a list"},
+	    {"'node_id':'n0','node_ids':['n0'],'initial_member_ids':['n1']",
+		"initial_member_ids holds something that is not among node_ids"},
 	};
 	struct fake fake;
 
@@ -138,6 +141,22 @@ refuses_a_malformed_init(void **unused)
 	fake_say(&fake, INIT_N0); /* a correct one is still accepted */
 	fake_expect(&fake, INIT_OK);
 	assert_int_equal(((struct state *)node_state(fake.node))->started, 1);
+	assert_false(node_is_joining(fake.node));
+	assert_true(node_is_initial_member(fake.node, 0));
+	fake_close(&fake);
+}
+
+static void
+knows_the_cluster_that_it_joins(void **)
+{
+	struct fake fake;
+
+	fake_open(&fake, &starter);
+	fake_from(&fake, "c0",
+	    "{'type':'init','msg_id':1,'node_id':'n0','node_ids':['n0','n1','n2'],'initial_member_ids':['n2']}");
+	assert_true(node_is_joining(fake.node));
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(node_is_initial_member(fake.node, i), i == 2);
 	fake_close(&fake);
 }
 
@@ -211,6 +230,7 @@ main(void)
 	    cmocka_unit_test(knows_itself_and_its_peers),
 	    cmocka_unit_test(ignores_a_second_init),
 	    cmocka_unit_test(refuses_a_malformed_init),
+	    cmocka_unit_test(knows_the_cluster_that_it_joins),
 	    cmocka_unit_test(refuses_clients_before_init),
 	    cmocka_unit_test(queues_peers_before_init),
 	    cmocka_unit_test(limits_what_waits_for_init),

@@ -361,6 +361,105 @@ old_records_go_on(void **state)
 	world_free(&w);
 }
 
+/* ---- groups with members of their own ------------------------------------ */
+
+/* n0 to n2 have the apples, and n3 to n5 the pears. */
+static void
+start_apart(struct node *n)
+{
+	struct sums *sums = node_state(n);
+	const struct raft_options usual = {0};
+
+	sums->groups = raft_groups_new(n);
+	if (node_index(n) >= 3 && sums->only_one) /* the mistake: this group expects all six */
+		sums->pears.raft = raft_groups_add(sums->groups, "pears", &machine, &sums->pears, &usual);
+	else if (node_index(n) >= 3)
+		sums->pears.raft =
+		    raft_groups_add_among(sums->groups, "pears", (int[]){5, 3, 4}, 3, &machine, &sums->pears, &usual);
+	else
+		sums->apples.raft =
+		    raft_groups_add_among(sums->groups, "apples", (int[]){0, 1, 2}, 3, &machine, &sums->apples, &usual);
+}
+
+static const struct program apart = {
+    .name = "apart",
+    .summary = "two sums on different nodes",
+    .state_size = sizeof(struct sums),
+    .start = start_apart,
+    .stop = stop,
+    .routes = routes,
+    .options = options,
+};
+
+static void
+a_group_needs_only_its_own_majority(void **)
+{
+	struct world w;
+
+	world_new(&w, &apart, 6, 1, both_args);
+	assert_int_equal(add(&w, 0, false, 5), 5);
+	assert_int_equal(count_records(&w, 4, "apples"), 0);
+	for (int i = 0; i < 4; i++)
+		world_kill(&w, i);
+	world_run(&w, 3000);
+	assert_int_equal(add(&w, 4, true, 70), 70);
+	assert_int_equal(add(&w, 5, true, 7), 77);
+	world_free(&w);
+}
+
+static void
+a_member_that_lost_its_memory_is_fenced(void **)
+{
+	struct world w;
+
+	world_new(&w, &apart, 6, 1, NULL);
+	assert_int_equal(add(&w, 3, true, 70), 70);
+	world_restart(&w, &apart, 5, NULL);
+	world_run(&w, 5000);
+	assert_true(sums_of(&w, 5)->pears.raft->incarnations->is_fenced);
+	assert_int_equal(add(&w, 4, true, 7), 77);
+	world_free(&w);
+}
+
+static void
+a_missing_majority_is_logged(void **)
+{
+	struct world w;
+
+	world_new(&w, &apart, 6, 1, (char *[]){name, only_one, NULL});
+	world_run(&w, 10000);
+	fflush(w.log);
+	assert_non_null(strstr(w.log_text, "raft pears: lacks a majority of its 6 voters; no answer from n0 n1 n2\n"));
+	assert_null(strstr(w.log_text, "raft apples: lacks"));
+	world_free(&w);
+}
+
+static void
+remove_pears(struct node *n, void *)
+{
+	raft_groups_remove(((struct sums *)node_state(n))->pears.raft);
+}
+
+static void
+a_removed_group_leaves_nothing(void **)
+{
+	struct world w;
+	int64_t id;
+
+	world_new(&w, &program, NODES, 1, both_args);
+	assert_int_equal(add(&w, 0, true, 70), 70);
+	assert_int_equal(add(&w, 0, false, 5), 5);
+	world_partition(&w, 1);
+	id = world_ask(&w, 0, json_pack("{s:s, s:b, s:i}", "type", "add", "pears", true, "delta", 1));
+	world_call(&w, 0, remove_pears, NULL);
+	world_partition(&w, 0);
+	world_run(&w, 100);
+	assert_string_equal(json_string_value(json_object_get(world_reply(&w, id), "type")), "error");
+	assert_int_equal(count_records(&w, 0, "pears"), 0);
+	assert_int_equal(add(&w, 0, false, 1), 6);
+	world_free(&w);
+}
+
 int
 main(void)
 {
@@ -372,6 +471,10 @@ main(void)
 	    cmocka_unit_test(stores_a_snapshot_when_asked),
 	    cmocka_unit_test(one_comes_back_later),
 	    cmocka_unit_test(old_records_go_on),
+	    cmocka_unit_test(a_group_needs_only_its_own_majority),
+	    cmocka_unit_test(a_member_that_lost_its_memory_is_fenced),
+	    cmocka_unit_test(a_missing_majority_is_logged),
+	    cmocka_unit_test(a_removed_group_leaves_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

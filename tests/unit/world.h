@@ -48,6 +48,7 @@ struct world_node {
 	enum death dies; /* set by world_kill_later() */
 	bool fails;      /* the test expects the node to end by itself */
 	char id[16];
+	uint32_t initial_members; /* a bit for each, set by world_wipe(); 0: its inits name none */
 };
 
 /* When a message arrives that the network keeps. */
@@ -466,12 +467,17 @@ world_set_args(struct world *w, char *const args[])
 static inline void
 world_init(struct world *w, int i)
 {
-	json_t *ids = json_array();
+	json_t *ids = json_array(), *members = w->nodes[i].initial_members != 0 ? json_array() : NULL;
 
 	w->nodes[i].node = server_node(w->nodes[i].server);
-	for (int k = 0; k < w->count; k++)
+	for (int k = 0; k < w->count; k++) {
 		json_array_append_new(ids, json_string(w->ids[k]));
-	world_ask_from(w, "c0", i, json_pack("{s:s, s:s, s:o}", "type", "init", "node_id", w->ids[i], "node_ids", ids));
+		if (w->nodes[i].initial_members >> k & 1)
+			json_array_append_new(members, json_string(w->ids[k]));
+	}
+	world_ask_from(w, "c0", i,
+	    json_pack("{s:s, s:s, s:o, s:o*}", "type", "init", "node_id", w->ids[i], "node_ids", ids,
+		"initial_member_ids", members));
 }
 
 /* Starts a node again, and kills it before if it is alive. */
@@ -489,6 +495,16 @@ world_restart(struct world *w, const struct program *program, int i, char *const
 		abort();
 	}
 	world_init(w, i);
+}
+
+/* Kills a node, empties its disk, and starts it as one that joins the nodes whose bits are set in `members`. */
+static inline void
+world_wipe(struct world *w, int i, uint32_t members, char *const args[])
+{
+	world_kill(w, i);
+	world_tear(w, i, 0);
+	w->nodes[i].initial_members = members;
+	world_restart(w, w->options.program, i, args);
 }
 
 static inline void

@@ -24,6 +24,7 @@ from typing import Any
 Body = dict[str, Any]
 
 NODES = ["n0", "n1", "n2"]
+SIX_NODES = [*NODES, "n3", "n4", "n5"]
 PATIENCE_S = 20.0
 FILLER = "x" * 4000
 
@@ -72,8 +73,10 @@ class Cluster:
 
     def __init__(self, program: Path, directory: Path) -> None:
         self.program = program
+        self.nodes = NODES
         self.arguments: list[str] = []  # for nodes that are started from now on
         self.ignored: str | None = None  # as in Store
+        self.joining: dict[str, list[str]] = {}  # the initial members of each node that was wiped
         self.directory = directory
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.rest: dict[str, bytes] = {}
@@ -157,7 +160,8 @@ class Cluster:
             self.rest[node] = b""
             self.selector.register(process.stdout, selectors.EVENT_READ, node)
         for node in nodes:
-            self.until(node, {"type": "init", "node_id": node, "node_ids": NODES}, {"type": "init_ok"})
+            more = {"initial_member_ids": self.joining[node]} if node in self.joining else {}
+            self.until(node, {"type": "init", "node_id": node, "node_ids": self.nodes} | more, {"type": "init_ok"})
 
     def kill(self, *nodes: str) -> None:
         for node in nodes:
@@ -170,14 +174,14 @@ class Cluster:
             process.stdin.close()
 
     def restart(self) -> None:
-        self.kill(*NODES)
-        self.start(*NODES)
+        self.kill(*self.nodes)
+        self.start(*self.nodes)
 
     def until_rewritten(self, body: Body) -> None:
         """Repeats a request until every node has stored its state anew, in place of all earlier records."""
-        files = [self.directory / f"{node}.records" for node in NODES]
-        sizes = [0, 0, 0]
-        rewritten = [False, False, False]
+        files = [self.directory / f"{node}.records" for node in self.nodes]
+        sizes = [0 for _ in files]
+        rewritten = [False for _ in files]
         while not all(rewritten):
             for node in NODES:
                 self.ask(node, body)
@@ -240,6 +244,30 @@ def lin_kv_voters(cluster: Cluster) -> list[Read]:
     cluster.arguments = []
     cluster.restart()
     return [Read({"type": "read", "key": key}, {"type": "read_ok", "value": value}) for key, value in stored]
+
+
+def change(cluster: Cluster, kind: str, node: str, **more: Any) -> None:
+    cluster.until("n0", {"type": kind, "node_id": node}, {"type": f"{kind}_ok"} | more)
+
+
+def lin_kv_wiped(cluster: Cluster) -> list[Read]:
+    """n2 is removed, wiped and added again, so that it votes under a new identity."""
+    change(cluster, "remove_member", "n2")
+    cluster.kill("n2")
+    (cluster.directory / "n2.records").unlink()
+    cluster.joining["n2"] = ["n0", "n1"]
+    cluster.start("n2")
+    change(cluster, "add_member", "n2")
+    return lin_kv(cluster)
+
+
+def lin_kv_eras(cluster: Cluster) -> list[Read]:
+    """The second group leaves and comes back, and takes over shards that have values and sessions."""
+    change(cluster, "remove_member", "n4", node_ids=SIX_NODES[3:])
+    reads = registers(cluster, None)
+    change(cluster, "add_member", "n4", node_ids=SIX_NODES[3:])
+    cluster.idle(1)
+    return reads
 
 
 def lin_kv_slots(cluster: Cluster) -> list[Read]:
@@ -574,6 +602,7 @@ class Store:
     together: bool = False  # an answer takes all nodes
     program: str | None = None  # if the store has another name than its program
     option: str | None = None  # a word that the nodes need on their command line, always
+    nodes: list[str] = field(default_factory=lambda: NODES)
 
 
 STORES = {
@@ -596,8 +625,11 @@ STORES = {
     "kafka-isr": Store(kafka_isr),
     "lin-kv": Store(lin_kv),
     "lin-kv-voters": Store(lin_kv_voters, together=True, program="lin-kv"),
+    "lin-kv-wiped": Store(lin_kv_wiped, program="lin-kv"),
     "lin-kv-chain": Store(lambda cluster: registers(cluster, None)),
     "lin-kv-sharded": Store(lin_kv),
+    "lin-kv-sharded-six": Store(lin_kv, program="lin-kv-sharded", nodes=SIX_NODES),
+    "lin-kv-sharded-eras": Store(lin_kv_eras, program="lin-kv-sharded", nodes=SIX_NODES),
     "lin-kv-caspaxos": Store(lin_kv_caspaxos),
     "lin-kv-epaxos": Store(lin_kv_slots),
     "lin-kv-paxos": Store(lin_kv_slots),
@@ -635,7 +667,7 @@ def tear(file: Path) -> None:
 
 def expected(store: Store, reads: list[Read], service: Body) -> str:
     head = json.dumps(
-        {"node_ids": NODES, "alone": store.alone, "unordered": store.unordered, "grows": store.grows}
+        {"node_ids": store.nodes, "alone": store.alone, "unordered": store.unordered, "grows": store.grows}
         | ({"lin-kv": service} if service else {})
         | ({"ignored": store.ignored} if store.ignored else {})
         | ({"together": True} if store.together else {})
@@ -651,16 +683,17 @@ def write_store(name: str, program: Path, out: Path) -> None:
         cluster = Cluster(program, Path(scratch))
         cluster.arguments = [store.option] if store.option else []
         cluster.ignored = store.ignored
-        cluster.start(*NODES)
+        cluster.nodes = store.nodes
+        cluster.start(*store.nodes)
         reads = store.write(cluster)
         check(cluster, reads, store.unordered, store.grows)
-        cluster.kill(*NODES)
+        cluster.kill(*store.nodes)
         tear(Path(scratch) / "n0.records")
         shutil.copytree(scratch, out)
         (out / "expected.json").write_text(expected(store, reads, cluster.service))
-        cluster.start(*NODES)
+        cluster.start(*store.nodes)
         check(cluster, reads, store.unordered, store.grows)
-        cluster.kill(*NODES)
+        cluster.kill(*store.nodes)
     print(f"{name}: {sum(file.stat().st_size for file in out.iterdir())} bytes")
 
 

@@ -1,0 +1,293 @@
+/* lin-kv-sharded on nine nodes, in three disjoint groups: what the checker cannot see. */
+#include "kv_help.h"
+
+constexpr int NODES = 9;
+constexpr int KEYS = 40;
+constexpr int MARK = 777000; /* key k has the value MARK + k, which can be found on a disk */
+
+static char name[] = "node", disk[] = "--data-dir=d", often[] = "--move-every=200", never[] = "--move-every=0";
+static char *const at_rest[] = {name, disk, never, NULL};
+static char *const moving[] = {name, disk, often, NULL};
+
+static void
+begin(struct world *w, char *const args[])
+{
+	kv_begin(w, "lin-kv-sharded", NODES, args);
+	for (int key = 0; key < KEYS; key++)
+		kv_write(w, key % NODES, key, MARK + key);
+	world_run(w, 500);
+}
+
+static void
+assert_all_keys(struct world *w, int node)
+{
+	for (int key = 0; key < KEYS; key++)
+		assert_int_equal(kv_read(w, node, key), MARK + key);
+}
+
+static bool
+stores(const struct world *w, int node, int key)
+{
+	json_auto_t *value = json_sprintf(":%d", MARK + key);
+	struct buffer bytes = {};
+	bool found;
+
+	disk_load(w->nodes[node].disk, &bytes);
+	found = strstr(buffer_string(&bytes), json_string_value(value)) != NULL;
+	buffer_free(&bytes);
+	return found;
+}
+
+/* Returns the group that has a key on its disks. All its nodes must have it, and no other node. */
+static int
+group_storing(const struct world *w, int key)
+{
+	int group = 0;
+
+	while (group < 2 && !stores(w, 3 * group, key))
+		group++;
+	for (int node = 0; node < NODES; node++)
+		assert_int_equal(stores(w, node, key), node / 3 == group);
+	return group;
+}
+
+static int
+count_keys(const struct world *w, int group)
+{
+	int count = 0;
+
+	for (int key = 0; key < KEYS; key++)
+		count += group_storing(w, key) == group;
+	return count;
+}
+
+static int
+key_of(const struct world *w, int group)
+{
+	int key = 0;
+
+	while (group_storing(w, key) != group)
+		key++;
+	return key;
+}
+
+static void
+wipe_group(struct world *w, int group, uint32_t members, char *const args[])
+{
+	for (int i = 0; i < 3; i++)
+		world_kill(w, 3 * group + i);
+	for (int i = 0; i < 3; i++)
+		world_wipe(w, 3 * group + i, members, args);
+}
+
+static void
+a_node_stores_only_the_shards_of_its_group(void **)
+{
+	struct world w;
+
+	begin(&w, moving);
+	world_run(&w, 3000);
+	for (int i = 0; i < 3; i++)
+		world_restart(&w, w.options.program, i, at_rest);
+	world_run(&w, 5000);
+	for (int group = 0; group < 3; group++)
+		assert_in_range(count_keys(&w, group), 0, KEYS * 3 / 4);
+	assert_all_keys(&w, 4);
+	world_free(&w);
+}
+
+static void
+a_group_leaves_and_joins_as_a_whole(void **)
+{
+	json_auto_t *ids = json_pack("[s, s, s]", "n3", "n4", "n5");
+	struct kv_request removal;
+	struct world w;
+
+	begin(&w, at_rest);
+	assert_true(count_keys(&w, 1) > 0);
+	removal = kv_change(&w, 8, "remove_member", 4);
+	assert_true(json_equal(json_object_get(world_reply(&w, removal.msg_id), "node_ids"), ids));
+	world_run(&w, 500);
+	assert_int_equal(count_keys(&w, 1), 0);
+	assert_all_keys(&w, 3);
+	kv_change(&w, 5, "add_member", 3);
+	assert_int_equal(kv_ask(&w, 0, removal), ERROR_TIMEOUT); /* a late copy */
+	world_run(&w, 2000);
+	assert_true(count_keys(&w, 1) > 0);
+	assert_int_equal(kv_ask(&w, 7, kv_changing(&w, "remove_member", 2)), ERROR_PRECONDITION_FAILED);
+	assert_all_keys(&w, 7);
+	world_free(&w);
+}
+
+/* Also without disks, where a restarted node is otherwise fenced. */
+static void
+a_group_may_be_wiped_once_it_has_left(void **)
+{
+	for (int round = 0; round < 2; round++) {
+		char *const *args = round == 0 ? moving : (char *[]){name, often, NULL};
+		struct world w;
+
+		begin(&w, args);
+		for (int turn = 0; turn < 4; turn++) {
+			const int group = 1 + turn % 2;
+
+			kv_change(&w, 0, "remove_member", 3 * group);
+			wipe_group(&w, group, 0x1ff & ~(7u << 3 * group), args);
+			assert_all_keys(&w, 3 * group);
+			kv_change(&w, 3 * group, "add_member", 3 * group);
+		}
+		assert_all_keys(&w, 0);
+		world_free(&w);
+	}
+}
+
+static void
+a_restarted_group_needs_no_controller(void **)
+{
+	struct world w;
+	int key;
+
+	begin(&w, at_rest);
+	kv_change(&w, 0, "remove_member", 3);
+	wipe_group(&w, 1, 0x1c7, at_rest);
+	kv_change(&w, 0, "add_member", 3);
+	world_run(&w, 3000);
+	key = key_of(&w, 1);
+	for (int i = 0; i < 3; i++) {
+		world_kill(&w, i);
+		world_restart(&w, w.options.program, 3 + i, at_rest);
+	}
+	world_run(&w, 4000);
+	assert_int_equal(kv_read(&w, 4, key), MARK + key);
+	world_free(&w);
+}
+
+static void
+sessions_move_with_their_shard(void **)
+{
+	struct kv_request swap;
+	struct world w;
+	int key;
+
+	begin(&w, at_rest);
+	key = key_of(&w, 1);
+	swap = kv_swapping(&w, "c2", key, MARK + key, 1);
+	assert_int_equal(kv_ask(&w, 0, swap), KV_DONE);
+	kv_write(&w, 0, key, MARK + key);
+	kv_change(&w, 0, "remove_member", 3);
+	wipe_group(&w, 1, 0x1c7, at_rest);
+	assert_int_equal(kv_ask(&w, 6, swap), KV_DONE);
+	assert_int_equal(kv_read(&w, 6, key), MARK + key);
+	world_free(&w);
+}
+
+/* Group 2 joins but is dead, so the first move there does not end. Only that shard waits: its old owner serves others.
+ */
+static void
+other_shards_are_served_during_a_move(void **)
+{
+	struct kv_request addition;
+	int groups[KEYS];
+	int served[2] = {};
+	struct world w;
+
+	begin(&w, at_rest);
+	kv_change(&w, 0, "remove_member", 6);
+	world_run(&w, 500);
+	for (int key = 0; key < KEYS; key++)
+		groups[key] = group_storing(&w, key);
+	for (int i = 6; i < NODES; i++)
+		world_kill(&w, i);
+	addition = kv_changing(&w, "add_member", 6);
+	assert_int_equal(kv_ask(&w, 0, addition), ERROR_TIMEOUT);
+	for (int key = 0; key < KEYS; key++)
+		served[groups[key]] += kv_read(&w, 4, key) == MARK + key;
+	assert_true(served[0] > 0 && served[1] > 0);
+	assert_in_range(served[0] + served[1], KEYS * 3 / 4, KEYS - 1);
+	for (int i = 6; i < NODES; i++)
+		world_restart(&w, w.options.program, i, at_rest);
+	world_run(&w, 8000);
+	assert_int_equal(kv_ask(&w, 0, addition), KV_DONE);
+	assert_all_keys(&w, 0);
+	world_free(&w);
+}
+
+static void
+each_group_may_lose_a_node(void **)
+{
+	struct world w;
+
+	begin(&w, moving);
+	for (int group = 0; group < 3; group++)
+		world_kill(&w, 3 * group);
+	world_run(&w, 3000);
+	for (int node = 1; node < NODES; node += 3)
+		assert_all_keys(&w, node);
+	world_free(&w);
+}
+
+/* The network may deliver a copy of the call later, when the group has a leader again. */
+static void
+a_refusal_of_another_group_is_not_definite(void **)
+{
+	struct world w;
+	int key;
+
+	begin(&w, at_rest);
+	key = key_of(&w, 1);
+	world_kill(&w, 3);
+	world_kill(&w, 4);
+	world_run(&w, 2000);
+	assert_int_equal(kv_ask(&w, 5, kv_writing(&w, "c1", key, 1)), ERROR_TEMPORARILY_UNAVAILABLE);
+	assert_int_equal(kv_ask(&w, 8, kv_writing(&w, "c1", key, 1)), ERROR_TIMEOUT);
+	world_free(&w);
+}
+
+/* Returns the messages between servers for 1000 operations in 10 s, of which a third are reads. */
+static uint64_t
+count_messages(const char *program)
+{
+	struct world w;
+	uint64_t count;
+
+	kv_begin(&w, program, NODES, NULL);
+	count = w.server_messages;
+	for (int i = 0; i < 1000; i++) {
+		const int64_t due_ms = w.now_ms + 10;
+		json_auto_t *client = json_sprintf("c%d", 100 + i);
+		json_t *body = json_pack("{s:s, s:i}", "type", i % 3 == 0 ? "read" : "write", "key", i % 41);
+
+		if (i % 3 != 0)
+			json_object_set_new(body, "value", json_integer(i));
+		world_ask_from(&w, json_string_value(client), (int)random_below(&w.random, NODES), body);
+		world_run(&w, due_ms - w.now_ms);
+	}
+	count = w.server_messages - count;
+	assert_true(json_object_size(w.replies) > 1000);
+	world_free(&w);
+	return count;
+}
+
+static void
+an_operation_costs_at_most_half_the_messages_of_one_group(void **)
+{
+	assert_in_range(count_messages("lin-kv-sharded"), 1, count_messages("lin-kv") / 2);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_node_stores_only_the_shards_of_its_group),
+	    cmocka_unit_test(a_group_leaves_and_joins_as_a_whole),
+	    cmocka_unit_test(a_group_may_be_wiped_once_it_has_left),
+	    cmocka_unit_test(a_restarted_group_needs_no_controller),
+	    cmocka_unit_test(sessions_move_with_their_shard),
+	    cmocka_unit_test(other_shards_are_served_during_a_move),
+	    cmocka_unit_test(each_group_may_lose_a_node),
+	    cmocka_unit_test(a_refusal_of_another_group_is_not_definite),
+	    cmocka_unit_test(an_operation_costs_at_most_half_the_messages_of_one_group),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
