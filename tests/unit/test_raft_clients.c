@@ -229,6 +229,51 @@ wiped_nodes_keep_no_stale_leader(void **)
 	world_free(&w);
 }
 
+/* Among three voters a follower commits and reads by itself. A wiped one must not, whatever its stale leader says. */
+static void
+a_wiped_node_is_no_pair_with_a_stale_leader(void **)
+{
+	struct world w;
+
+	begin(&w, 3, with_disk);
+	world_pause(&w, 0, 3000);
+	world_partition(&w, 1 << 0);
+	world_run(&w, 1000);
+	kv_change(&w, 1, "remove_member", 0);
+	kv_change(&w, 1, "remove_member", 2);
+	world_run(&w, 500);
+	kv_write(&w, 1, 0, 2);
+	world_partition(&w, 1 << 1);
+	world_wipe(&w, 2, 1 << 1, with_disk);
+	raft_of(&w, 0)->peers[1].detour.direct_ms = w.now_ms + 10000;
+	world_run(&w, 2500);
+	assert_int_equal(raft_of(&w, 2)->leader, 0);
+	assert_int_equal(kv_read(&w, 2, 0), -ERROR_TEMPORARILY_UNAVAILABLE);
+	world_free(&w);
+}
+
+static void
+a_wiped_node_takes_no_old_answer_for_a_new_one(void **)
+{
+	struct kv_request write;
+	struct world w;
+	json_int_t old_id;
+
+	begin(&w, 3, with_disk);
+	kv_write(&w, 2, 0, 2);
+	old_id = raft_of(&w, 2)->clients.next_forward;
+	kv_change(&w, 0, "remove_member", 2);
+	world_wipe(&w, 2, 3, with_disk);
+	world_run(&w, 1000);
+	w.blocked[2][0] = true;
+	write = kv_writing(&w, "c1", 0, 3);
+	kv_send(&w, 2, write);
+	world_tell(&w, "n0", 2,
+	    json_pack("{s:s, s:I, s:i, s:{s:s}}", "type", "raft_forward_ok", "id", old_id, "term", 1, "body", "type", "write_ok"));
+	assert_int_equal(kv_await(&w, write), ERROR_TIMEOUT);
+	world_free(&w);
+}
+
 static void
 wiped_nodes_begin_no_cluster_of_their_own(void **)
 {
@@ -284,6 +329,8 @@ main(void)
 	    cmocka_unit_test(every_node_can_be_replaced),
 	    cmocka_unit_test(wiped_nodes_elect_no_stale_candidate),
 	    cmocka_unit_test(wiped_nodes_keep_no_stale_leader),
+	    cmocka_unit_test(a_wiped_node_is_no_pair_with_a_stale_leader),
+	    cmocka_unit_test(a_wiped_node_takes_no_old_answer_for_a_new_one),
 	    cmocka_unit_test(wiped_nodes_begin_no_cluster_of_their_own),
 	    cmocka_unit_test(a_wiped_node_refuses_no_old_request),
 	};

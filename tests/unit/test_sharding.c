@@ -141,6 +141,32 @@ a_group_may_be_wiped_once_it_has_left(void **)
 	}
 }
 
+static size_t
+count_served_shards(const struct world *w, int node, const char *group)
+{
+	json_auto_t *described = node_describe(w->nodes[node].node);
+
+	return json_array_size(json_object_get(json_object_get(json_object_get(described, "groups"), group), "serves"));
+}
+
+/* The group has forgotten which steps it took before it left. */
+static void
+a_step_for_an_earlier_era_is_refused(void **)
+{
+	struct world w;
+
+	begin(&w, at_rest);
+	kv_change(&w, 0, "remove_member", 3);
+	kv_change(&w, 0, "add_member", 3);
+	for (int shard = 0; shard < 8; shard++)
+		world_tell(&w, "n0", 3,
+		    json_pack("{s:s, s:i, s:i, s:i, s:{s:i, s:{s:b, s:{}, s:i}}}", "type", "shard_request", "msg_id", shard,
+			"group", 1, "era", 0, "command", "shard", shard, "move", "serves", true, "values", "step", 2));
+	world_run(&w, 1000);
+	assert_int_equal(count_served_shards(&w, 3, "g1.1"), 2);
+	world_free(&w);
+}
+
 static void
 a_restarted_group_needs_no_controller(void **)
 {
@@ -281,6 +307,7 @@ main(void)
 	    cmocka_unit_test(a_node_stores_only_the_shards_of_its_group),
 	    cmocka_unit_test(a_group_leaves_and_joins_as_a_whole),
 	    cmocka_unit_test(a_group_may_be_wiped_once_it_has_left),
+	    cmocka_unit_test(a_step_for_an_earlier_era_is_refused),
 	    cmocka_unit_test(a_restarted_group_needs_no_controller),
 	    cmocka_unit_test(sessions_move_with_their_shard),
 	    cmocka_unit_test(other_shards_are_served_during_a_move),
