@@ -7,7 +7,7 @@
  * nodes/consensus/lin-kv.c is an example.
  *
  * Clients get linearizable answers as long as a majority of the voters can talk to each other. All nodes of init are
- * voters, unless the program changes that with raft_reconfigure(). Time-outs adapt to the latency that the leader
+ * voters, unless raft_reconfigure() or raft_administer() changes that. Time-outs adapt to the latency that the leader
  * observes, so there is nothing to configure.
  *
  * Stable storage. With --data-dir, terms, votes, the log and snapshots of the state machine are durable before anything

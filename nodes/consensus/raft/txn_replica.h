@@ -3,7 +3,8 @@
  * that is the same on all nodes. A transaction that writes is one command in
  * Raft's log, and every node performs it in one step. A transaction that only
  * reads is not in the log: the leader answers it from its map, after it has made
- * sure that it is still the leader.
+ * sure that it is still the leader. A transaction that its client repeats is
+ * performed once, and an administrator may add and remove members.
  *
  * A program needs only what is declared here. It says whether a write appends to
  * a list or replaces a register: see nodes/transactions/txn-list-append.c and
