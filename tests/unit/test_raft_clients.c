@@ -269,7 +269,8 @@ a_wiped_node_takes_no_old_answer_for_a_new_one(void **)
 	write = kv_writing(&w, "c1", 0, 3);
 	kv_send(&w, 2, write);
 	world_tell(&w, "n0", 2,
-	    json_pack("{s:s, s:I, s:i, s:{s:s}}", "type", "raft_forward_ok", "id", old_id, "term", 1, "body", "type", "write_ok"));
+	    json_pack("{s:s, s:I, s:i, s:{s:s}}", "type", "raft_forward_ok", "id", old_id, "term", 1, "body", "type",
+		"write_ok"));
 	assert_int_equal(kv_await(&w, write), ERROR_TIMEOUT);
 	world_free(&w);
 }

@@ -160,10 +160,47 @@ a_step_for_an_earlier_era_is_refused(void **)
 	kv_change(&w, 0, "add_member", 3);
 	for (int shard = 0; shard < 8; shard++)
 		world_tell(&w, "n0", 3,
-		    json_pack("{s:s, s:i, s:i, s:i, s:{s:i, s:{s:b, s:{}, s:i}}}", "type", "shard_request", "msg_id", shard,
-			"group", 1, "era", 0, "command", "shard", shard, "move", "serves", true, "values", "step", 2));
+		    json_pack("{s:s, s:i, s:i, s:i, s:{s:i, s:{s:b, s:{}, s:i}}}", "type", "shard_request", "msg_id",
+			shard, "group", 1, "era", 0, "command", "shard", shard, "move", "serves", true, "values",
+			"step", 2));
 	world_run(&w, 1000);
 	assert_int_equal(count_served_shards(&w, 3, "g1.1"), 2);
+	world_free(&w);
+}
+
+/* Returns the controller's plans as n0 has them, as a new reference. */
+static json_t *
+plans_of(const struct world *w)
+{
+	json_auto_t *described = node_describe(w->nodes[0].node);
+
+	return json_incref(json_object_get(described, "shards"));
+}
+
+static void
+propose_plan(struct world *w, int shard, int to)
+{
+	world_tell(w, "n8", 0,
+	    json_pack("{s:s, s:i, s:i, s:{s:i, s:{s:i, s:i, s:i}}}", "type", "shard_request", "msg_id", 1, "group", 8,
+		"command", "shard", shard, "move", "step", 1, "from", 0, "to", to));
+	world_run(w, 500);
+}
+
+/* A new leader may plan a move before it has applied its predecessor's plan with the same number. */
+static void
+the_first_plan_for_a_move_stands(void **)
+{
+	json_auto_t *first = NULL;
+	json_auto_t *second = NULL;
+	struct world w;
+
+	begin(&w, at_rest);
+	propose_plan(&w, 0, 1);
+	first = plans_of(&w);
+	assert_int_equal(json_integer_value(json_object_get(json_object_get(first, "step"), "0")), 1);
+	propose_plan(&w, 0, 2);
+	second = plans_of(&w);
+	assert_true(json_equal(first, second));
 	world_free(&w);
 }
 
@@ -308,6 +345,7 @@ main(void)
 	    cmocka_unit_test(a_group_leaves_and_joins_as_a_whole),
 	    cmocka_unit_test(a_group_may_be_wiped_once_it_has_left),
 	    cmocka_unit_test(a_step_for_an_earlier_era_is_refused),
+	    cmocka_unit_test(the_first_plan_for_a_move_stands),
 	    cmocka_unit_test(a_restarted_group_needs_no_controller),
 	    cmocka_unit_test(sessions_move_with_their_shard),
 	    cmocka_unit_test(other_shards_are_served_during_a_move),
