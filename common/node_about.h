@@ -35,7 +35,7 @@ struct node_reach {
 /* A set of the node's arguments with which it also keeps its promise. */
 struct node_variant {
 	const char *args;   /* the arguments; "" means none */
-	const char *unless; /* a fault that the node does not tolerate with them, or NULL */
+	const char *unless; /* the faults that the node does not tolerate with them, with commas; or NULL */
 	const char *core;   /* the node's `core` with them, which also replaces `survives`; NULL: both are unchanged */
 	const char *model;  /* its consistency model with them; NULL: unchanged */
 };

@@ -365,6 +365,20 @@ has_fault(const struct options *o, const char *name)
 	return (o->test.nemesis.faults & fault_bit(name)) != 0;
 }
 
+/* The names have commas between them, and may be NULL. */
+static bool
+has_any_fault(const struct drawing *d, const struct options *o, const char *names)
+{
+	for (; names != NULL && *names != '\0'; names += *names == ',') {
+		const char *name = arena_copy(d->words.arena, names, strcspn(names, ","));
+
+		if (has_fault(o, name))
+			return true;
+		names += strlen(name);
+	}
+	return false;
+}
+
 /* The user's arguments and models override drawn ones, and must not be mixed with those of another promise. */
 static bool
 chooses_promise(const struct options *o)
@@ -384,7 +398,7 @@ draw_variant(const struct drawing *d, const struct options *o, const struct opti
 		count++;
 	if (count > 0)
 		variant = promise->variants[draw(d, "variant", count)];
-	if (has_fault(so_far, variant.unless) || (variant.model != NULL && chooses_promise(o)))
+	if (has_any_fault(d, so_far, variant.unless) || (variant.model != NULL && chooses_promise(o)))
 		return (struct node_variant){0};
 	return variant;
 }

@@ -37,13 +37,14 @@ static const struct node_about consensus_catalogue[] = {
     {
 	.row = NODE_ROW("lin-kv"),
 	.workload = "lin-kv",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry,membership",
 	.core = "majority",
 	.survives = "majority,survivors",
 	/* The voters move in one run of three. */
-	.variants = {{.args = ""}, {.args = ""}, {.args = "--reconfigure-every 300", .core = "all"},
+	.variants = {{.args = ""}, {.args = ""},
+	    {.args = "--reconfigure-every 300", .unless = "membership", .core = "all"},
 	    {.args = "--lease", .unless = "clock"}, {.args = "--lease", .unless = "clock"},
-	    {.args = "--lease --reconfigure-every 100", .unless = "clock", .core = "all"}},
+	    {.args = "--lease --reconfigure-every 100", .unless = "clock,membership", .core = "all"}},
 
 	.title = "Raft",
 	.topic = "Consensus",

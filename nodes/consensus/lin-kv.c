@@ -18,7 +18,8 @@
  *
  * With --reconfigure-every the leader keeps moving the right to vote to other nodes, by joint consensus (Raft §6).
  * Answers stay linearizable, and all nodes serve clients. Progress then needs a majority of the current voters, of
- * which there may be just one. During a change it needs a majority of both the old and the new voters.
+ * which there may be just one. During a change it needs a majority of both the old and the new voters. Do not combine
+ * it with an administrator: it would give a removed node its vote back.
  *
  * Assumes: with --data-dir, disks keep what they have synced. A node may then be killed and restarted. Without it, a
  * node keeps everything in memory, so a killed node is lost for good. If it is restarted anyway, it answers with error

@@ -8,7 +8,7 @@ static const struct node_about partitioning_catalogue[] = {
     {
 	.row = NODE_ROW("lin-kv-sharded"),
 	.workload = "lin-kv",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry,membership",
 	/* Where the groups are disjoint, a majority of all nodes may lack the majority of some group. */
 	.survives = "majority,survivors",
 	.survives_with = "--node-count 5",
@@ -19,7 +19,8 @@ static const struct node_about partitioning_catalogue[] = {
 	.title = "Sharded Raft",
 	.topic = "Partitioning",
 	.order = 1205,
-	.algorithm = "[shards that move](sharding/README.md) between disjoint Raft groups, by consistent hashing with bounded load",
+	.algorithm = "[shards that move](sharding/README.md) between disjoint Raft groups, by consistent hashing with "
+		     "bounded load",
 	.source = "Karger et al. 1997; Mirrokni et al. 2018",
 	.promise = "linearizable, also while shards move and groups join or leave",
 	.available = "where a majority of the key's group can be reached. With fewer than six nodes, or with "

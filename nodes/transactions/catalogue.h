@@ -152,7 +152,7 @@ static const struct node_about transactions_catalogue[] = {
     {
 	.row = NODE_ROW("txn-list-append"),
 	.workload = "txn-list-append",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry,membership",
 	.core = "majority",
 	.survives = "majority,survivors",
 	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},
@@ -173,7 +173,7 @@ static const struct node_about transactions_catalogue[] = {
     {
 	.row = NODE_ROW("txn-rw-register"),
 	.workload = "txn-rw-register",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry,membership",
 	.core = "majority",
 	.survives = "majority,survivors",
 	.variants = {{.args = ""}, {.args = "--lease", .unless = "clock"}},

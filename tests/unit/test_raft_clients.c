@@ -134,6 +134,24 @@ an_unfinished_change_is_not_acknowledged(void **)
 	world_free(&w);
 }
 
+static void
+a_change_is_acknowledged_after_its_session_has_expired(void **)
+{
+	struct kv_request removal;
+	struct world w;
+
+	begin(&w, 2, NULL);
+	removal = kv_change(&w, 0, "remove_member", 1);
+	for (int i = 0; i < CLIENT_SESSIONS_MAX; i++) {
+		json_auto_t *client = json_sprintf("c%d", 10000 + i);
+
+		kv_send(&w, 0, kv_writing(&w, json_string_value(client), 0, i));
+	}
+	world_run(&w, 100);
+	assert_int_equal(kv_ask(&w, 0, removal), KV_DONE);
+	world_free(&w);
+}
+
 /* Neither a late copy of the removal undoes the addition, nor its entries when they are applied after a restart. */
 static void
 an_old_change_undoes_nothing(void **)
@@ -326,6 +344,7 @@ main(void)
 	    cmocka_unit_test(a_sent_snapshot_has_the_sessions),
 	    cmocka_unit_test(all_members_but_the_last_can_be_removed),
 	    cmocka_unit_test(an_unfinished_change_is_not_acknowledged),
+	    cmocka_unit_test(a_change_is_acknowledged_after_its_session_has_expired),
 	    cmocka_unit_test(an_old_change_undoes_nothing),
 	    cmocka_unit_test(every_node_can_be_replaced),
 	    cmocka_unit_test(wiped_nodes_elect_no_stale_candidate),

@@ -138,7 +138,7 @@ promise_mistake(struct arena *arena, const struct node_about *about)
 		return arena_printf(
 		    arena, "there is no fault '%s'; .faults takes names as in \"" NODE_ALL_FAULTS "\"", fault);
 	for (int i = 0; i <= NODE_VARIANTS_MAX; i++) {
-		fault = i < NODE_VARIANTS_MAX ? about->variants[i].unless : about->unless;
+		fault = i < NODE_VARIANTS_MAX ? unknown_fault(arena, about->variants[i].unless) : about->unless;
 		if (fault != NULL && fault_bit(fault) == 0)
 			return arena_printf(arena, "there is no fault '%s'; .unless takes one of .faults", fault);
 	}

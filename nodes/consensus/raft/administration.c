@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ordinal.h"
 #include "raft_internal.h"
 #include "task.h"
 
@@ -37,35 +38,56 @@ is_news(const struct raft *r, int64_t index)
 	return log_term(&r->log, index) == r->term && r->log.configuration_index < index;
 }
 
-/* `voters` are those before the entry. They become what the command wants. */
+/* Returns the command's result, or NULL if it calls for a change. `voters` are those before its entry. */
 static json_t *
-decide(struct raft *r, int64_t index, struct raft_voters *voters, int node, bool votes)
+result_of(const struct raft *r, const struct raft_voters *voters, int node, bool votes)
 {
 	if (voters->has[node] == votes)
 		return json_pack("{s:s}", "type", votes ? "add_member_ok" : "remove_member_ok");
 	if (!votes && voters->count == 1)
 		return node_error_body(ERROR_PRECONDITION_FAILED, "%s is the last member", node_peer(r->node, node));
-	voters->has[node] = votes;
-	voters->count += votes ? 1 : -1;
-	if (is_news(r, index))
-		(void)membership_begin(r, voters);
 	return NULL;
 }
 
+/* Turns a voter into a learner, or a learner into a voter. */
+static void
+begin_change(struct raft *r, struct raft_voters *voters, int node)
+{
+	voters->count += voters->has[node] ? -1 : 1;
+	voters->has[node] = !voters->has[node];
+	(void)membership_begin(r, voters);
+}
+
+/*
+ * The administrator repeats its request until it has a result. If the session has forgotten that result, the
+ * configuration tells it again. Only a new request may begin a change.
+ */
 json_t *
-administration_apply(struct raft *r, int64_t index, const json_t *command)
+administration_apply(struct raft *r, int64_t index, const json_t *command, const json_t *tag)
 {
 	const char *id = json_string_value(json_object_get(command, "raft_member"));
 	const int node = id != NULL ? node_find(r->node, id) : -1;
 	struct raft_voters voters = {};
+	json_auto_t *recalled = NULL;
 	json_t *result = NULL;
 
 	if (node == -1 || !r->members.has[node])
 		return node_error_body(ERROR_NODE_NOT_FOUND, "this cluster has no such node");
-	if (configuration_voters_at(r, index, &voters))
-		result = decide(r, index, &voters, node, json_is_true(json_object_get(command, "votes")));
+	recalled = client_sessions_recall(r->sessions, tag);
+	if (recalled != NULL && ordinal(recalled, "code") != ERROR_TIMEOUT)
+		return json_incref(recalled);
+	if (configuration_voters_at(r, index, &voters)) {
+		result = result_of(r, &voters, node, json_is_true(json_object_get(command, "votes")));
+		if (result == NULL && recalled == NULL && is_news(r, index))
+			begin_change(r, &voters, node);
+	}
 	free(voters.has);
-	return result != NULL ? result : node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the voters are changing");
+	if (recalled != NULL)
+		return result != NULL ? result : json_incref(recalled);
+	if (result == NULL)
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the voters are changing");
+	client_sessions_record(r->sessions, tag, result);
+	return result;
 }
 
 /* ---- at the node that has the administrator ------------------------------ */

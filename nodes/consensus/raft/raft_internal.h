@@ -324,8 +324,8 @@ void membership_forget(struct raft *);
 
 /* Whether a command with a tag is an administrator's, and not the state machine's. */
 bool administration_is_command(const json_t *command);
-/* Performs such a command, which is in the entry at `index`. Returns the body of the reply. */
-json_t *administration_apply(struct raft *, int64_t index, const json_t *command);
+/* As raft_sessions_apply(), for such a command. */
+json_t *administration_apply(struct raft *, int64_t index, const json_t *command, const json_t *tag);
 
 /* ---- sessions.c: each request once --------------------------------------- */
 

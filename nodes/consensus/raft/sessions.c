@@ -25,14 +25,14 @@ raft_propose_once(struct raft *r, const struct message *m, json_t *command)
 json_t *
 raft_sessions_apply(struct raft *r, int64_t index, json_t *command, const json_t *tag)
 {
-	json_t *result = client_sessions_recall(r->sessions, tag);
+	json_t *result;
 
+	if (administration_is_command(command))
+		return administration_apply(r, index, command, tag);
+	result = client_sessions_recall(r->sessions, tag);
 	if (result != NULL)
 		return result;
-	if (administration_is_command(command))
-		result = administration_apply(r, index, command);
-	else
-		result = r->machine->apply(r->state, command);
+	result = r->machine->apply(r->state, command);
 	client_sessions_record(r->sessions, tag, result);
 	return result;
 }
