@@ -56,6 +56,33 @@ static const struct node_about quorums_catalogue[] = {
 	    .finding = "register-read key=0 value=1"}},
     },
     {
+	.row = NODE_ROW("lin-kv-primary-backup"),
+	.workload = "lin-kv",
+	.faults = NODE_ALL_BUT_KILLS ",kill,retry",
+	.survives = "all-but-one,death,isolation,spare-first",
+	.swarm = "--spare n0 --max-down 1",
+	.reach = {.latency_ms = 100,
+	    .random_ms = 50,
+	    .because = "a new backup must have the state before the next server fails, and the time-outs are fixed"},
+
+	.title = "Primary-backup",
+	.topic = "Quorums and chains",
+	.order = 712,
+	.algorithm = "a primary and a backup, which the first node chooses as the view service",
+	.source = "Alsberg and Day 1976; Lamport, Malkhi and Zhou 2009",
+	.promise = "linearizable, and a repeated request is performed at most once",
+	.available = "at the nodes that know and reach the primary, while that reaches its backup. Replacing a server "
+		     "takes the first node",
+	.after_kill = "the server comes back empty, and may become the next backup. The first node must not be killed, "
+		      "and the others only one at a time",
+	.state_limit = "32 MiB",
+	.play = "--node-count 4 --opening 2400",
+	.breaks = {{.assumes = "that servers fail one at a time",
+	    .flags = "--node-count 3 --concurrency 2n --time-limit 10 --nemesis kill --nemesis-interval 1 --spare n0 "
+		     "--liveness 10",
+	    .finding = "not-live"}},
+    },
+    {
 	.row = NODE_ROW("lin-kv-chain"),
 	.workload = "lin-kv",
 	.faults = NODE_ALL_FAULTS ",service",
