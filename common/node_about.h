@@ -15,12 +15,15 @@
 
 #include <stdbool.h>
 
-/* All faults that can happen to honest nodes, and the subset in which no node loses its memory. */
+/*
+ * All faults that can happen to honest nodes, and the subset in which no node loses its memory. A node that also
+ * tolerates `retry` or `membership` adds them: NODE_ALL_FAULTS ",retry".
+ */
 #define NODE_ALL_FAULTS    "partition,kill,pause,loss,duplicate,clock,slow,disk"
 #define NODE_ALL_BUT_KILLS "partition,pause,loss,duplicate,clock,slow"
 
 #define NODE_VARIANTS_MAX 6
-#define NODE_BREAKS_MAX   2
+#define NODE_BREAKS_MAX   3
 
 /* The clusters and networks in which a node keeps its promise. A member that is 0 gets the default in brackets. */
 struct node_reach {

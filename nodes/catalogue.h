@@ -8,7 +8,7 @@ static const struct node_about nodes_catalogue[] = {
     {
 	.row = NODE_ROW("echo"),
 	.workload = "echo",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry",
 	.core = "one",
 	.survives = "one,survivors",
 	.always = true,
@@ -25,7 +25,7 @@ static const struct node_about nodes_catalogue[] = {
     {
 	.row = NODE_ROW("unique-ids"),
 	.workload = "unique-ids",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry",
 	.core = "one",
 	.survives = "one,survivors",
 	.always = true,
@@ -44,7 +44,7 @@ static const struct node_about nodes_catalogue[] = {
     {
 	.row = NODE_ROW("unique-ids-hlc"),
 	.workload = "unique-ids",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry",
 	.checks = "--ordered-ids 1",
 	.unless = "clock",
 	.core = "one",
@@ -90,7 +90,7 @@ static const struct node_about nodes_catalogue[] = {
     {
 	.row = NODE_ROW("broadcast"),
 	.workload = "broadcast",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry",
 	.core = "one",
 	.survives = "one,survivors",
 	.always = true,

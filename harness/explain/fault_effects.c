@@ -211,13 +211,14 @@ effect_of_retry(const struct transcript *t, const struct transcript_row *fault, 
 	const struct trace_message *request =
 	    transcript_entry(t, m)->request != NULL ? transcript_entry(t, m)->request : m;
 
-	if (!trace_is_client(t->trace, request->src) || request->is_repeated || !lasts_at(fault, request->sent_ns) ||
+	if (!transcript_entry(t, request)->is_retried || request->is_repeated || !lasts_at(fault, request->sent_ns) ||
 	    !fault_hits(t->trace, fault, request->dest))
 		return NEED_FAULT;
-	if (m->dropped != NULL && strcmp(m->dropped, NET_RETRY) == 0)
-		return NEED_LOST;
-	return m->copies > 0 && m->ended_ns - m->queued_ns - m->sent_ns >= RETRY_DELAY_MIN_NS ? NEED_DELAYED
-											      : NEED_FAULT;
+	if (m->dropped != NULL)
+		return strcmp(m->dropped, NET_RETRY) == 0 ? NEED_LOST : NEED_FAULT;
+	if (m->copies == 0)
+		return NEED_HELD;
+	return m->ended_ns - m->queued_ns - m->sent_ns >= RETRY_DELAY_MIN_NS ? NEED_DELAYED : NEED_FAULT;
 }
 
 enum need_kind

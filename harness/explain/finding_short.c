@@ -63,7 +63,8 @@ evidence_is_too_short(const struct evidence *evidence)
 
 	if (verdict_of(results) == VERDICT_VALID || evidence_is_invalid(evidence, "protocol") ||
 	    evidence_is_invalid(evidence, FINDING_BUDGETS_KEY) || evidence_is_invalid(evidence, "availability") ||
-	    evidence_is_invalid(evidence, "liveness") || results_warning(results) != NULL)
+	    evidence_is_invalid(evidence, "liveness") || evidence_is_invalid(evidence, "membership") ||
+	    results_warning(results) != NULL)
 		return false;
 	if (results_lack_transactions(results))
 		return evidence_number(value_get(results, "stats"), "count") <= SHORT_OPERATIONS_MAX &&

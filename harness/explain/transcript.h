@@ -35,6 +35,7 @@ struct transcript_entry {
 	const struct trace_message *previous; /* of a request that a client repeats: its attempt before this one */
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
+	bool is_retried;      /* of a client's request: the client has sent it again */
 	bool changes_nothing; /* of a write or cas to lin-kv or seq-kv: the key already had that value */
 	bool is_asking;       /* some message of its type has got a reply */
 	bool shares_id;       /* with another open request on its link, so that only a cause tells whose a reply is */

@@ -68,8 +68,10 @@ note_attempt(struct pairing *p, const struct trace_message *m, const struct valu
 
 	if (*last != NONE && !m->is_repeated)
 		return; /* a node has passed it on */
-	if (*last != NONE)
+	if (*last != NONE) {
 		transcript_entry(p->t, m)->previous = &p->t->trace->messages[*last];
+		p->t->entries[*last].is_retried = true;
+	}
 	*last = m - p->t->trace->messages;
 }
 

@@ -64,6 +64,14 @@ phrases_value(struct arena *arena, const struct phrase *phrases)
 	return list;
 }
 
+/* Most nodes need not tolerate these faults, so the page offers them only if they are claimed or named. */
+static const struct value *
+offers_fault(const struct test_options *test, const struct node_about *promise, enum fault_kind kind)
+{
+	return value_bool(
+	    promise_includes(promise, faults[kind].name) || (test->nemesis.faults & FAULT_BIT(kind)) != 0);
+}
+
 static void
 describe_cluster(struct play_request *r)
 {
@@ -91,8 +99,9 @@ describe_cluster(struct play_request *r)
 	answer_number(a, "latency", test->latency.mean_ms * MS_NS);
 	answer_number(a, "recovery",
 	    workload_has_final(test->workload) ? (int64_t)(test->schedule.recovery_s * (double)S_NS) : 0);
-	answer_value(a, "mayLie",
-	    value_bool(promise_includes(promise, "lie") || (test->nemesis.faults & FAULT_BIT(FAULT_LIE)) != 0));
+	answer_value(a, "mayLie", offers_fault(test, promise, FAULT_LIE));
+	answer_value(a, "mayRetry", offers_fault(test, promise, FAULT_RETRY));
+	answer_value(a, "mayRemove", offers_fault(test, promise, FAULT_MEMBERSHIP));
 	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));
 	answer_value(a, "claimsKills", value_bool(promise_includes(promise, "kill")));
 	answer_value(a, "disclaimsKills",

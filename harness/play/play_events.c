@@ -225,12 +225,13 @@ play_draw(struct play_request *r)
 	const int64_t from = r->numbers[1], span = ONE_OF(random, 1, 4, 15) * S_NS;
 	const uint64_t gap_max = (uint64_t)(2 * span / ONE_OF(random, 8, 30, 100));
 	const unsigned kinds = faults_to_try(r);
+	const uint64_t usual = (uint64_t)__builtin_popcount(kinds & ~FAULTS_EXTENDING);
 
 	for (struct listed_op op = {.time = from}; op.time < from + span && draw_op(&source, &op);
 	     op.time += (int64_t)random_below(random, gap_max))
 		tell_op(r->answer, &op);
 	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++)
-		if ((kinds & FAULT_BIT(kind)) != 0 && random_below(random, (uint64_t)__builtin_popcount(kinds) + 2) < 2)
+		if ((kinds & FAULT_BIT(kind)) != 0 && random_below(random, usual + 2) < 2)
 			draw_faults(
 			    r, kind, random, from + (int64_t)random_below(random, (uint64_t)span / 2), span / 2);
 	tell_end(r->answer, from + span);

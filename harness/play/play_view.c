@@ -105,6 +105,7 @@ static void
 tell_outage(struct view *v)
 {
 	const struct cluster_options *cluster = &v->test->cluster;
+	const struct nemesis *nemesis = generator_nemesis(v->world.generator);
 	struct answer_writer *a = v->answer;
 	struct arena *arena = &a->arena;
 	struct value *dead = value_collection(arena, VALUE_VECTOR), *paused = value_collection(arena, VALUE_VECTOR);
@@ -130,6 +131,8 @@ tell_outage(struct view *v)
 	answer_value(a, "paused", paused);
 	answer_value(a, "cuts", cuts);
 	answer_value(a, "lying", lying);
+	answer_value(a, "retries", value_bool(nemesis->streams[FAULT_RETRY].event != NULL));
+	answer_value(a, "removes", value_bool(nemesis->streams[FAULT_MEMBERSHIP].event != NULL));
 	answer_end(a);
 }
 

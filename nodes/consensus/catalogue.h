@@ -32,7 +32,10 @@ static const struct node_about consensus_catalogue[] = {
 		       .finding = "register-read"},
 	    {.assumes = "that a leader counts copies only for entries of its own term (Figure 8)",
 		.scenario = "tests/scenarios/lin-kv/figure-8",
-		.finding = "crash-exited status=1"}},
+		.finding = "crash-exited status=1"},
+	    {.assumes = "that no client repeats a request, since it would perform that write twice",
+		.flags = "--node-count 3 --concurrency 2n --rate 30 --time-limit 10 --nemesis retry",
+		.finding = "register-read"}},
     },
     {
 	.row = NODE_ROW("lin-kv"),

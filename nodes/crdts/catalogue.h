@@ -30,7 +30,7 @@ static const struct node_about crdts_catalogue[] = {
     {
 	.row = NODE_ROW("g-set"),
 	.workload = "g-set",
-	.faults = NODE_ALL_FAULTS,
+	.faults = NODE_ALL_FAULTS ",retry",
 	.core = "one",
 	.survives = "one,survivors",
 	.always = true,

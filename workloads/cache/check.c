@@ -24,6 +24,7 @@
 #include "cache.h"
 #include "harness/check/always_refused.h"
 #include "harness/check/named_errors.h"
+#include "harness/cluster/rpc.h"
 #include "harness/network/loop.h"
 #include "harness/value/bisect.h"
 #include "harness/value/op_error.h"
@@ -148,7 +149,7 @@ static bool
 is_wrong(const struct op *op)
 {
 	return op_error_name(op) != NULL && !op_error_is(op, "temporarily-unavailable") &&
-	       !op_error_is(op, "timeout") && !op_error_is_like_crash(op);
+	       !op_error_is(op, ERROR_NAME_NOT_A_MEMBER) && !op_error_is(op, "timeout") && !op_error_is_like_crash(op);
 }
 
 /* Returns why the history cannot be judged, or NULL. */

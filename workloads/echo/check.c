@@ -7,10 +7,13 @@
  *	echo "a"  ok, {:echo "b"}
  *
  * The method is a comparison, pair by pair (maelstrom.workload.echo/checker). It does not look at
- * operations with an unknown outcome. An operation that failed has no :echo, so it counts as wrong.
+ * operations with an unknown outcome. An operation that failed has no :echo, so it counts as wrong,
+ * unless its node had left the cluster.
  * Errors are listed in the history's order.
  */
 #include "echo.h"
+
+#include "harness/cluster/rpc.h"
 
 /* What the answer holds under :echo, or nil. As in Clojure, looking up an item in a set returns the item itself. */
 static const struct value *
@@ -52,7 +55,8 @@ check_echo(struct arena *arena, const struct history *history, const struct chec
 		if (op->type != OP_INVOKE || op->pair < 0)
 			continue;
 		answer = &history->ops[op->pair];
-		if (answer->type != OP_INFO && !value_equal(op->value, echoed(answer->value)))
+		if (answer->type != OP_INFO && !op_error_is(answer, ERROR_NAME_NOT_A_MEMBER) &&
+		    !value_equal(op->value, echoed(answer->value)))
 			value_push(arena, errors, error_of(arena, op->value, answer->value));
 	}
 	value_put_keyword(arena, result, "valid?", value_bool(errors->count == 0));

@@ -4,11 +4,22 @@
 
 const MORE_TIME = 60 * SECOND;
 const WHY_MESSAGES_WAIT = "Dotted messages wait for up to 2 s, until a new node knows that their receiver exists.";
+const NO_OUTAGE = { dead: [], paused: [], cuts: [], lying: [], retries: false, removes: false };
 /** The parameters are those of the fault `lie`: its permille and its tactic (harness/network/liar.h). */
 const LIES = [
   { name: "Garble", parameters: [1000, 0], title: "It changes or withholds its messages" },
   { name: "Equivocate", parameters: [500, 1], title: "It tells some of the nodes another story" },
   { name: "Replay", parameters: [1000, 2], title: "It sends earlier messages again" },
+];
+/** The parameters of the fault `retry` are its permille, its delay and its way (harness/network/net_retry.h). */
+const RETRIES = [
+  { name: "Lose replies", parameters: [1000, 0, 2], title: "Each request is answered, and then sent again" },
+  { name: "Delay requests", parameters: [1000, 2000, 3], title: "Each request is repeated, and the first copy is 2 s late" },
+];
+/** The parameter of the fault `membership` says whether the disk is wiped. */
+const REMOVALS = [
+  { name: "Remove", parameters: [0], title: "The administrator asks the cluster to remove it" },
+  { name: "Remove and wipe", parameters: [1], title: "It also loses its disk once the cluster has agreed" },
 ];
 
 /**
@@ -175,6 +186,36 @@ class Actions {
     return LIES.map(({ name, parameters, title }) => button(name, () => this.addLies(node, parameters), title));
   }
 
+  /**
+   * Returns buttons that start a fault at a node.
+   * @param {string} kind
+   * @param {string} node
+   * @param {{ name: string, parameters: number[], title: string }[]} ways
+   */
+  startButtons(kind, node, ways) {
+    return ways.map(({ name, parameters, title }) => {
+      const line = `start ${kind} - {${JSON.stringify(node)} [${parameters.join(" ")}]}`;
+      return button(name, async () => void (this.isCurrent && (await this.player.addFault(line))), title);
+    });
+  }
+
+  /** @param {string} node */
+  retryButtons(node) {
+    const { film, now, cluster, allowed } = this.player;
+    if (!(allowed?.includes("retry") ?? cluster.mayRetry)) return [];
+    const stop = lastAt(film.outages, now)?.retries ? button("Stop all retries", () => this.addFault(["stop", "retry"])) : "";
+    return [...this.startButtons("retry", node, RETRIES), stop];
+  }
+
+  /** @param {string} node */
+  memberButtons(node) {
+    const { film, now, cluster, allowed } = this.player;
+    if (!(allowed?.includes("membership") ?? cluster.mayRemove)) return [];
+    const addBack = () => this.addFault(["stop", "membership"]);
+    const stop = lastAt(film.outages, now)?.removes ? button("Add all back", addBack) : "";
+    return [...this.startButtons("membership", node, REMOVALS), stop];
+  }
+
   /** @param {string} node */
   requestsTo(node) {
     if (this.player.film.liars.has(node)) return ["Clients do not ask a node that lies in this run."];
@@ -192,6 +233,8 @@ class Actions {
       actionRow(`Ask ${node}`, ...this.requestsTo(node)),
       actionRow("Node", ...this.processButtons(node)),
       actionRow("Lie", ...this.lieButtons(node)),
+      actionRow("Clients", ...this.retryButtons(node)),
+      actionRow("Member", ...this.memberButtons(node)),
       actionRow("Links", ...others.map((other) => this.linkButton([node, other], other))),
     ];
   }
@@ -268,7 +311,7 @@ class Actions {
   async update() {
     const { film, now, selected, scenario, takesClicks, simulator } = this.player;
     const flight = film.flightsAt(now).find(({ key }) => selected && "flight" in selected && selected.flight === key);
-    const outage = { dead: [], paused: [], cuts: [], lying: [], ...lastAt(film.outages, now), type: "", time: 0 };
+    const outage = { ...NO_OUTAGE, ...lastAt(film.outages, now), type: "", time: 0 };
     const spared = film.flightsAt(now).filter((one) => selected && film.escapesCut(one, now));
     const names = [...spared, flight].map((one) => one && [this.nameOf(one), heldSince(one, now)]);
     const hasWaits = film.waitsAt(now).length > 0;

@@ -11,6 +11,7 @@
  * @typedef {{ type: "state" | "print", time: number, node: string, text: string }} Remark
  * @typedef {{
  *   type: "outage", time: number, dead: string[], paused: string[], cuts: [string, string][], lying: string[],
+ *   retries: boolean, removes: boolean,
  * }} Outage
  * @typedef {{ type: "timer", time: number, node: string, wait?: number }} NextTimer
  * @typedef {{ type: "liar", time: number, node: string }} Liar

@@ -5,7 +5,8 @@
  *
  * @typedef {{
  *   workload: string, program: string, summary?: string, nodes: string[], workers: number, latency: number,
- *   mayLie: boolean, lacksDisks: boolean, claimsKills: boolean, disclaimsKills: boolean, hasChoices: boolean,
+ *   mayLie: boolean, mayRetry: boolean, mayRemove: boolean,
+ *   lacksDisks: boolean, claimsKills: boolean, disclaimsKills: boolean, hasChoices: boolean,
  *   recovery: number, title?: string, job?: string, promise?: string, phrases: Phrase[], unique: Phrase[],
  *   refusals?: string[],
  * }} Cluster

@@ -445,7 +445,7 @@ make_nemesis(struct generator *g, struct cluster *cluster)
 	plan.faults &= ~FAULTS_EXTENDING & (g->nemesis.bounds.gap_ns > 0 ? ~FAULTS_DOWNING : ~0u);
 	if (plan.adversary != TACTIC_NONE && plan.list == NULL && plan.faults != 0) {
 		g->adversary = adversary_new(g->loop, &world, &plan, o->seed, &g->history->arena, on_injected, g);
-		g->nemesis.clocked &= ~adversary_kinds(g->adversary);
+		g->nemesis.clocked &= ~(adversary_kinds(g->adversary) & plan.faults);
 	}
 	net_on_unanswered(g->net, on_unanswered, g);
 	if (o->workload->checker.stores != NULL)

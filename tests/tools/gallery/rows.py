@@ -179,7 +179,7 @@ class Explanation:
             return text == (f"lost ({m.dropped})" if m.dropped else "still in flight")
         if text == "no direct reply":
             return not any(b.cause in group and b.dest == m.src for b in self.run.messages.values())
-        if "msg_id" not in m.body or "in_reply_to" in m.body or op.get("node", m.dest) != m.dest:
+        if "msg_id" not in m.body or "in_reply_to" in m.body or (op.get("node", m.dest) != m.dest and m.why != "retry"):
             return text == ""
         if text == "msg_id reused":
             return any(b is not m and (b.link, b.body.get("msg_id")) == (m.link, m.body["msg_id"])
@@ -214,6 +214,8 @@ class Explanation:
 
     def is_true_note(self, note, group, end):
         m = group[0]
+        if said := re.fullmatch(r"repeats row (\d+)", note):
+            return m.why == "retry" and m.attempts[m.attempts.index(m) - 1] in self.requests(said[1])
         if said := re.fullmatch(r"caused by row (\d+)", note):
             return m.cause and any(m.cause in (one, one.reply) for one in self.requests(said[1]))
         if said := re.fullmatch(rf"(arrives|reply|reaches|reply of) (?:(\S+) )?(?:at {TIME}, )?after row (\d+)", note):
@@ -332,6 +334,12 @@ class Explanation:
         on_link = isinstance(hit.get(m.dest), list) and m.src in hit[m.dest]
         lasts = op["time"] <= m.time <= stop.get("time", m.time)
         was_in_flight = on_link and m.time <= op["time"] <= (m.dropped_at if m.dropped else max(times, default=op["time"]))
+        if op["f"] == "start-retry":
+            first = m.request or m
+            return (len(first.attempts) > 1 and first is first.attempts[0] and first.dest in hit and
+                    op["time"] <= first.time <= stop.get("time", first.time) and
+                    {"loses": m.dropped == "retry", "holds": not times and not m.dropped,
+                     "delays": times and time == seconds(times[0])}[verb])
         reasons = {"start-partition": "partition", "start-loss": "loss", "drop": "loss", "disturb-service": "service",
                    "kill": "killed sender-killed", "pause": "paused", "start-lie": "lie"}
         return {

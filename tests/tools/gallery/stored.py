@@ -20,6 +20,8 @@ FAULTS = {
     "start-disk": ("disk is", "stop-disk", "disks recover"),
     "start-lie": ("be lies", "stop-lie", "lies end"),
     "start-lag": ("delay one request", "stop-lag", "lag ends"),
+    "start-retry": ("and retry", "stop-retry", "retries end"),
+    "start-membership": ("to remove", "stop-membership", "add all nodes back"),
     "disturb-service": ("services are", "restore-service", "services recover"),
     "bump-clock": ("clocks of", "reset-clock", "clocks are reset"),
     "pause": ("paused", "resume", "resume"),
@@ -102,6 +104,7 @@ class Message:
     arrivals: list = field(default_factory=list)  # places
     request: object = None
     reply: object = None
+    attempts: list = field(default_factory=list)  # of a client's request: all of them, in the order of sending
 
     def __post_init__(self):
         self.type = self.body.get("type")
@@ -128,6 +131,13 @@ def are_one_row(group, m):
     return (first.is_inside and m.is_inside and m.id == group[-1].id + 1 and m.time - first.time < 10**6 and
             (first.src, first.cause, first.fate(), first.content()) == (m.src, m.cause, m.fate(), m.content()) and
             all(other.dest != m.dest for other in group))
+
+
+def answered_attempt(attempts, reply):
+    """Returns its cause, or else the open attempt that reached its sender first, or else the last open one."""
+    waiting = [m for m in attempts if m.arrivals and not m.reply]
+    own = sorted((m for m in waiting if m.dest == reply.src), key=lambda m: m.arrivals[0])
+    return reply.cause if reply.cause in waiting else next(iter(own + waiting[::-1]), None)
 
 
 class Run:
@@ -158,7 +168,7 @@ class Run:
         def call(caller, callee, number):
             return caller, is_client(caller) or callee, str(number)  # any node may answer a client
 
-        calls = {}
+        calls, attempts = {}, {}
         for place, event in enumerate(events):
             self.times.append(event["time"])
             m = self.messages.get(event["id"])
@@ -166,7 +176,12 @@ class Run:
                 cause = event.get("cause")
                 m = self.messages[event["id"]] = Message(event["id"], **event["message"], place=place, time=event["time"],
                                                          why=event.get("why"), cause=self.messages.get(cause, cause))
-                m.answer(calls.get(call(m.dest, m.src, m.body.get("in_reply_to"))))
+                key, answered = call(m.src, m.dest, m.body.get("msg_id")), call(m.dest, m.src, m.body.get("in_reply_to"))
+                if is_client(m.src) and (key not in attempts or m.why == "retry"):
+                    m.attempts = attempts.setdefault(key, [])
+                    m.attempts.append(m)
+                repeated = attempts.get(answered, [])
+                m.answer(answered_attempt(repeated, m) if len(repeated) > 1 else calls.get(answered))
             elif event["type"] == "gap":
                 self.has_gap = True
             elif event["type"] == "drop":
