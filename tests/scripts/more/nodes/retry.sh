@@ -55,7 +55,7 @@ check 'in real time, one with a table passes' lists test --store "$scratch/real"
 can_trace || skip_rest 'traced programs: no tracer'
 check 'a server without a table is caught' says 1 duplicate-elements lists sim -- performs
 check 'one with a table passes' says 0 'retry 1;' lists sim -v -- recalls
-check 'and its second replies get no warning' lacks 'already had its reply'
+check 'and its second replies get no warning' lacks '<<reply-twice>>'
 check 'error 11 for a copy proves nothing' lists sim -- 11
 check 'error 14 for a copy says that the transaction never happened' says 1 G1a lists sim --minimise-budget 0 -- 14
 finish

@@ -161,5 +161,26 @@ def test_a_node_lies(page: Page) -> None:
         equal(hash_in(eddy("sim", "--replay", saved)), hash_in(saved.read_text()))
 
 
+# ---- retries and members
+
+
+def test_clients_retry_and_a_node_leaves(page: Page) -> None:
+    with page.playing("lin-kv"):
+        page.seek(3)
+        page.on_node("n0", "Lose replies")
+        page.seek(6)
+        page.act("Stop all retries")
+        page.act("Remove and wipe")
+        page.seek(10)
+        page.act("Add all back")
+        page.seek(15)
+        contains(page.verdict(), "✓ No violation")
+        saved = page.save()
+        replayed = eddy("sim", "--replay", saved, "--transcript")
+        equal(hash_in(replayed), hash_in(saved.read_text()))
+        for part in ("reply lost (retry)", "n0 has left the cluster", "add_member_ok"):
+            contains(" ".join(replayed.split()), part)
+
+
 if __name__ == "__main__":
     sys.exit(run_in_chromium("picture", globals()))
