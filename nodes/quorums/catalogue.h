@@ -78,8 +78,8 @@ static const struct node_about quorums_catalogue[] = {
 	.state_limit = "32 MiB",
 	.play = "--node-count 4 --opening 2400",
 	.breaks = {{.assumes = "that servers fail one at a time",
-	    .flags = "--node-count 3 --concurrency 2n --time-limit 10 --nemesis kill --nemesis-interval 1 --spare n0 "
-		     "--liveness 10",
+	    .flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 20 --nemesis kill --nemesis-interval 2 "
+		     "--spare n0 --liveness 10",
 	    .finding = "not-live"}},
     },
     {
