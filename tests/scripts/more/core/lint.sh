@@ -44,17 +44,17 @@ typed_node_js() {
 	typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts \
 		$(find_files -name '*.js' | not_old |
 			grep -v -E '^harness/((report|play|playground)/page/|playground/([^/]*$|interpreter/))' |
-			grep -v -e /exercises/ -e /solutions/ -e /naive)
+			grep -v -e /exercises/ -e /solutions/ -e '^workloads/[^/]*/lab')
 }
 
-# The naive programs of the labs find the helper beside themselves, as in a student's folder. Prints their copies.
-copy_naive_js() {
-	mkdir -p "$scratch/naive"
-	cp workloads/lab-kit/javascript/helper*.js "$scratch/naive"
-	for file in workloads/*/lab*/naive*.js; do
-		cp "$file" "$scratch/naive/$(echo "$file" | tr / -)"
+# The labs' skeletons and naive programs find the helper beside themselves, as in a student's folder. Prints their copies.
+copy_lab_js() {
+	mkdir -p "$scratch/labs"
+	cp workloads/lab-kit/javascript/helper*.js "$scratch/labs"
+	for file in workloads/*/lab*/*.js; do
+		cp "$file" "$scratch/labs/$(echo "$file" | tr / -)"
 	done
-	echo "$scratch"/naive/workloads-*.js
+	echo "$scratch"/labs/workloads-*.js
 }
 
 # The code of the playground's editor finds the helper beside itself.
@@ -67,8 +67,8 @@ typed_exercises() {
 
 # Ubuntu 22.04 has Node.js 12, which knows ES2019. tsc refuses newer functions, and rewrites newer syntax.
 fits_node_12() {
-	files=$(find_files -name '*.js' | grep -e '^workloads/' -e '^examples/' | grep -v /naive)
-	files="$files $(copy_naive_js)"
+	files=$(find_files -name '*.js' | grep -e '^workloads/' -e '^examples/' | grep -v '^workloads/[^/]*/lab')
+	files="$files $(copy_lab_js)"
 	for target in es2019 esnext; do
 		tsc --allowJs --checkJs --skipLibCheck --useDefineForClassFields --lib es2019,es2020.bigint \
 			--target $target --moduleResolution node --outDir "$scratch/$target" \
@@ -98,8 +98,8 @@ check 'types of the scripts in its interpreter' typed_js --lib es2020 --moduleRe
 	harness/playground/interpreter/guest/*
 check 'types of its exercises' typed_exercises
 check 'types of JavaScript for Node.js' typed_node_js
-check 'types of the naive programs' typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts \
-	$(copy_naive_js)
+check "types of the labs' programs" typed_js --lib es2020 --moduleResolution node tests/tools/lint/node.d.ts \
+	$(copy_lab_js)
 check 'what students get runs on Node.js 12' fits_node_12
 each js node --check
 if command -v go >/dev/null; then
