@@ -59,7 +59,7 @@ usage(FILE *out)
 	      "test:    eddy sim WORKLOAD PROGRAM     simulate any program or source\n"
 	      "         eddy sim NODE|FILE|RUN        a built-in node, scenario or saved run\n"
 	      "         eddy test WORKLOAD PROGRAM    run real processes in real time\n"
-	      "         eddy glomers 3c PROGRAM       try a challenge of the Gossip Glomers\n"
+	      "         eddy glomers 3c PROGRAM       try a Gossip Glomers challenge\n"
 	      "explain: eddy why [RUN] [VALUE]        explain a run's failure or its costs\n"
 	      "         eddy debug [RUN] [ROW]        open a debugger in a simulated node\n"
 	      "         eddy play ...                 control a simulation in a browser\n"

@@ -12,11 +12,11 @@
 
 static const char usage[] =
     "usage: eddy build [--sim | --checked | --imports] [-o FILE] NODE.c [OTHER.c...]\n"
-    "Compiles a node in C. It defines one struct program for eddy's runtime, or has its own main().\n"
+    "Compiles a C node. The node must define one struct program for eddy's runtime, or have its own main().\n"
     "  -o, --output FILE   the program to make (default: NODE, or NODE-sim, in this folder)\n"
-    "  --sim               make an eddy with the node in it, for a debugger or another machine\n"
+    "  --sim               make a copy of eddy with the node linked in, for a debugger or another machine\n"
     "  --checked           make the checked build, which stops at a memory error and names its line\n"
-    "  --imports           also list the names that the node takes from libraries, in FILE.imports\n"
+    "  --imports           also write the names that the node imports from libraries to FILE.imports\n"
     "CC names the compiler; CFLAGS and LDFLAGS are added to its flags.\n";
 
 struct arguments {
@@ -48,9 +48,9 @@ build(struct arena *arena, char *const *words, enum node_product product, const 
 
 	for (; words[count] != NULL; count++)
 		if (!c_program_is_source(words[1] == NULL ? bin_source_expand(arena, words[0]) : words[count]))
-			return bad("expected a C file, such as my-node.c, in place of ", words[count]);
+			return bad("expected a C file, such as my-node.c, instead of ", words[count]);
 	if (output != NULL && (output[0] == '\0' || c_program_is_source(output)))
-		return bad("-o names the program to make, and no C file: ", output);
+		return bad("-o names the program to make, not a C file: ", output);
 	source = bin_source_expand(arena, c_program_join(arena, words, &count));
 	name = basename(arena_printf(arena, "%s", c_program_split(arena, source).items[0]));
 	if (output == NULL)
@@ -71,7 +71,7 @@ int
 build_main(int argc, char *argv[])
 {
 	const struct command_syntax syntax = {
-	    .usage = usage, .flags = own_flags, .hint = "flags of the compiler go into CFLAGS"};
+	    .usage = usage, .flags = own_flags, .hint = "put compiler flags in CFLAGS"};
 	struct arguments a = {0};
 	struct arena arena = {0};
 	int status;
@@ -80,7 +80,7 @@ build_main(int argc, char *argv[])
 	if (words == NULL)
 		return status;
 	if (words[0] == NULL)
-		return bad("expected one C file or more", "");
+		return bad("expected at least one C file", "");
 	if (a.sim && a.checked)
 		return bad("--sim and --checked make different programs: give one of them", "");
 	if (a.imports && (a.sim || a.checked))

@@ -16,7 +16,7 @@
 enum { AGREED = 0, DISAGREED = 1, NOT_COMPARED = 2 }; /* exit statuses */
 
 static const char usage[] = "usage: eddy compare [--store DIR] [-v] [RUN...]\n"
-			    "Shows the results of `maelstrom test` beside eddy's for the same history.\n"
+			    "Compares the results of `maelstrom test` with eddy's results for the same history.\n"
 			    "  RUN            a folder that Maelstrom has stored (default: its newest run)\n"
 			    "  --store DIR    the folder with all runs (default store)\n"
 			    "  -v, --verbose  print the table of every run, and all differences in full\n"

@@ -19,11 +19,11 @@ static const char usage[] =
     "usage: eddy debug [--store DIR] [--reply] [--sender | --timer] [--port N] [RUN] [ROW]\n"
     "Repeats a simulation, and opens gdb, Delve or pdb in the node that is about to handle a row.\n"
     "  RUN           the folder of a run (default: the last failure, or a newer run in the store)\n"
-    "  ROW           its number in the transcript (default: the step that the failure points at)\n"
+    "  ROW           the row's number in the transcript (default: the step that the failure points at)\n"
     "  --store DIR   the folder with all runs (default store)\n"
     "  --sender      stop in the node that sends the row\n"
-    "  --reply       take the row's reply in place of its request\n"
-    "  --timer       stop at the receiver's next step that no message begins\n"
+    "  --reply       use the row's reply instead of its request\n"
+    "  --timer       stop at the receiver's next step that is not triggered by a message\n"
     "  --port N      wait for an editor on this port of 127.0.0.1\n";
 
 struct request {
@@ -55,13 +55,13 @@ take_arguments(struct request *r, char *const words[])
 	if (*words != NULL)
 		return REFUSE("only one row at a time: %s", *words);
 	if (r->row != NULL && (r->target.row = (size_t)strtonum(r->row, 1, INT_MAX, NULL)) == 0)
-		return REFUSE("a row is a number from 1 on, not '%s'", r->row);
+		return REFUSE("a row is a positive number, not '%s'", r->row);
 	if (r->port != NULL && (r->target.port = (int)strtonum(r->port, 1, UINT16_MAX, NULL)) == 0)
 		return REFUSE("--port takes a number from 1 to 65535, not '%s'", r->port);
 	if ((r->target.at_sender || r->target.at_reply || r->target.at_timer) && r->row == NULL)
 		return REFUSE("--sender, --reply and --timer need a row");
 	if (r->target.at_sender && r->target.at_timer)
-		return REFUSE("--timer is about the receiver. For a row that a timer has sent, --sender is enough");
+		return REFUSE("--timer applies to the receiver. For a row that a timer sent, --sender is enough");
 	r->run = r->run != NULL ? stored_test_folder(&r->arena, r->run) : stored_test_meant(&r->arena, r->store);
 	r->all_rows = next_command(&r->arena, "why --transcript", r->run, NULL);
 	return 0;
@@ -77,7 +77,7 @@ check_row(const struct request *r, const struct transcript *t)
 	if (row > t->count)
 		return REFUSE("the run has only %zu rows: `%s` lists them", t->count, r->all_rows);
 	if (row != 0 && t->rows[row].message == NULL)
-		return REFUSE("row %zu is no message, so no node handles it: name another", row);
+		return REFUSE("row %zu is not a message, so no node handles it: choose another row", row);
 	if (r->target.at_reply && transcript_entry(t, t->rows[row].message)->reply == NULL)
 		return REFUSE("row %zu has no reply: leave out --reply", row);
 	return 0;

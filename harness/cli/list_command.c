@@ -23,7 +23,7 @@
 #define MARGIN 20  /* the columns before the text of a row */
 
 static const char usage[] = "usage: eddy list [NAME]\n"
-			    "Shows the workloads and their nodes. A pipe gets all tables.\n"
+			    "Shows the workloads and their nodes. In a pipe, it prints all tables.\n"
 			    "NAME is a node or a workload, a word to search for, such as raft,\n"
 			    "or one of the tables: workloads, nodes, models, failures.\n"
 			    "  --json  prints the facts of all nodes as JSON\n";

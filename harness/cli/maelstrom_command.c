@@ -17,15 +17,15 @@
 #include "maelstrom_doc.h"
 
 static const char usage[] =
-    "usage: maelstrom test -w WORKLOAD --bin FILE [flags]   test a node; `maelstrom test --help` has the flags\n"
-    "       maelstrom demo [flags]                          test a node of eddy's on each of Maelstrom's workloads\n"
+    "usage: maelstrom test -w WORKLOAD --bin FILE [flags]   test a node; `maelstrom test --help` lists the flags\n"
+    "       maelstrom demo [flags]                          test a built-in node on each of Maelstrom's workloads\n"
     "       maelstrom analyze [-t INDEX_OR_PATH] [flags]    judge a stored run again; -1, the default, is the newest\n"
-    "       maelstrom serve [-p PORT] [-b ADDRESS]          stored runs in a browser\n"
+    "       maelstrom serve [-p PORT] [-b ADDRESS]          show stored runs in a browser\n"
     "       maelstrom doc                                   write doc/protocol.md and doc/workloads.md\n"
-    "This is eddy under another name, and its own commands work, too: sim, build, check, why, cases, lab and list.\n";
+    "This is eddy under another name, so eddy's commands also work: sim, build, check, why, cases, lab and list.\n";
 
 static const char demo_usage[] = "usage: eddy demo [flags]\n"
-				 "Tests one of our nodes on each of Maelstrom's workloads, with real processes.\n"
+				 "Tests a built-in node on each of Maelstrom's workloads, with real processes.\n"
 				 "It passes the flags on to `eddy test`.\n";
 
 static const char analyze_usage[] = "usage: eddy analyze [RUN] [flags]\n"

@@ -31,9 +31,9 @@
 static const char usage[] =
     "usage: eddy serve [--store DIR] [-p N] [-b ADDRESS]\n"
     "Shows the stored runs in a browser, by default on this machine only.\n"
-    "  --store DIR          the folder with all runs (default: that of the last failure, or store)\n"
-    "  -p, --port N         the port (default 8080; 0: any free one)\n"
-    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0: on all interfaces)\n";
+    "  --store DIR          the folder with all runs (default: the last failure's store, or ./store)\n"
+    "  -p, --port N         the port (default 8080; 0 picks a free one)\n"
+    "  -b, --host ADDRESS   where to listen (default 127.0.0.1; 0.0.0.0 means all interfaces)\n";
 
 struct arguments {
 	const char *store, *port, *host;
@@ -242,8 +242,8 @@ answer(void *arg, const struct http_exchange *exchange)
 	else if (!find_file(store, path, found) || stat(found, &status) != 0 ||
 		 (!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)))
 		http_refuse(exchange, "404 Not Found",
-		    "The folder that eddy serves has no such file. If a link leads out of it, name a folder above with "
-		    "--store.\n");
+		    "There is no such file in the folder that eddy serves. If a link leads outside that folder, name a "
+		    "parent folder with --store.\n");
 	else if (S_ISDIR(status.st_mode))
 		answer_folder(exchange, store, path, found);
 	else
@@ -273,7 +273,7 @@ serve(struct arena *arena, const char *directory, const char *host, int port)
 	if ((listener = serve_address_listen(&address, &port)) == -1) {
 		fprintf(stderr, "eddy serve: port %d: %s (%s)\n", port, strerror(errno),
 		    errno == EADDRNOTAVAIL || errno == EAFNOSUPPORT ? "--host must be an address of this machine"
-								    : "--port 0 takes a free one");
+								    : "--port 0 picks a free one");
 		return EXIT_ARGUMENTS;
 	}
 	serve_address_write_url(&text, host, port);

@@ -34,17 +34,17 @@
 static const char usage[] =
     "usage: eddy why [--store DIR] [-w WORKLOAD] [--transcript] [--zipkin FILE] [RUN] [VALUE]\n"
     "       eddy why [--store DIR] --code [RUN] [ROW]\n"
-    "Explains why a run is invalid, or where the messages and the time of a valid one go. With a value, an id or a "
-    "key\n"
-    "it tells what became of that.\n"
+    "Explains why a run is invalid, or where the messages and the time of a valid one go. Given a value, an id or a "
+    "key,\n"
+    "it shows what happened to it.\n"
     "  RUN            the folder of a run (default: the last failure, or a newer run in the store)\n"
     "  VALUE          as in history.edn: 17, or \"k\" for text\n"
     "  ROW            the number of a row on the screen\n"
     "  --store DIR    the folder with all runs (default store)\n"
-    "  --transcript   print all rows of the run, also of a valid one\n"
+    "  --transcript   print all rows of the run, even if it is valid\n"
     "  --code         print the functions that the nodes ran for ROW, or else for all rows\n"
     "  --zipkin FILE  write the run's requests as traces, for Zipkin or Jaeger\n"
-    "  -w WORKLOAD    what was tested, if the folder's name does not tell\n";
+    "  -w WORKLOAD    the run's workload, if the folder's name does not show it\n";
 
 struct request {
 	const char *store, *run, *value, *zipkin;
@@ -368,7 +368,7 @@ take_arguments(struct request *request, char *const words[])
 									    : request->code        ? "--code"
 												   : "--transcript");
 	if (*words != NULL && request->run == NULL)
-		return bad("there is no folder of a run called ", request->value);
+		return bad("there is no run folder called ", request->value);
 	return *words != NULL ? bad("only one value at a time: ", *words) : 0;
 }
 

@@ -27,20 +27,20 @@ static const struct {
 	"  eddy test broadcast ./my-node --time-limit 5 --log-stderr --log-net-send\n"},
     [COMMAND_SIM] = {"usage: eddy sim NODE [flags]              a built-in node and its guarantees\n"
 		     "       eddy sim WORKLOAD PROGRAM [flags]  any program or source\n"
-		     "       eddy sim FILE|RUN [flags]          a scenario, or a real run's test\n"
-		     "Tests a program in simulated time, so that a seed gives the same run again.\n"
+		     "       eddy sim FILE|RUN [flags]          a scenario, or a stored real run\n"
+		     "Tests a program in simulated time, so the same seed always gives the same run.\n"
 		     "Words after -- go to the node.\n"
 		     "Example: eddy sim broadcast ./my-node --swarm --seeds 100\n",
 	"  # One run of your program while the network is partitioned.\n"
 	"  eddy sim broadcast ./my-node --nemesis partition\n"
 	"  # Search for bugs: each seed draws its own faults, and the first failure is shrunk.\n"
 	"  eddy sim broadcast ./my-node --swarm --seeds 100\n"
-	"  # Watch every event in a short run of a node that comes with eddy.\n"
+	"  # Watch every event in a short run of a built-in node.\n"
 	"  eddy sim broadcast --node-count 3 --time-limit 2 --trace\n"},
     [COMMAND_CHECK] = {"usage: eddy check [-w WORKLOAD] [flags] HISTORY...\n"
 		       "Checks histories that eddy, Maelstrom, Jepsen or your own tools have recorded.\n"
 		       "Example: eddy check store/latest\n",
-	"  # The operations tell which checker fits.\n"
+	"  # Let eddy pick the checker from the operations.\n"
 	"  eddy check history.edn\n"
 	"  # Check transactions against a weaker consistency model.\n"
 	"  eddy check -w txn-list-append --consistency-models snapshot-isolation history.edn\n"
@@ -134,7 +134,7 @@ put_flags(struct selection selection, struct buffer *text)
 	}
 	if (selection.help == HELP_SHORT)
 		buffer_append_string(
-		    text, "\n--help-all has all flags. `eddy list [NAME]` shows the nodes and workloads.\n");
+		    text, "\n--help-all lists all flags. `eddy list [NAME]` shows the nodes and workloads.\n");
 	else
 		buffer_append_string(text, "\nDefaults are in [brackets].\n");
 }

@@ -285,7 +285,7 @@ play_reload_run(play_work_fn *work, struct scenario *scenario, int port)
 		return EXIT_ARGUMENTS;
 	}
 	if ((site->listener = serve_address_listen(&site->address, &site->port)) == -1) {
-		fprintf(stderr, "eddy play: port %d: %s (--port 0 takes a free one)\n", port, strerror(errno));
+		fprintf(stderr, "eddy play: port %d: %s (--port 0 picks a free one)\n", port, strerror(errno));
 		return EXIT_ARGUMENTS;
 	}
 	fcntl(site->listener, F_SETFL, O_NONBLOCK); /* for a tick, two processes may wait for one connection */

@@ -19,8 +19,8 @@ enum { EXIT_ACCEPTED, EXIT_REJECTED, EXIT_PARTLY_ACCEPTED };
 static const char usage[] =
     "usage: eddy tla export [--store DIR] [RUN]\n"
     "       eddy tla validate [--store DIR] SPEC [RUN...]\n"
-    "export prints the steps of a stored run as ndjson, for TLC. validate lets TLC check that each run is a behaviour\n"
-    "of a specification in TLA+. It needs Java, and the path of tla2tools.jar in " TLC_VARIABLE ".\n"
+    "export prints the steps of a stored run as ndjson, for TLC. validate has TLC check that each run is a behaviour\n"
+    "of a TLA+ specification. It needs Java, and the path of tla2tools.jar in " TLC_VARIABLE ".\n"
     "  SPEC          a module that extends Steps: your own file, PlainRaftTrace or TwoPhaseCommitTrace\n"
     "  RUN           the folder of a run (default: the latest one in the store)\n"
     "  --store DIR   the folder with all runs (default store)\n";

@@ -18,7 +18,7 @@
 
 static const char usage[] =
     "usage: eddy cases [option]... [-- flag...]\n"
-    "Runs the test cases in workloads/*/cases, and compares verdicts, anomalies and figures with them.\n"
+    "Runs the test cases in workloads/*/cases, and checks their expected verdicts, anomalies and figures.\n"
     "  --harness test|sim|maelstrom  real processes, simulation, or the real Maelstrom (default test)\n"
     "  --compare                     run each case under eddy test and Maelstrom, and compare the verdicts\n"
     "  --workload W, --node NAME     run only these cases\n"
@@ -26,17 +26,17 @@ static const char usage[] =
     "  --brief                       one case for each node, and one planted bug for each workload\n"
     "  --list                        only print the cases\n"
     "  --recovery S                  pause before the final reads in eddy test, unless the case has its own\n"
-    "  --seeds N                     seeds of each sweep (default 10; up to 1000 if one must fail)\n"
-    "  --time-budget S               seconds for further seeds, which all sweeps share (default 0)\n"
-    "  --jobs N                      at most about so many processes at a time; with Maelstrom, so many runs\n"
-    "  --maelstrom PATH              the command maelstrom\n"
+    "  --seeds N                     seeds per sweep (default 10; up to 1000 if one must fail)\n"
+    "  --time-budget S               time for extra seeds, shared among all sweeps (default 0)\n"
+    "  --jobs N                      run about this many processes at a time; with Maelstrom, this many runs\n"
+    "  --maelstrom PATH              the path of the maelstrom command\n"
     "  --workloads-dir DIR           the folder with the cases (default: workloads, or else eddy's own)\n"
-    "  --bin-dir DIR                 the programs of the nodes (default: those that come with eddy)\n"
-    "  --broken-dir DIR              those with planted bugs (default: broken/ beside that folder)\n"
+    "  --bin-dir DIR                 the folder with the nodes' programs (default: the built-in ones)\n"
+    "  --broken-dir DIR              the programs with planted bugs (default: broken/ beside that folder)\n"
     "  --store DIR                   keep the results of all runs there\n"
     "  --prune                       remove the runs that passed in earlier calls with --prune and this store\n"
-    "  --junit FILE                  write the outcome as JUnit's XML, for CI\n"
-    "  -- flag...                    instead of the cases do one run of --workload with these flags\n";
+    "  --junit FILE                  write the outcome as JUnit XML, for CI\n"
+    "  -- flag...                    instead of the cases, do one run of --workload with these flags\n";
 
 void
 cases_bad(const char *fmt, ...)

@@ -35,41 +35,41 @@
 #define SEARCH_S          20
 
 static const char usage[] =
-    "usage: eddy lab list                   the labs, in a possible order\n"
+    "usage: eddy lab list                   lists the labs in a suggested order\n"
     "       eddy lab start LAB              makes a folder with the page, a skeleton and a helper\n"
     "       eddy lab                        in that folder: runs the stages, and gives points\n"
-    "       eddy lab hint                   a hint for the stage that has failed\n"
+    "       eddy lab hint                   gives a hint for the stage that failed\n"
     "       eddy lab grade CLASS --lab LAB  grades a class: a folder or an archive, as platforms export it\n"
-    "       eddy lab gradebook FILE         fills those grades into a gradebook from Canvas, Moodle or Blackboard\n"
+    "       eddy lab gradebook FILE         enters those grades in a gradebook from Canvas, Moodle or Blackboard\n"
     "\n"
     "  --lang NAME            start: python (the default), c, go or javascript\n"
     "  --stage N              only this stage, even if it is locked\n"
-    "  --all                  all stages, as a grader runs them: a failure locks none\n"
-    "  -v, --verbose          all details of a failure, in place of one screen\n"
-    "  --pay                  hint: also the last one, which costs a fifth of the stage's points\n"
-    "  --in DIR               the student's folder, in place of the current one; gradebook: in place of marks\n"
-    "  --out DIR              the folder to create, in place of LAB, " SUBMISSION_RESULTS " or marks\n"
+    "  --all                  all stages, as a grader runs them: a failure does not lock later ones\n"
+    "  -v, --verbose          all details of a failure, instead of one screen\n"
+    "  --pay                  hint: also show the last hint, which costs a fifth of the stage's points\n"
+    "  --in DIR               the student's folder, instead of the current one; gradebook: instead of marks\n"
+    "  --out DIR              the folder to create, instead of LAB, " SUBMISSION_RESULTS " or marks\n"
     "  --lab LAB              the lab, by its name or the path of its folder\n"
-    "  --secret TEXT          draws the seeds from this text, in place of 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
+    "  --secret TEXT          draws the seeds from this text, instead of using 1, 2, 3, ... ($" CONFINEMENT_SECRET ")\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
-    "  --jobs N               runs at a time, or for grade submissions (one for each processor)\n"
-    "  --junit FILE           also writes the outcome as JUnit's XML\n"
+    "  --jobs N               runs at a time; grade: submissions at a time (one per processor)\n"
+    "  --junit FILE           also writes the outcome as JUnit XML\n"
     "\n"
     "--help-all adds the flags for teachers and for the authors of labs.\n";
 
 static const char more_usage[] =
     "\n"
-    "  --node PROGRAM         runs the build stages with a program of eddy's, such as the reference lab:LAB\n"
+    "  --node PROGRAM         runs the build stages with a built-in program, such as the reference lab:LAB\n"
     "  --bug N                with a reference: plants the bug of stage N\n"
     "  --deadline TIME        grade: takes the last attempt up to this time, such as '2031-05-17 23:59'\n"
     "  --student NAME         grade: grades only this student, and updates the table\n"
-    "  --column TEXT          gradebook: the column to fill in, by whole words of its title\n"
+    "  --column TEXT          gradebook: the column to fill in; give whole words from its title\n"
     "  --confine HOW          sandbox (the default of grade); user, for root in a container; or only limits\n"
-    "  --stage-limit SECONDS  real time for a stage (1800)\n"
-    "  --minimise-budget S    seconds for finding the cause of the first failure (15); 0: it is not shrunk\n"
-    "  --rates N              with --stage: does N runs of each line `run`, and counts those that fail\n"
-    "  --run N                with --rates or --with-seed: only the Nth line `run` of the stage\n"
-    "  --with-seed N          with --stage and --run: does only the run with this seed, as a grader's report asks\n"
+    "  --stage-limit SECONDS  limit on the real time of a stage (1800)\n"
+    "  --minimise-budget S    seconds for finding the cause of the first failure (15); 0 turns shrinking off\n"
+    "  --rates N              with --stage: runs each `run` line N times, and counts the failures\n"
+    "  --run N                with --rates or --with-seed: only the stage's Nth `run` line\n"
+    "  --with-seed N          with --stage and --run: runs only this seed, for example one from a grader's report\n"
     "\n"
     "`eddy lab --lab glomers --stage 3c --bin FILE` is another way to write `eddy glomers 3c FILE`.\n";
 
@@ -77,27 +77,27 @@ static const char glomers_usage[] =
     "usage: eddy glomers [CHALLENGE] PROGRAM [flags] [-- arguments of the program]\n"
     "\n"
     "Tests a program in any language on Fly.io's Gossip Glomers, " GLOMERS_PAGES "\n"
-    "  $ eddy glomers 3c ./my-node         one challenge and further tests; also source in Go, Rust, C or C++\n"
+    "  $ eddy glomers 3c ./my-node         one challenge and further tests; also takes source in Go, Rust, C or C++\n"
     "  $ eddy glomers 3 python3 node.py    3a to 3e, a line for each\n"
-    "  $ eddy glomers .                    the challenges that a program answers, or those of a repository\n"
-    "Challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log), "
-    "6a to 6c (transactions).\n"
-    "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not go on.\n"
+    "  $ eddy glomers .                    all challenges that a program or a repository answers\n"
+    "Challenges: 1 (echo), 2 (unique ids), 3a to 3e (broadcast), 4 (a counter), 5a to 5c (a log), 6a to 6c "
+    "(transactions).\n"
+    "Exit status: 0 passed, 1 not passed, 254 bad arguments, 255 eddy could not continue.\n"
     "\n"
     "  -v, --verbose          all commands, and all details of a failure\n"
     "  --real                 runs the program in real time, even if it could be simulated\n"
     "  --topology NAME        for 3b to 3e: line, grid (the default), tree2, tree3, tree4 or total\n"
-    "  --search SECONDS       real time for each further test (20); 0: there are none\n"
-    "  --secret TEXT          draws the seed from this text, in place of 1\n"
+    "  --search SECONDS       real time for each further test (20); 0 skips them\n"
+    "  --secret TEXT          draws the seed from this text, instead of using 1\n"
     "  --date DATE            the date at which the simulated clocks start, such as 2031-05-17 (the next midnight)\n"
-    "  --env NAME[=VALUE]     sets an environment variable for the program, or passes on eddy's own; may be repeated\n"
-    "  --out DIR              the folder to create, in place of " SUBMISSION_RESULTS "/" GLOMERS_NAME "\n"
-    "  --stage-limit SECONDS  real time for one simulation (1800)\n"
-    "  --message-limit N      messages after which a simulation ends without a verdict (it grows with the run)\n"
+    "  --env NAME[=VALUE]     sets an environment variable for the program, or passes one on; may be repeated\n"
+    "  --out DIR              the folder to create, instead of " SUBMISSION_RESULTS "/" GLOMERS_NAME "\n"
+    "  --stage-limit SECONDS  limit on the real time of one simulation (1800)\n"
+    "  --message-limit N      ends a simulation without a verdict after N messages (grows with the run)\n"
     "  --init-timeout SECONDS  how long a node may take to start and answer init (10, as in Maelstrom)\n"
-    "  --turn-limit SECONDS   real time that a simulated node may take for one message\n"
-    "  --jobs N               runs at a time (one for each processor)\n"
-    "  --junit FILE           also writes the outcome as JUnit's XML\n";
+    "  --turn-limit SECONDS   how much real time a simulated node may spend on one message\n"
+    "  --jobs N               runs at a time (one per processor)\n"
+    "  --junit FILE           also writes the outcome as JUnit XML\n";
 
 /* The values of the flags, as they were typed; NULL: the flag was not given. */
 struct arguments {
@@ -209,13 +209,13 @@ choose_runs(struct submission *s, const struct arguments *a)
 	if (s->has_seed && !decimal_unsigned(a->with_seed, strchr(a->with_seed, '\0'), &s->seed))
 		errx(EXIT_ARGUMENTS, "--with-seed takes a number, not '%s'", a->with_seed);
 	if (s->has_seed && (a->run == NULL || s->rates > 0))
-		errx(EXIT_ARGUMENTS, "--with-seed needs --run N, and does not go with --rates");
+		errx(EXIT_ARGUMENTS, "--with-seed needs --run N, and cannot be combined with --rates");
 	if (s->rates == 0 && !s->has_seed && a->run != NULL)
 		errx(EXIT_ARGUMENTS, "--run needs --rates N or --with-seed N");
 	if (s->rates == 0 && !s->has_seed)
 		return;
 	if (stage == NULL || (stage->task != TASK_BUILD && stage->task != TASK_REPAIR))
-		errx(EXIT_ARGUMENTS, "%s needs --stage N, with a stage of the kind build or repair",
+		errx(EXIT_ARGUMENTS, "%s needs --stage N, where N is a build or repair stage",
 		    s->has_seed ? "--with-seed" : "--rates");
 	s->series = number_of("--run", a->run, stage->line_count, 0);
 }
@@ -242,7 +242,7 @@ mark(struct submission *s, const struct arguments *a)
 	if (number_of("--bug", s->bug, LAB_STAGES_MAX, 0) > 0 && s->node == NULL)
 		errx(EXIT_ARGUMENTS, "--bug needs --node lab:%s", s->lab->name);
 	if (s->node != NULL && s->only > 0 && s->lab->stages[s->only - 1].task != TASK_BUILD)
-		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is none", s->only);
+		errx(EXIT_ARGUMENTS, "--node is for build stages, and stage %d is not one", s->only);
 	if (s->node != NULL && a->date == NULL)
 		s->date = START_DATE_FIXED; /* as in `eddy sim --node` */
 	choose_runs(s, a);
@@ -412,8 +412,8 @@ check_flags(const struct arguments *a, const struct subcommand *c)
 		const char *value = value_of(a, flag);
 
 		if (value != NULL && (flag->commands & c->bit) == 0)
-			errx(EXIT_ARGUMENTS, "--%s is not for this command: see `eddy %s --help-all`", flag->name,
-			    c == &glomers_command ? GLOMERS_NAME : "lab");
+			errx(EXIT_ARGUMENTS, "--%s does not apply to this command: see `eddy %s --help-all`",
+			    flag->name, c == &glomers_command ? GLOMERS_NAME : "lab");
 		if (value != NULL && value[0] == '\0')
 			errx(EXIT_ARGUMENTS, "--%s needs a value that is not empty", flag->name);
 	}

@@ -21,12 +21,12 @@ static const char usage[] = "usage: eddy merge --seeds N|A..B [flags] PART...\n"
 			    "Judges the files of `eddy sim --seeds ... --part FILE` as one sweep.\n"
 			    "A folder stands for the files *.part in it.\n"
 			    "\n"
-			    "  --seeds N|A..B   the seeds of the whole sweep, so that missing ones show\n"
+			    "  --seeds N|A..B   the seeds of the whole sweep, so that eddy notices missing ones\n"
 			    "  --summary FILE   write the result as JSON\n"
-			    "  --junit FILE     write the outcome as JUnit's XML, for CI\n"
+			    "  --junit FILE     write the outcome as JUnit XML, for CI\n"
 			    "  -q, --quiet      print only one line for each failing seed, and the verdict\n"
 			    "\n"
-			    "The exit status is that of a single sweep. It is 2 if seeds are missing and\n"
+			    "The exit status is the same as for a single sweep. It is 2 if seeds are missing and\n"
 			    "none has failed, and 254 if the parts do not belong together.\n";
 
 struct arguments {

@@ -34,7 +34,7 @@ done
 check 'eddy lab --help-all has a rare flag' says 0 '^ +--rates ' "$eddy" lab --help-all
 check 'an abbreviation of --help' fits 120 why --hel
 for flag in --min --minimize-budget; do
-	check "eddy lab $flag" says 254 'minimise-budget is not for this command' "$eddy" lab list $flag 1
+	check "eddy lab $flag" says 254 'minimise-budget does not apply to this command' "$eddy" lab list $flag 1
 done
 
 # ---- commands ---------------------------------------------------------------

@@ -90,7 +90,7 @@ check 'of several, it takes the one of the file' runs_with echo_program other_pr
 check 'or else names them' refuses 'both [ab]_program and [ab]_program' a_program b_program
 check 'it needs the suffix' refuses 'no program' echo
 check 'a name that C does not allow' eddy build 2pc.c
-check 'a source is not overwritten' says 254 'no C file' eddy build -o other.c echo.c
+check 'a source is not overwritten' says 254 'not a C file' eddy build -o other.c echo.c
 check 'nodes may not share variables' shares
 check 'processes may have them' eddy build globals/echo.c
 check 'no compiler' says 255 'needs a C compiler' env CC=no-such-compiler eddy build echo.c

@@ -75,7 +75,7 @@ refuses 'no lab' start nothing
 refuses 'one of c go javascript python' start echo --lang cobol
 refuses 'not the folder of a lab' --in "$scratch"
 refuses 'from 1 to 4' --in "$me" --stage 5
-refuses 'not for this command' list --pay
+refuses 'does not apply to this command' list --pay
 refuses 'needs --lab' grade "$scratch"
 refuses 'needs --run' --in "$me" --stage 1 --with-seed 7
 refuses 'not empty' grade "$scratch" --lab echo --secret ''

@@ -47,7 +47,7 @@ check 'a changed variable departs from it' says 0 'no longer the stored run: at 
 check 'it works from another folder' says 0 '^2$' sh -c "cd / && echo 'p count' | '$eddy' debug '$PWD/store'"
 check 'it has no port' says 254 'pdb has no port' "$eddy" debug --port 2345
 check 'a row that is not there' says 254 'only 3 rows' "$eddy" debug 4
-check 'or no number' says 254 'a row is a number' "$eddy" debug store x
+check 'or no number' says 254 'a row is a positive number' "$eddy" debug store x
 check 'a run that is not there' says 254 'there is no run' "$eddy" debug nowhere
 sed -i 's/echo_ok/other_ok/' echo.py
 check 'a program that has changed' says 1 'did not repeat the run.* where the run had n0 -> c' "$eddy" debug

@@ -27,7 +27,7 @@ refuses 'needs your program' --lab glomers
 refuses 'one of 1 2 3a 3b 3c 3d 3e 4 5a 5b 5c 6a 6b 6c$' --lab glomers --stage 3f --bin "$nodes/echo"
 refuses 'no-such-node' --lab glomers --bin ./no-such-node
 refuses '--bin is for' --lab echo --bin "$nodes/echo"
-refuses 'not for this command' --lab glomers --bin "$nodes/echo" --confine limits
+refuses 'does not apply to this command' --lab glomers --bin "$nodes/echo" --confine limits
 refuses "no command 'word'" --lab glomers --bin "$nodes/echo" word
 refuses 'has no folder' start glomers
 check 'is listed' says 0 'eddy glomers' "$eddy" lab list

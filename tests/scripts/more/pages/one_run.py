@@ -74,7 +74,7 @@ def test_the_folder_of_a_workload_lists_its_runs(page: Page) -> None:
         contains(page.text(".verdict"), "Invalid")
         with TestCase().assertRaises(HTTPError) as refusal:
             urlopen(page.each("#shrunk", "href")[0])
-        contains(refusal.exception.read().decode(), "name a folder above with --store")
+        contains(refusal.exception.read().decode(), "name a parent folder with --store")
 
 
 # ---- the page of a run

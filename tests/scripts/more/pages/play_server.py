@@ -105,7 +105,7 @@ def test_bad_arguments() -> None:
     ):
         contains(eddy("play", "--port", "0", *arguments, status=BAD_ARGUMENTS), explanation)
     with serving(*ECHO) as port:
-        contains(eddy("play", *ECHO, f"--port={port}", status=BAD_ARGUMENTS), "--port 0 takes a free one")
+        contains(eddy("play", *ECHO, f"--port={port}", status=BAD_ARGUMENTS), "--port 0 picks a free one")
 
 
 # ---- the runs that it serves

@@ -36,7 +36,7 @@ check 'without a note' lacks 'names the variable'
 unset ECHO_MODE
 check 'its further tests get it, too' says 0 'a swarm: nothing found' challenge --env 'ECHO_MODE=right hush' --search 600
 check 'one that is not set is refused' says 254 ECHO_MODE challenge --env ECHO_MODE
-check 'a lab takes none' says 254 'env is not for this command' eddy lab --env A=1
+check 'a lab takes none' says 254 'env does not apply to this command' eddy lab --env A=1
 
 check 'a challenge with a secret fails' expect 1 challenge --env ECHO_MODE=hush --out failed --junit failed.xml
 check 'and its logs lack the value' has_no_secret failed failed.xml
