@@ -16,7 +16,7 @@ static const struct node_about nodes_catalogue[] = {
 	.title = "Echo",
 	.topic = "The six workloads",
 	.order = 105,
-	.promise = "any JSON value comes back unchanged, if its numbers fit into 64 bits",
+	.promise = "any JSON value comes back unchanged, if its numbers fit in 64 bits",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that the node is alive",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2 --availability total",
@@ -37,7 +37,7 @@ static const struct node_about nodes_catalogue[] = {
 	.source = "RFC 4122",
 	.promise = "no id is given out twice, whatever happens to clocks and processes",
 	.play = "--node-count 3",
-	.breaks = {{.assumes = "that nobody needs them in order",
+	.breaks = {{.assumes = "that nobody needs the ids to be ordered",
 	    .flags = "--rate 50 --time-limit 10 --ordered-ids 1000",
 	    .finding = "unique-ids/unordered-ids"}},
     },
@@ -57,8 +57,8 @@ static const struct node_about nodes_catalogue[] = {
 	.order = 115,
 	.algorithm = "hybrid logical clocks",
 	.source = "Kulkarni et al. 2014",
-	.promise = "ids are unique, and a later id is greater. The order holds at once if the clocks are right, and "
-		   "otherwise as soon as the node has heard of the earlier id",
+	.promise = "ids are unique, and a later id is greater. The order holds immediately if the clocks are right, "
+		   "and otherwise as soon as the node has heard of the earlier id",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that wall clocks agree",
 	    .flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2 --ordered-ids 1",
@@ -75,15 +75,16 @@ static const struct node_about nodes_catalogue[] = {
 	.title = "Star broadcast, plain",
 	.topic = "The six workloads",
 	.order = 120,
-	.algorithm = "a star, with batches that are repeated until they are acknowledged",
+	.algorithm = "a star, with batches that are resent until they are acknowledged",
 	.source = "Lynch 1996",
 	.promise = "no acknowledged value is lost, and every value reaches every node once the network works",
-	.after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.after_kill =
+	    "the node stores nothing, and its peers do not resend the values that it had already acknowledged",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.breaks = {{.assumes = "that no node is killed",
 		       .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 		       .finding = "missing-value"},
-	    {.assumes = "that the hub, which is the first node, does not stop for good",
+	    {.assumes = "that the hub, which is the first node, does not stop permanently",
 		.flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
 		.finding = "survivor-lacks-value"}},
     },
@@ -105,7 +106,7 @@ static const struct node_about nodes_catalogue[] = {
 	.promise =
 	    "as for `broadcast-plain`; after a partition has healed, all values reach all nodes within about 4 s",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.breaks = {{.assumes = "a disk",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "missing-value"}},
@@ -122,12 +123,12 @@ static const struct node_about nodes_catalogue[] = {
 	.title = "G-Counter, plain",
 	.topic = "The six workloads",
 	.order = 130,
-	.algorithm = "state-based CRDT: a count for each node, by gossip",
+	.algorithm = "state-based CRDT: one count per node, spread by gossip",
 	.source = "Shapiro et al. 2011",
 	.promise = "the sum is exact as soon as the last messages have arrived; an add that would overflow is refused",
 	.after_kill = "the node stores nothing. Adds that no other node had heard of are lost, and adds just after the "
 		      "restart may be lost too",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.breaks = {{.assumes = "that no node is killed",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "counter-unexplained"}},
@@ -164,19 +165,19 @@ static const struct node_about nodes_catalogue[] = {
 	.title = "Kafka-style log, plain",
 	.topic = "The six workloads",
 	.order = 140,
-	.algorithm = "an owner for each key, which copies its log to all nodes",
+	.algorithm = "each key has an owner, which copies the key's log to all nodes",
 	.source = "Kreps, Narkhede and Rao 2011",
 	.promise = "no acknowledged message is lost, moved or repeated, and no poll skips one, unless the network "
 		   "duplicates messages",
-	.available = "polls and commits at every node; a send where the key's owner is reachable",
+	.available = "polls and commits work at every node; sends work wherever the key's owner is reachable",
 	.after_kill =
 	    "the node stores nothing, and must not be restarted, because it would assign offsets a second time",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--node-count 3 --key-count 2",
 	.breaks = {{.assumes = "that a forwarded send arrives once",
 		       .flags = "--rate 50 --time-limit 10 --nemesis duplicate",
 		       .finding = "kafka-two-offsets"},
-	    {.assumes = "that the owner of a key does not stop for good",
+	    {.assumes = "that the owner of a key does not stop permanently",
 		.flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
 		.finding = "survivor-fails"}},
     },
@@ -191,17 +192,15 @@ static const struct node_about nodes_catalogue[] = {
 	.title = "Kafka-style log",
 	.topic = "The six workloads",
 	.order = 145,
-	.algorithm = "an owner for each key, by rendezvous hashing; all nodes copy its log",
+	.algorithm = "each key has an owner, chosen by rendezvous hashing; all nodes copy the owner's log",
 	.source = "Kreps, Narkhede and Rao 2011; Thaler and Ravishankar 1998",
 	.promise = "no acknowledged message is lost, moved or repeated, and no poll at any node skips one",
-	.available =
-	    "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
-	    "majority of the nodes. A new node first needs more than half of its peers once. After an unfinished "
-	    "write, sends and commits need a majority once",
-	.without_disk =
-	    "messages that no other node had are lost. If a peer that met it still has its memory and answers, the "
-	    "restarted node refuses all requests, and its keys are read-only. Otherwise, as after a kill of all "
-	    "nodes, it may give out old offsets again",
+	.available = "always for polls and commits. A send needs the key's owner, and with `--acks majority` also a "
+		     "majority of the nodes. A new node must first reach more than half of its peers. After an "
+		     "unfinished write, sends and commits wait until the node has reached a majority",
+	.without_disk = "messages that no other node had are lost. If a peer still remembers its earlier incarnation "
+			"and answers, the restarted node refuses all requests, and its keys are read-only. Otherwise, "
+			"as after a kill of all nodes, it may give out old offsets again",
 	.state_limit = "none: it never sends its whole state",
 	.play = "--node-count 3 --key-count 2",
 	.breaks = {{.assumes = "a disk",
@@ -222,13 +221,14 @@ static const struct node_about nodes_catalogue[] = {
 	.algorithm = "local transactions with Lamport timestamps; the last writer wins",
 	.source = "Bailis et al. 2013",
 	.promise = "read committed and read atomic; all nodes converge",
-	.after_kill = "the node stores nothing, and does not get back what it had acknowledged to its peers",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.after_kill =
+	    "the node stores nothing, and its peers do not resend the values that it had already acknowledged",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--node-count 3 --key-count 3 --max-txn-length 2",
 	.breaks = {{.assumes = "that a lost update does no harm",
 		       .flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",
 		       .says = "lost-update"},
-	    {.assumes = "that the node which took a write reaches all others in the end",
+	    {.assumes = "that the node that accepted a write eventually reaches all the others",
 		.flags = "--node-count 3 --time-limit 1 --consistency-models read-committed --nemesis partition "
 			 "--liveness 10 --core one,cut-link",
 		.finding = "survivors-disagree"}},
@@ -249,11 +249,10 @@ static const struct node_about nodes_catalogue[] = {
 	.algorithm = "highly available transactions, with hybrid clocks and deltas",
 	.source = "Bailis et al. 2013",
 	.promise = "read atomic and causal, but not snapshot isolation",
-	.without_disk =
-	    "transactions that no other node had heard of are lost. A node that starts empty lets its first "
-	    "transactions wait up to two seconds for its peers. If none answers, its writes win against older ones "
-	    "only if no clock is wrong or has been ahead",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.without_disk = "transactions that no other node had heard of are lost. A node that starts empty delays its "
+			"first transactions for up to two seconds while it waits for its peers. If none answers, its "
+			"writes override older ones only if no clock is wrong or has ever run ahead",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.play = "--node-count 3 --key-count 3 --max-txn-length 2",
 	.breaks = {{.assumes = "that a lost update does no harm",
 	    .flags = "--rate 50 --time-limit 10 --key-count 4 --consistency-models snapshot-isolation",

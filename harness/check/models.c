@@ -118,7 +118,7 @@ const struct check_model check_models[] = {
     },
     {
 	.name = "total-queue",
-	.summary = "one queue in any order, which is drained at the end",
+	.summary = "one unordered queue, which is drained at the end",
 	.check = check_total_queue,
 	.histories.functions = FUNCTIONS("dequeue", "drain", "enqueue"),
 	.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 38, .functions = FUNCTIONS("drain")},
@@ -164,7 +164,7 @@ const struct check_model check_models[] = {
     },
     {
 	.name = "counter",
-	.summary = "a counter of which every read counts",
+	.summary = "a counter; every read is checked",
 	.check = check_bounds,
 	.histories.functions = FUNCTIONS("add", "read"),
 	.histories.clues[0] = {.rank = CLUE_ADD + 20, .functions = FUNCTIONS("add"), .fits = history_shape_is_sum},
@@ -180,7 +180,7 @@ const struct check_model check_models[] = {
     },
     {
 	.name = "set-full",
-	.summary = "a set that is read all the time",
+	.summary = "a set that is read throughout the test",
 	.check = check_set_full,
 	.histories.functions = FUNCTIONS("add", "read"),
 	.histories.clues[0] = {.rank = CLUE_ADD + 40, .functions = FUNCTIONS("add")},
@@ -198,7 +198,7 @@ const struct check_model check_models[] = {
     },
     {
 	.name = "comments",
-	.summary = "rows, each written once: who sees a row sees all earlier ones",
+	.summary = "rows, each written once: a read that sees a row must see all earlier ones",
 	.check = check_comments,
 	.histories.functions = FUNCTIONS("read", "write"),
 	.histories.clues[0] = {.rank = CLUE_REGISTER + 60,

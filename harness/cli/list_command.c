@@ -182,7 +182,7 @@ print_overview(struct arena *arena)
 		print_workloads_of(arena, i + 1);
 	printf("Other workloads:\n");
 	print_workloads_of(arena, 0);
-	printf("Next: eddy list NAME (all about one), eddy sim NODE (test it), eddy list --help\n");
+	printf("Next: eddy list NAME (details), eddy sim NODE (test it), eddy list --help\n");
 }
 
 static void
@@ -263,7 +263,7 @@ print_node(struct arena *arena, const char *node)
 	    {"extra recovery", "rounds"},
 	    {"after a kill", "after_kill"},
 	    {"without a disk", "without_disk"},
-	    {"limit of state", "state_limit"},
+	    {"state limit", "state_limit"},
 	};
 	json_auto_t *facts = node_facts(node);
 

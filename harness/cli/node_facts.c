@@ -45,7 +45,7 @@ available(struct arena *arena, const struct node_about *about)
 	if (about->always)
 		return "always";
 	if (about->core == NULL)
-		return "while there is no fault";
+		return "while there are no faults";
 	if (strcmp(about->core, "majority") == 0)
 		return "in a connected majority";
 	return arena_printf(arena, "as `--core %s` demands", about->core);

@@ -24,7 +24,7 @@ static const struct node_about consensus_catalogue[] = {
 	.available = "in a connected majority, if the other nodes are down or [cut off "
 		     "completely](raft/README.md#when-a-link-fails); an election takes 1 to 2 s",
 	.without_disk = "the node must not be restarted, because it would forget its vote and its log",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--opening 3000",
 	.breaks = {{.assumes = "that a forwarded command arrives once",
 		       .flags =
@@ -85,7 +85,7 @@ static const struct node_about consensus_catalogue[] = {
 	.breaks = {{.assumes = "that no node lies",
 		       .flags = "--node-count 4 --concurrency 2n --rate 20 --time-limit 3 --nemesis lie --seed 50",
 		       .finding = "unwritten-value-of-key"},
-	    {.assumes = "that the quorums of Flexible Paxos meet",
+	    {.assumes = "that the quorums of Flexible Paxos intersect",
 		.flags =
 		    "--node-count 5 --concurrency 2n --rate 20 --time-limit 10 --nemesis partition --nemesis-interval "
 		    "2 -- --quorums 3,2",

@@ -22,7 +22,7 @@ static const struct node_about crdts_catalogue[] = {
 	.after_kill =
 	    "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
 	    "back from its peers",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.breaks = {{.assumes = "that no node is killed",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "missing-value"}},
@@ -43,7 +43,7 @@ static const struct node_about crdts_catalogue[] = {
 	.source = "Almeida, Shoker and Baquero 2018",
 	.promise = "as for `g-set-plain`",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.play = "--opening 1000",
 	.breaks = {{.assumes = "a disk",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
@@ -62,11 +62,11 @@ static const struct node_about crdts_catalogue[] = {
 	.order = 315,
 	.algorithm = "anti-entropy by Merkle trees",
 	.source = "Merkle 1987; DeCandia et al. 2007",
-	.promise = "as for `g-set-plain`; the bytes of a repair follow the difference between two nodes",
+	.promise = "as for `g-set-plain`; the size of a repair depends on how much two nodes differ",
 	.after_kill =
 	    "the node stores nothing. Elements that no other node had are lost; the node gets the other elements "
 	    "back from its peers",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that no node is killed",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
@@ -94,7 +94,7 @@ static const struct node_about crdts_catalogue[] = {
 	.breaks = {{.assumes = "a disk",
 		       .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 		       .finding = "counter-unexplained"},
-	    {.assumes = "that each node counts in sums of its own",
+	    {.assumes = "that each node keeps its own separate sums",
 		.scenario = "tests/scenarios/pn-counter/lost-increment",
 		.finding = "counter-wrong expected=5"}},
     },
@@ -114,7 +114,7 @@ static const struct node_about crdts_catalogue[] = {
 	.source = "Bieniusa et al. 2012",
 	.promise = "a remove cancels exactly the adds that its node knows of; all nodes converge to the same set",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.play = "--node-count 3 --opening 1000",
 	.breaks = {{.assumes = "a disk",
 		       .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
@@ -137,10 +137,10 @@ static const struct node_about crdts_catalogue[] = {
 	.order = 330,
 	.algorithm = "[Fugue](fugue/README.md): a sequence CRDT, in which characters form a tree",
 	.source = "Weidner and Kleppmann 2023",
-	.promise = "all nodes converge to the same text, and no two characters ever change their order; words that are "
-		   "typed at one place are not mixed",
+	.promise = "all nodes converge to the same text, and no two characters ever change their order; words typed "
+		   "concurrently at the same position are not interleaved",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that a node keeps its edits until they have spread",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

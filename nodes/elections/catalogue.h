@@ -15,11 +15,11 @@ static const struct node_about elections_catalogue[] = {
 	.title = "Bully election",
 	.topic = "Elections and locks",
 	.order = 805,
-	.algorithm = "the bully algorithm: the highest-ranked living node leads",
+	.algorithm = "the bully algorithm: the highest-ranked live node leads",
 	.source = "Garcia-Molina 1982",
 	.promise = "as for `election-raft`; in addition, the highest-ranked node leads, and each side of a partition "
 		   "has a leader",
-	.available = "at every node, once it has heard of a first leader",
+	.available = "at every node, once it has heard of any leader",
 	.after_kill = "the node must not be restarted, because it would reuse terms in which it has already led",
 	.play = "--opening 3700",
 	.breaks = {{.assumes = "that messages arrive in time",
@@ -60,7 +60,7 @@ static const struct node_about elections_catalogue[] = {
 	.source = "Lynch 1996",
 	.promise = "all nodes name the highest-ranked node. It elects only once, so this holds only under `loss`, "
 		   "`duplicate`, `slow` and `clock`",
-	.available = "at every node, after as many rounds as the diameter",
+	.available = "at every node, after as many rounds as the grid's diameter",
 	.after_kill = "the node must not be restarted, because its neighbours do not repeat their rounds",
 	.play = "--node-count 9 --opening 3000",
 	.breaks = {{.assumes = "that the diameter is known",
@@ -83,9 +83,8 @@ static const struct node_about elections_catalogue[] = {
 	.promise =
 	    "each term has one leader, and no node goes back to an earlier term; within 10 s after the faults, all "
 	    "nodes name the same leader",
-	.available =
-	    "at every node that knows of a leader; electing one needs a connected majority, and a node that is "
-	    "heard but hears nobody keeps deposing it",
+	.available = "at every node that knows of a leader; electing one needs a connected majority, and a node that "
+		     "can send but not receive keeps deposing the leader",
 	.without_disk = "the node must not be restarted, because it could vote twice in a term",
 	.play = "--opening 3700",
 	.breaks = {{.assumes = "that votes are never forgotten",
@@ -106,7 +105,7 @@ static const struct node_about elections_catalogue[] = {
 	.available = "while every node can be reached",
 	.after_kill = "the node must not be restarted, because it would forget who it granted the lock to",
 	.play = "--node-count 3",
-	.breaks = {{.assumes = "that no node is started again",
+	.breaks = {{.assumes = "that no node is restarted",
 	    .flags = "--node-count 3 --concurrency 2n --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 0.3",
 	    .finding = "lock/old-token"}},
     },
@@ -140,14 +139,14 @@ static const struct node_about elections_catalogue[] = {
 	.reach = {.nodes = 9,
 	    .latency_ms = 50,
 	    .random_ms = 10,
-	    .because = "its time-outs must be small beside a time to live of 200 ms. Every attempt asks all nodes, and "
-		       "nobody queues, so many clients get in each other's way"},
+	    .because = "its time-outs must be short compared with a time to live of 200 ms. Every attempt asks all "
+		       "nodes, and nobody queues, so many clients get in each other's way"},
 	.variants = {{.args = ""}, {.args = "--fence"}},
 
 	.title = "Redlock",
 	.topic = "Elections and locks",
 	.order = 835,
-	.algorithm = "Redlock: keys that expire, at a majority of independent instances",
+	.algorithm = "Redlock: expiring keys on a majority of independent instances",
 	.source = "Sanfilippo; Kleppmann 2016",
 	.promise =
 	    "no two clients hold the lock at the same time, and no update of the resource is lost, but only under "

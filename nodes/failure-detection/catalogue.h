@@ -18,7 +18,7 @@ static const struct node_about failure_detection_catalogue[] = {
 	.order = 505,
 	.algorithm = "nodes gossip when they last heard of each node",
 	.source = "van Renesse, Minsky and Hayden 1998",
-	.promise = "from 10 s after the last fault, every node lists exactly the living nodes",
+	.promise = "from 10 s after the last fault, every node lists exactly the live nodes",
 	.breaks = {{.assumes = "that a silent node is dead",
 	    .flags = "--time-limit 30 --latency 3000",
 	    .finding = "members/missing-member"}},
@@ -55,12 +55,11 @@ static const struct node_about failure_detection_catalogue[] = {
 	.title = "SWIM",
 	.topic = "Failure detection",
 	.order = 515,
-	.algorithm =
-	    "[SWIM](swim/README.md): indirect pings through other nodes, and suspicions that a living node can "
-	    "refute. The cost for each node does not grow with the cluster",
+	.algorithm = "[SWIM](swim/README.md): indirect pings through other nodes, and suspicions that a live node can "
+		     "refute. The cost per node does not grow with the cluster",
 	.source = "Das, Gupta and Motivala 2002",
 	.promise = "as for `members-heartbeat`",
-	.breaks = {{.assumes = "that a suspect can object in time",
+	.breaks = {{.assumes = "that a suspected node can object in time",
 	    .flags = "--time-limit 30 --latency 3000",
 	    .finding = "members/missing-member"}},
     },

@@ -23,7 +23,7 @@ static const struct node_about gossip_catalogue[] = {
 	.source = "Lynch 1996",
 	.promise = "as for `broadcast`, with many more messages",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.breaks = {{.assumes = "a disk",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "missing-value"}},
@@ -43,7 +43,7 @@ static const struct node_about gossip_catalogue[] = {
 	.source = "Demers et al. 1987",
 	.promise = "as for `broadcast`. It has the shortest latency, but sends a message to every node for each value",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.breaks = {{.assumes = "a disk",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "missing-value"}},
@@ -66,7 +66,7 @@ static const struct node_about gossip_catalogue[] = {
 	.source = "Leitão, Pereira and Rodrigues 2007",
 	.promise = "no acknowledged value is lost; each value takes about n - 1 messages, and no node is a hub",
 	.without_disk = "values that no other node had are lost; the node gets the other values back from its peers",
-	.state_limit = "32 MiB of the values that a node knows. During a partition, each side can accept that much",
+	.state_limit = "32 MiB for all the values at a node. During a partition, each side can accept that much",
 	.play = "--node-count 4",
 	.breaks = {{.assumes = "a disk",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill,partition --nemesis-interval 2",
@@ -85,11 +85,11 @@ static const struct node_about gossip_catalogue[] = {
 	.order = 220,
 	.algorithm = "a breadth-first tree of the topology, built layer by layer",
 	.source = "Lynch 1996",
-	.promise = "no acknowledged value is lost; a tree of depth D takes at most 4E + 2ND messages, and each value "
-		   "then N - 1",
+	.promise = "no acknowledged value is lost; a tree of depth D takes at most 4E + 2ND messages, and then each "
+		   "value takes N - 1",
 	.after_kill = "the node must not be restarted, because it would forget its values, the topology and its place "
 		      "in the tree",
-	.state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
+	.state_limit = "32 MiB in total; each node may accept an equal share",
 	.play = "--node-count 6",
 	.breaks = {{.assumes = "that no node is killed",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
@@ -108,11 +108,11 @@ static const struct node_about gossip_catalogue[] = {
 	.order = 225,
 	.algorithm = "the minimum spanning tree of the topology",
 	.source = "Gallager, Humblet and Spira 1983",
-	.promise =
-	    "no acknowledged value is lost; the tree takes at most 2E + 5N log2 N messages, and each value then N - 1",
+	.promise = "no acknowledged value is lost; the tree takes at most 2E + 5N log2 N messages, and then each value "
+		   "takes N - 1",
 	.after_kill = "the node must not be restarted, because it would forget its values, the topology and its place "
 		      "in the tree",
-	.state_limit = "32 MiB, divided equally among the nodes for what each one accepts",
+	.state_limit = "32 MiB in total; each node may accept an equal share",
 	.play = "--node-count 6",
 	.breaks = {{.assumes = "that no node is killed",
 	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",

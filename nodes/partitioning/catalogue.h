@@ -42,7 +42,7 @@ static const struct node_about partitioning_catalogue[] = {
 	.core = "one,clean",
 	.survives = "one,second-death,isolation",
 	.reach = {.random_ms = 200,
-	    .because = "among 25 nodes a write can take six messages in a row, and must end within 4 s"},
+	    .because = "with 25 nodes a write can take six consecutive messages, and must finish within 4 s"},
 	.rounds = 2,
 
 	.title = "Chord",
@@ -53,9 +53,8 @@ static const struct node_about partitioning_catalogue[] = {
 	.promise = "as for `register-dynamo`",
 	.available =
 	    "on each side of a complete partition, once that side has repaired its ring; not while a node joins",
-	.without_disk =
-	    "the node gets its keys back from its neighbours. Writes that only killed nodes had are lost, and "
-	    "its clock forgets what its clients have read",
+	.without_disk = "the node gets its keys back from its neighbours. Writes that only killed nodes had are lost, "
+			"and the node's clock forgets what its clients have read",
 	.state_limit = "1 MiB for a request. The state has no limit, because nodes hand it over in parts",
 	.play = "--latency 50",
 	.breaks = {{.assumes = "that something merges rings after a partition",
@@ -73,7 +72,7 @@ static const struct node_about partitioning_catalogue[] = {
 	.always = true,
 	.reach = {.latency_ms = 200,
 	    .random_ms = 100,
-	    .because = "a question times out after 0.8 s, and a lookup takes several in a row"},
+	    .because = "a query times out after 0.8 s, and a lookup takes several queries in a row"},
 	.variants = {{.args = ""}, {.args = "--alpha 1"}, {.args = "--bucket-size 3"}, {.args = "--bucket-size 8"}},
 
 	.title = "Kademlia",
@@ -85,8 +84,8 @@ static const struct node_about partitioning_catalogue[] = {
 	.source = "Maymounkov and Mazières 2002",
 	.promise = "as for `register-dynamo`",
 	.without_disk =
-	    "the node gets each key back when that is read or written. A write is lost if all nodes that have "
-	    "it are killed before that, and its clock forgets what its clients have read",
+	    "the node gets each key back the next time the key is read or written. A write is lost if all nodes that "
+	    "have it are killed before then, and the node's clock forgets what its clients have read",
 	.state_limit = "64 KiB for a request. The state has no limit, because nodes hand it over in parts",
 	.breaks = {{.assumes = "that a read may be stale while the closest nodes are out of reach",
 	    .flags = "--rate 20 --time-limit 20 --nemesis partition",
@@ -110,12 +109,11 @@ static const struct node_about partitioning_catalogue[] = {
 	.promise =
 	    "linearizable reads and writes under `partition`, `pause`, `loss` and `clock`; one lost disk is rebuilt",
 	.available = "while the controller and all disks but one answer, and those disks need no rebuild",
-	.after_kill =
-	    "disks may be killed. If the controller dies during a write, the next failure of a disk can change "
-	    "another key of that stripe",
+	.after_kill = "disks may be killed. If the controller dies during a write, the next disk failure can corrupt "
+		      "another key in that stripe",
 	.without_disk =
-	    "one disk at a time is rebuilt; with two, operations that need them fail for good. The controller "
-	    "must not be restarted, because it would forget its stripes and which disk has failed",
+	    "one lost disk at a time can be rebuilt; if two are lost, operations that need them fail permanently. The "
+	    "controller must not be restarted, because it would forget its stripes and which disk has failed",
 	.play = "--node-count 4",
 	.breaks = {{.assumes = "that the controller does not die during a write",
 	    .scenario = "tests/scenarios/register/write-hole",
@@ -133,9 +131,9 @@ static const struct node_about partitioning_catalogue[] = {
 	.source = "Kleppmann 2017",
 	.promise =
 	    "each record is linearizable, and no find is stale or partial, unless the network duplicates messages",
-	.available = "a put or a get where the key's owner is reachable; a find only where all nodes are",
+	.available = "puts and gets work wherever the key's owner is reachable; finds need all nodes",
 	.after_kill = "the node stores nothing, so its records are lost",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that no node is killed",
 		       .flags = "--rate 20 --time-limit 10 --nemesis kill --nemesis-interval 2",
@@ -155,12 +153,11 @@ static const struct node_about partitioning_catalogue[] = {
 	.order = 1230,
 	.algorithm = "a global secondary index: a find asks one node, which gets versioned updates after each put",
 	.source = "Kleppmann 2017",
-	.promise =
-	    "puts and gets are linearizable, unless the network duplicates messages; a find may be stale, and is "
-	    "exact in the end",
-	.available = "a put or a get where the key's owner is reachable; a find where the attribute's owner is",
+	.promise = "puts and gets are linearizable, unless the network duplicates messages; a find may be stale, but "
+		   "is eventually exact",
+	.available = "puts and gets work wherever the key's owner is reachable; finds need the attribute's owner",
 	.after_kill = "the node stores nothing, so its records and its part of the index are lost",
-	.state_limit = "none: it assumes that what it must send fits into a message",
+	.state_limit = "none: it assumes that whatever it sends fits in one message",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that clients accept a stale find",
 		       .flags = "--rate 20 --time-limit 10",

@@ -49,9 +49,9 @@ static const struct node_about quorums_catalogue[] = {
 	.without_disk =
 	    "the node must not be restarted, because it would answer without the data that it had acknowledged",
 	.state_limit =
-	    "63 MiB for all versions of a key. A key has up to 32 versions, so one write may have a 32nd of that",
+	    "63 MiB for all versions of a key. A key has up to 32 versions, so one write may use 1/32 of that",
 	.play = "--node-count 4",
-	.breaks = {{.assumes = "that clients can bear an old value, since sloppy quorums need not meet",
+	.breaks = {{.assumes = "that clients can tolerate a stale value, since sloppy quorums need not intersect",
 	    .scenario = "tests/scenarios/register/sloppy-quorum",
 	    .finding = "register-read key=0 value=1"}},
     },
@@ -90,7 +90,7 @@ static const struct node_about quorums_catalogue[] = {
 	.reach = {.nodes = 8,
 	    .random_nodes = 6,
 	    .path_ms = 3000,
-	    .because = "a write passes through all members, and its client waits only for ten latencies"},
+	    .because = "a write passes through all members, and its client waits only ten latencies"},
 	.variants = {{.args = ""}, {.args = "--lease-ms 600"}},
 
 	.title = "Chain replication",
@@ -99,11 +99,10 @@ static const struct node_about quorums_catalogue[] = {
 	.algorithm = "[chain replication](chain/README.md) and CRAQ: reads at any member",
 	.source = "van Renesse and Schneider 2004; Terrace and Freedman 2009",
 	.promise = "linearizable, if clocks run at nearly the same rate",
-	.available =
-	    "at the members of the chain, while the service answers. One living member is enough. Writes wait "
-	    "after each change of the chain, and their member must reach the head. Members keep renewing leases "
-	    "in `lin-kv`, so Maelstrom may crash with \"Invalid dest\" as a run ends, the more often the longer the "
-	    "latency. Then run the test again",
+	.available = "at the members of the chain, while the service answers. One live member is enough. Writes pause "
+		     "after each change of the chain, and the member that receives a write must reach the head. "
+		     "Members keep renewing leases in `lin-kv`, so Maelstrom may crash with \"Invalid dest\" as a run "
+		     "ends, especially at high latencies. If it does, run the test again",
 	.without_disk =
 	    "the node joins again; if it was the last member, the data is lost and all requests get error 11",
 	.state_limit = "32 MiB",
@@ -134,12 +133,11 @@ static const struct node_about quorums_catalogue[] = {
 	.algorithm = "[Kafka's replication](isr/README.md): in-sync replicas, a high watermark and leader epochs",
 	.source = "Wang and others 2015; KIP-101 and KIP-279",
 	.promise = "no acknowledged message is lost, moved or repeated, and no poll skips one",
-	.available =
-	    "where the leader of the key's partition is reachable, while that has enough in-sync replicas. "
-	    "Replacing a leader or a follower takes the service, and a restarted leader needs a second in-sync replica",
-	.without_disk =
-	    "the node copies its partitions again. One whose in-sync replicas were all killed is lost, and its "
-	    "requests get errors",
+	.available = "where the leader of the key's partition is reachable, as long as the partition has enough "
+		     "in-sync replicas. Replacing a leader or a follower requires the service, and a restarted leader "
+		     "needs a second in-sync replica",
+	.without_disk = "the node copies its partitions again. A partition is lost if all its in-sync replicas were "
+			"killed, and requests for it get errors",
 	.state_limit = "none: followers fetch a log in pieces",
 	.play = "--node-count 3 --key-count 2",
 	.breaks = {{.assumes = "that only an in-sync replica is elected",

@@ -39,7 +39,7 @@ static const struct node_about systems_catalogue[] = {
 	    "rate is granted",
 	.available = "where the key's home node is reachable",
 	.play = "--node-count 3 --opening 1000",
-	.breaks = {{.assumes = "that a limit's home answers in time",
+	.breaks = {{.assumes = "that a key's home node answers in time",
 	    .flags = "--rate 1 --time-limit 20 --latency 2000",
 	    .finding = "limit-starved outcome=<<limit-refused>>"}},
     },
@@ -53,10 +53,9 @@ static const struct node_about systems_catalogue[] = {
 	.order = 1415,
 	.algorithm = "a sliding window: a home node logs the recent grants; optionally fixed windows",
 	.source = "Desgats 2017",
-	.promise =
-	    "all nodes together stay within a key's rate and burst; a take that fits into the window is granted, "
-	    "unless the network duplicates messages",
-	.available = "where the key's home node is reachable, from one window after its start",
+	.promise = "all nodes together stay within a key's rate and burst; a take that fits in the window is granted, "
+		   "unless the network duplicates messages",
+	.available = "where the key's home node is reachable, starting one window after that node has started",
 	.play = "--node-count 3 --opening 2100",
 	.breaks = {{.assumes = "that no message arrives twice",
 	    .flags = "--rate 50 --time-limit 60 --nemesis duplicate",
@@ -98,12 +97,12 @@ static const struct node_about systems_catalogue[] = {
 	.source = "Birrell and Nelson 1984",
 	.promise = "as for `g-counter-plain`",
 	.after_kill = "the node stores nothing, and must not be restarted: the server would forget the counter, and a "
-		      "caller's new calls would pass for duplicates",
+		      "caller's new calls would be mistaken for duplicates",
 	.play = "--node-count 3 --opening 1000",
 	.breaks = {{.assumes = "that no node is killed",
 		       .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 		       .finding = "counter-unexplained"},
-	    {.assumes = "that the server, which is the first node, does not stop for good",
+	    {.assumes = "that the server, which is the first node, does not stop permanently",
 		.flags = "--node-count 3 --time-limit 1 --nemesis pause --liveness 10 --core one,death",
 		.finding = "survivor-counter"}},
     },
@@ -126,9 +125,10 @@ static const struct node_about systems_catalogue[] = {
 	    "members share the partitions of [logs in `lin-kv`](kv_log/README.md), rebalance in generations, and "
 	    "commit results and offsets together",
 	.source = "Kreps, Narkhede and Rao 2011; KIP-98; KIP-447",
-	.promise =
-	    "each acknowledged record gets exactly one result, in order; with `--semantics`, at most or at least one",
-	.available = "while the service answers; results come while the running members also hear each other",
+	.promise = "each acknowledged record gets exactly one result, in order; `--semantics` can change that to at "
+		   "most one, or at least one",
+	.available =
+	    "while the service answers; results appear only while the running members can also hear each other",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that the offset is committed together with the results, and not after them",
 		       .flags = "--rate 50 --time-limit 20 --latency 20 --nemesis kill --nemesis-interval 2 -- "
@@ -147,7 +147,7 @@ static const struct node_about systems_catalogue[] = {
 	.survives = "one,survivors",
 	.reach = {.latency_ms = 100,
 	    .random_ms = 100,
-	    .because = "a job takes a round trip for each turn of map tasks and two more, and must end within 4 s"},
+	    .because = "a job takes one round trip per wave of map tasks plus two more, and must finish within 4 s"},
 	.variants = {{.args = ""}, {.args = "--reducers 1"}, {.args = "--reducers 5"}, {.args = "--straggler n0"},
 	    {.args = "--no-backups"}},
 
@@ -157,8 +157,8 @@ static const struct node_about systems_catalogue[] = {
 	.algorithm = "[MapReduce](mapreduce/README.md): a coordinator and workers, re-execution, backup tasks, and an "
 		     "atomic commit of outputs",
 	.source = "Dean and Ghemawat 2004",
-	.promise = "a job's word counts are those of a sequential run",
-	.available = "always, for jobs that fit into 4 s",
+	.promise = "a job returns the same word counts as a sequential run",
+	.available = "always, for jobs that finish within 4 s",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that only one attempt of a task counts",
 	    .flags = "--time-limit 10 --latency 50 --latency-dist exponential -- --no-atomic-commit",
@@ -172,17 +172,17 @@ static const struct node_about systems_catalogue[] = {
 	.survives = "one,survivors",
 	.reach = {.latency_ms = 200,
 	    .random_ms = 50,
-	    .because = "a worker is given up if a fetch takes half a second, and a job must end within 4 s"},
+	    .because = "a worker counts as lost if a fetch takes half a second, and a job must finish within 4 s"},
 
 	.title = "Spark",
 	.topic = "Whole systems",
 	.order = 1432,
-	.algorithm = "Spark: a graph of datasets is cut into stages, and lost partitions are computed again from their "
-		     "lineage",
+	.algorithm =
+	    "Spark: a graph of datasets is cut into stages, and lost partitions are recomputed from their lineage",
 	.source = "Zaharia et al. 2012",
 	.promise = "as for `mapreduce`",
-	.available = "at every running node, if the job fits into 4 s; each of its three other workers that is silent "
-		     "may cost 1 s",
+	.available = "at every running node, if the job finishes within 4 s; a job has three other workers, and each "
+		     "silent one may cost 1 s",
 	.play = "--node-count 4 --concurrency 1 --opening 2100",
 	.breaks = {{.assumes = "that all attempts of a task have the same output",
 	    .flags = "--time-limit 60 --latency 50 --nemesis kill --nemesis-interval 1 -- --random-salt",
@@ -204,12 +204,11 @@ static const struct node_about systems_catalogue[] = {
 	.order = 1435,
 	.algorithm = "[GFS](gfs/README.md): record append, with a master, leases and chunk versions",
 	.source = "Ghemawat, Gobioff and Leung 2003",
-	.promise =
-	    "an acknowledged record is whole, at its offset, in every replica that a later read is given; a file "
-	    "may also have padding and duplicates",
+	.promise = "an acknowledged record is whole, at its offset, in every replica that a later read uses; a file "
+		   "may also have padding and duplicates",
 	.available =
-	    "while the master, which is the first node, and an up-to-date replica can be reached. For an append, "
-	    "the client's node and the primary must also reach every replica that the master hears",
+	    "while the master, which is the first node, and an up-to-date replica can be reached. For an append, the "
+	    "client's node and the primary must also reach every replica that the master hears from",
 	.without_disk =
 	    "the node must not be restarted, because it would answer without the data that it had acknowledged",
 	.state_limit = "32 MiB for all chunks together, counting each as full",
@@ -267,7 +266,8 @@ static const struct node_about systems_catalogue[] = {
 	.available =
 	    "in a connected majority, if the other nodes are down or cut off completely; an election takes about 2 s",
 	.without_disk = "the node must not be restarted, because it would forget its vote and its log",
-	.state_limit = "32 MiB for the tree. While 8 MiB of writes are not committed yet, further ones get error 11",
+	.state_limit =
+	    "32 MiB for the tree. Once 8 MiB of writes are waiting to be committed, further writes get error 11",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that a read without a sync may be stale",
 	    .flags = "--rate 100 --concurrency 4n --time-limit 10 --latency 50 --latency-dist exponential "

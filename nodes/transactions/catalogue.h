@@ -22,7 +22,7 @@ static const struct node_about transactions_catalogue[] = {
 	.without_disk =
 	    "the node must not be restarted, because it would answer without the data that it had acknowledged",
 	.play = "--node-count 3",
-	.breaks = {{.assumes = "that the coordinator does not stay dead after the votes",
+	.breaks = {{.assumes = "that a coordinator that dies after the votes comes back",
 		       .scenario = "tests/scenarios/bank/blocked",
 		       .finding = "too-few-succeeded"},
 	    {.assumes = "that votes and decisions are on a disk",
@@ -64,7 +64,8 @@ static const struct node_about transactions_catalogue[] = {
 	.workload = "bank",
 	.faults = NODE_ALL_BUT_KILLS,
 	.reach = {.path_ms = 1000,
-	    .because = "a transaction may wait for one of every other node, and its client waits only for 4 s"},
+	    .because = "a transaction may have to wait for one transaction from every other node, and its client waits "
+		       "only 4 s"},
 
 	.title = "Deadlock detection",
 	.topic = "Transactions",
@@ -205,7 +206,7 @@ static const struct node_about transactions_catalogue[] = {
 	.algorithm = "immutable segments in `seq-kv`, and compare-and-set of their root in `lin-kv`",
 	.source = "Kung and Robinson 1981; Hickey 2012",
 	.promise = "strict serializable",
-	.available = "while the services answer; a transaction that keeps losing the root to others gets error 11",
+	.available = "while the services answer; a transaction that keeps losing the race for the root gets error 11",
 	.play = "--node-count 2 --key-count 3 --max-txn-length 2",
 	.breaks = {{.assumes = "that few transactions compete for the root",
 	    .flags = "--concurrency 4n --rate 100 --time-limit 10 --latency 50 --availability total",
@@ -240,7 +241,7 @@ static const struct node_about transactions_catalogue[] = {
 	.survives = "one,survivors",
 	.reach = {.latency_ms = 300,
 	    .random_ms = 150,
-	    .because = "a transaction takes five round trips or more, and must end within 4 s"},
+	    .because = "a transaction takes five round trips or more, and must finish within 4 s"},
 
 	.title = "Percolator, lists",
 	.topic = "Transactions",
@@ -263,7 +264,7 @@ static const struct node_about transactions_catalogue[] = {
 	.survives = "one,survivors",
 	.reach = {.latency_ms = 300,
 	    .random_ms = 150,
-	    .because = "a transaction takes five round trips or more, and must end within 4 s"},
+	    .because = "a transaction takes five round trips or more, and must finish within 4 s"},
 
 	.title = "Percolator, registers",
 	.topic = "Transactions",
@@ -313,7 +314,7 @@ static const struct node_about transactions_catalogue[] = {
 	.survives = "majority,survivors",
 	.reach = {.latency_ms = 300,
 	    .random_ms = 150,
-	    .because = "a transaction that writes takes four round trips, and must end within 4 s"},
+	    .because = "a transaction that writes takes four round trips, and must finish within 4 s"},
 	.variants = {{.args = ""}, {.args = "--clock-drift 50"}, {.args = "--clock-error 0 --clock-drift 0"},
 	    {.args = "--clock-error 10 --clock-drift 20"}},
 
@@ -328,7 +329,7 @@ static const struct node_about transactions_catalogue[] = {
 	.without_disk = "the node no longer takes part",
 	.state_limit = "32 MiB for each of the 3 groups, with their unfinished transactions",
 	.play = "--node-count 3 --key-count 3 --max-txn-length 2",
-	.breaks = {{.assumes = "that clocks keep their bound",
+	.breaks = {{.assumes = "that clocks stay within their error bound",
 	    .flags = "--rate 50 --time-limit 10 --nemesis clock --nemesis-interval 2",
 	    .finding = "check/G-single-item-realtime"}},
     },

@@ -41,7 +41,7 @@ static const struct {
     {"echo", "[echo {\"a\" [#{1}]}]", "an echo must be a JSON value, not #{1}"},
     {"echo", "[echo [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]", "nested more than 32 deep"},
     {"echo", "[echo {\"a\" [1 2.5 nil true]} echo {\"a\" [1 2.5 nil true]}]", NULL},
-    {"kafka", "[assign [\"0\" \"0\"]]", "each key may come only once"},
+    {"kafka", "[assign [\"0\" \"0\"]]", "each key may appear only once"},
     {"kafka", "[assign [0]]", "a key must be a string in double quotes, not 0"},
     {"kafka", "[send [[:send 0 1]]]", "a key must be a string in double quotes, not 0"},
     {"kafka", "[send [[:poll \"0\" 1]]]", "must be :send, not :poll"},

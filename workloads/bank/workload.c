@@ -169,7 +169,7 @@ static const struct allowed_error allowed_errors[] = {
 
 static const struct checked_promise checked[] = {
     {.text = "each final read finds all the money", .f = "transfer"},
-    {.text = "so does every other read", .f = "read", .applies = check_judges_all_reads},
+    {.text = "every other read finds all the money, too", .f = "read", .applies = check_judges_all_reads},
     {0},
 };
 

@@ -199,7 +199,7 @@ static const struct phrase unique[] = {{"broadcast", "$message", NULL, NULL}, {0
 
 const struct workload broadcast_workload = {
     .name = "broadcast",
-    .summary = "values told to one node reach all, in spite of partitions",
+    .summary = "a value sent to one node reaches all nodes, despite partitions",
     .challenge = 3,
 
     .generator.state_size = sizeof(struct state),

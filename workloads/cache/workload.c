@@ -125,7 +125,8 @@ static const struct phrase unique[] = {{"put", "[$key $value]", NULL, NULL}, {0}
 
 const struct workload cache_workload = {
     .name = "cache",
-    .summary = "values from the service lin-kv that are at most 2 s old, and no flood of requests when it fails",
+    .summary =
+	"a cache for the service lin-kv: values are at most 2 s old, and nodes do not flood the service when it fails",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),
@@ -151,7 +152,7 @@ const struct workload cache_workload = {
 	.functions = FUNCTIONS("get", "put"),
 	.fits = is_keyed},
 
-    .rules.answers.otherwise = "a value was put, and was the current one a short time before",
+    .rules.answers.otherwise = "each value was put by a client, and was current shortly before the get",
     .rules.end.otherwise = "with --clients audit, each node gets each key",
     .rules.evidence.otherwise = "the checker compares the puts with what the service has stored",
 

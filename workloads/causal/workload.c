@@ -104,7 +104,7 @@ static const struct phrase unique[] = {{"post", "[$post $_]", NULL, NULL}, {0}};
 
 const struct workload causal_workload = {
     .name = "causal",
-    .summary = "posts that answer each other: nobody sees an answer before the question",
+    .summary = "posts that reply to each other: nobody sees an answer before the question",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),
@@ -127,7 +127,7 @@ const struct workload causal_workload = {
     .checker.histories.functions = FUNCTIONS("post", "read"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 50, .functions = FUNCTIONS("post")},
 
-    .rules.answers.otherwise = "each post was made, and follows the one that it answers",
+    .rules.answers.otherwise = "each post came from a client, and follows the post that it answers",
     .rules.end.otherwise = "each worker reads all posts in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

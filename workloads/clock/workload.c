@@ -49,7 +49,7 @@ static const struct allowed_error allowed_errors[] = {
 
 const struct workload clock_workload = {
     .name = "clock",
-    .summary = "every node tells the time within a narrow bound, although some clocks are wrong",
+    .summary = "every node tells the time within a narrow bound, even if some clocks are wrong",
     .maelstrom_lacks = true,
 
     .generator.generate = generate,

@@ -192,7 +192,7 @@ static const struct allowed_error allowed_errors[] = {
 
 const struct workload consensus_workload = {
     .name = "consensus",
-    .summary = "all nodes decide the same one of the proposed values",
+    .summary = "all nodes decide on the same value, which must have been proposed",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

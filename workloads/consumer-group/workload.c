@@ -359,7 +359,7 @@ static const struct phrase unique[] = {{"produce", "[$partition $record]", NULL,
 
 const struct workload consumer_group_workload = {
     .name = "consumer-group",
-    .summary = "each record of a log gets a result: at most, at least or exactly once",
+    .summary = "each record in a log is processed at most once, at least once or exactly once",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

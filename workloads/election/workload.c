@@ -102,7 +102,7 @@ static const struct allowed_error allowed_errors[] = {
 
 const struct workload election_workload = {
     .name = "election",
-    .summary = "a leader that all nodes agree on, and terms that have only one",
+    .summary = "all nodes agree on a leader, and no term has two leaders",
     .maelstrom_lacks = true,
     .refuse = refuse,
 
@@ -127,7 +127,7 @@ const struct workload election_workload = {
     .checker.histories.functions = FUNCTIONS("leader"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 20, .functions = FUNCTIONS("leader")},
 
-    .rules.answers.otherwise = "a term has one leader, and does not fall in a stable majority",
+    .rules.answers.otherwise = "a term has one leader, and terms never decrease within a stable majority",
     .rules.end.otherwise = "each node names its leader in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

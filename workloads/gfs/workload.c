@@ -303,7 +303,7 @@ static const struct phrase unique[] = {{"append", "[:record $record]", NULL, NUL
 
 const struct workload gfs_workload = {
     .name = "gfs",
-    .summary = "record append: every acknowledged record is whole, at its offset, in every replica that is read",
+    .summary = "record append: every acknowledged record is whole, at its offset, in every replica that a client reads",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

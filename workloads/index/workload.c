@@ -241,7 +241,7 @@ static const struct checked_promise checked[] = {
 
 const struct workload index_workload = {
     .name = "index",
-    .summary = "records are found by an attribute: at once, or at least in the end",
+    .summary = "records can be found by an attribute, either immediately or eventually",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

@@ -347,7 +347,7 @@ repeats_key(const struct value *keys)
 	while (distinct < keys->count && value_table_add(&seen, keys->items[distinct]) == distinct)
 		distinct++;
 	value_table_free(&seen);
-	return distinct < keys->count ? "each key may come only once" : NULL;
+	return distinct < keys->count ? "each key may appear only once" : NULL;
 }
 
 static const struct op_kind ops[] = {

@@ -77,7 +77,7 @@ refuse(struct arena *arena, const struct test_options *options)
 
 	if (has_client_pattern(options, CLIENT_PATTERN_UNIQUE) && options->key_count > KEY_POOL_COUNT_MAX)
 		return arena_printf(
-		    arena, "lin-kv uses at most %d keys at a time: give it a lower --key-count", KEY_POOL_COUNT_MAX);
+		    arena, "lin-kv uses at most %d keys at a time: lower --key-count", KEY_POOL_COUNT_MAX);
 	if (is_large(options))
 		return NULL;
 	if (workers < size)
@@ -92,7 +92,7 @@ refuse(struct arena *arena, const struct test_options *options)
 		    size, workers / size * size, workers);
 	if (size > PROCESSES_MAX)
 		return arena_printf(arena,
-		    "lin-kv lets at most %d processes work on a key, but a group of two for each node has %d: take at "
+		    "lin-kv lets at most %d processes work on a key, but a group of two for each node has %d: use at "
 		    "most %d nodes, or judge the run in eddy's way",
 		    PROCESSES_MAX, size, PROCESSES_MAX / 2);
 	return NULL;

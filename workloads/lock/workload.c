@@ -162,7 +162,7 @@ static const struct opening_op opening[] = {
 
 const struct workload lock_workload = {
     .name = "lock",
-    .summary = "a lock that one client holds at a time, until it releases it or its time is up",
+    .summary = "a lock that only one client holds at a time, until it releases it or its time is up",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

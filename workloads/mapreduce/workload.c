@@ -98,7 +98,7 @@ static const struct allowed_error allowed_errors[] = {
 
 const struct workload mapreduce_workload = {
     .name = "mapreduce",
-    .summary = "a job's word counts are those of counting one word after another",
+    .summary = "a job returns the same word counts as a sequential count",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),

@@ -74,7 +74,7 @@ const struct workload members_workload = {
     .checker.histories.functions = FUNCTIONS("members"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 25, .functions = FUNCTIONS("members")},
 
-    .rules.answers.otherwise = "a list has the living nodes, once they have had time to notice",
+    .rules.answers.otherwise = "each list names the live nodes, once the nodes have had time to notice a change",
     .rules.end.otherwise = "each node lists the members in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

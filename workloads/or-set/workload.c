@@ -89,7 +89,7 @@ static const struct opening_op opening[] = {
 
 const struct workload or_set_workload = {
     .name = "or-set",
-    .summary = "a set from which elements can be removed: an add wins against a remove that did not know of it",
+    .summary = "a set from which elements can be removed: an add wins over a remove that has not seen it",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),
@@ -110,7 +110,7 @@ const struct workload or_set_workload = {
     .checker.histories.functions = FUNCTIONS("add", "read", "remove"),
     .checker.histories.clues[0] = {.rank = CLUE_OWN_FUNCTION + 55, .functions = FUNCTIONS("remove")},
 
-    .rules.answers.otherwise = "the adds and removes that a read must know of allow its elements",
+    .rules.answers.otherwise = "each read agrees with the adds and removes that it must have seen",
     .rules.end.otherwise = "each worker reads the set in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

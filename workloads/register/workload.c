@@ -43,8 +43,7 @@ refuse(struct arena *arena, const struct test_options *options)
 {
 	if (options->key_count <= KEY_POOL_COUNT_MAX)
 		return NULL;
-	return arena_printf(
-	    arena, "register uses at most %d keys at a time: give it a lower --key-count", KEY_POOL_COUNT_MAX);
+	return arena_printf(arena, "register uses at most %d keys at a time: lower --key-count", KEY_POOL_COUNT_MAX);
 }
 
 static struct state *
@@ -198,7 +197,7 @@ static const struct phrase unique[] = {{"write", "[$key $value]", NULL, NULL}, {
 
 const struct workload register_workload = {
     .name = "register",
-    .summary = "registers that are read and written: linearizable, or at least equal in the end",
+    .summary = "registers that are read and written: linearizable, or at least eventually consistent",
     .maelstrom_lacks = true,
     .refuse = refuse,
 

@@ -222,7 +222,7 @@ has_documents(const struct history_shape *shape)
 
 const struct workload text_workload = {
     .name = "text",
-    .summary = "a text that many edit at once: replicas converge, and no two characters change their order",
+    .summary = "a text that many clients edit at once: replicas converge, and no two characters change their order",
     .maelstrom_lacks = true,
 
     .generator.state_size = sizeof(struct state),
@@ -247,7 +247,8 @@ const struct workload text_workload = {
 	.functions = FUNCTIONS("insert"),
 	.fits = has_documents},
 
-    .rules.answers.otherwise = "a text has the typed characters in one order, and the edit at its index",
+    .rules.answers.otherwise =
+	"each text has the typed characters in a consistent order, and each edit is at its index",
     .rules.end.otherwise = "each node reads each document in the final phase",
     .rules.evidence.otherwise = "the checker judges the final reads together with all other operations",
 

@@ -112,11 +112,11 @@ const char *
 txn_refuse(struct arena *arena, const struct test_options *options)
 {
 	if (options->key_count > KEY_POOL_COUNT_MAX)
-		return arena_printf(arena,
-		    "transactions cannot draw from more than %d keys: give less with --key-count", KEY_POOL_COUNT_MAX);
+		return arena_printf(
+		    arena, "transactions cannot draw from more than %d keys: lower --key-count", KEY_POOL_COUNT_MAX);
 	if (options->max_txn_length > LENGTH_MAX)
-		return arena_printf(arena,
-		    "transactions cannot have more than %d operations: give less with --max-txn-length", LENGTH_MAX);
+		return arena_printf(
+		    arena, "transactions cannot have more than %d operations: lower --max-txn-length", LENGTH_MAX);
 	return NULL;
 }
 

@@ -40,13 +40,13 @@ wants_order(const struct check_options *options)
 
 static const struct checked_promise checked[] = {
     {.text = "no id is given out twice", .f = "generate", .noun = "id"},
-    {.text = "ids that are far enough apart in time are in order", .applies = wants_order},
+    {.text = "ids requested far enough apart in time are in order", .applies = wants_order},
     {0},
 };
 
 const struct workload unique_ids_workload = {
     .name = "unique-ids",
-    .summary = "every id that any node gives out is a new one",
+    .summary = "no two requests get the same id, at any node",
     .challenge = 2,
 
     .generator.generate = generate,

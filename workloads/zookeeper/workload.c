@@ -5,7 +5,7 @@ static const char *const kinds[] = {"create", "delete", "set", "get", "children"
 static const char *const idempotent[] = {"get", "children", "wait", NULL};
 
 static const struct free_field free_fields[] = {
-    {"sync_ok", "zxid", "a sync is a part of the read that follows it, whose zxid is judged"},
+    {"sync_ok", "zxid", "a sync counts as part of the next read, and that read's zxid is checked"},
     {0},
 };
 

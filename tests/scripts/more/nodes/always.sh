@@ -35,7 +35,7 @@ while read -r node; do
 	for rate in 0.2 0.5 1 2; do
 		check "$node at rate $rate" answers "$node" "$workload" $rate
 	done
-	# Its promise is only for jobs that fit into 4 s, and a swarm also draws stragglers and overload.
+	# Its promise is only for jobs that finish within 4 s, and a swarm also draws stragglers and overload.
 	[ "$node" = mapreduce ] || check "a swarm holds $node to it" swarm_demands_it "$node" "$workload"
 done <"$scratch/nodes"
 finish
