@@ -134,7 +134,7 @@ judge(struct bounds *b)
 			begin_read(b, i);
 		if (!good)
 			return check_failed(
-			    b->arena, "operation %lld is none of a counter with integers", (long long)op->index);
+			    b->arena, "operation %lld is not an operation on an integer counter", (long long)op->index);
 	}
 	value_put_keyword(b->arena, result, "valid?", value_bool(b->errors->count == 0));
 	value_put_keyword(b->arena, result, "reads", b->reads);

@@ -160,7 +160,7 @@ judge_read(struct comments *c, const struct op *op, size_t at)
 	value_put_keyword(c->arena, error, "index", value_int(c->arena, op->index));
 	value_put_keyword(c->arena, error, "missing", missing);
 	value_push(c->arena, c->errors, error);
-	check_say(c->arena, c->lines, "operation %lld did not read %s, but rows that were written later",
+	check_say(c->arena, c->lines, "operation %lld did not read %s, although it read rows that were written later",
 	    (long long)op->index, check_text(c->arena, missing));
 }
 

@@ -133,9 +133,8 @@ with_late_adds(struct arena *arena, const struct value *result, const struct his
 		if (op_is_client(op) && op->type == OP_OK && strcmp(op->f, "add") == 0)
 			return check_warn(arena, result,
 			    arena_printf(arena,
-				"the last read began before operation %lld added %s, so it is no final read: -m "
-				"set-full "
-				"judges reads at any time",
+				"the last read began before operation %lld added %s, so it is not a final read: -m "
+				"set-full judges reads at any time",
 				(long long)op->index, check_text(arena, op->value)));
 	return result;
 }

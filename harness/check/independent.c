@@ -116,5 +116,5 @@ check_independent(struct arena *arena, const struct history *history, const stru
 	free(parts.items);
 	value_table_free(&parts.keys);
 	return alike ? result_of(arena, &all)
-		     : check_failed(arena, "the keys cannot be compared: they are not of one kind");
+		     : check_failed(arena, "the keys cannot be compared: they are of different types");
 }

@@ -122,7 +122,7 @@ scan(struct long_fork *fork)
 		note_writes(fork, op->value);
 		if (op->type == OP_OK && !is_transaction(op->value))
 			fork->error = arena_printf(
-			    fork->arena, "operation %lld is no list of reads and writes", (long long)op->index);
+			    fork->arena, "operation %lld is not a list of reads and writes", (long long)op->index);
 		else if (op->type == OP_OK && only_reads(op->value))
 			add_read(fork, op);
 		else if (op->type == OP_INVOKE && value_is_sequence(op->value) && op->value->count == 1 &&

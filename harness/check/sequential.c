@@ -38,8 +38,9 @@ judge_read(struct arena *arena, const struct op *op, struct tally *tally)
 	if (!bad)
 		return;
 	value_push(arena, tally->bad, op->value);
-	check_say(arena, tally->lines, "operation %lld read %s: a key is missing that was written before another one",
-	    (long long)op->index, check_text(arena, op->value));
+	check_say(arena, tally->lines,
+	    "operation %lld read %s: it has one key, but lacks a key that was written earlier", (long long)op->index,
+	    check_text(arena, op->value));
 }
 
 const struct value *

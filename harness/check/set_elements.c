@@ -54,7 +54,7 @@ scan_add(struct set_elements *set, const struct op *op)
 	}
 	number = value_table_find(&set->table, op->value);
 	if (number == VALUE_TABLE_NONE || !set->elements[number].added)
-		return fail(set, "an add completes whose element nobody tried to add");
+		return fail(set, "an add completed for an element that nobody tried to add");
 	element = &set->elements[number];
 	if (op->type == OP_FAIL && element->tries > 0)
 		element->tries--;

@@ -346,7 +346,7 @@ check_set_full_of(
 	if (!set_elements_scan(&elements, history))
 		result = check_failed(arena, "%s", elements.error);
 	else if (!judge_added(&set))
-		result = check_failed(arena, "the elements cannot be compared: they are not of one kind");
+		result = check_failed(arena, "the elements cannot be compared: they are of different types");
 	else
 		result = with_repeats(&set, with_left_behind(&set, report(&set), options), options);
 	if (elements.error == NULL && (wrong = invented(&set)) != NULL)

@@ -97,22 +97,21 @@ choose_order(struct trial *t, const struct disorder *disorder)
 	judge_in_order(t, ORDER_FILE);
 	if (sorted->fault != NULL) {
 		(verdict(&t->judgement) == VERDICT_INVALID ? doubt : warn)(t,
-		    "%s, and by :%s the operations of a process overlap. If the lines are of one run and in the order "
-		    "of events, "
-		    "give --order file",
+		    "%s, and when sorted by :%s, the operations of a process overlap. If the lines come from one run "
+		    "and are in the order of events, give --order file",
 		    disorder->evidence, name);
 		return;
 	}
 	other = judge(t, sorted, &t->check);
 	if (verdict(&other) != verdict(&t->judgement))
 		doubt(t,
-		    "%s. The history is %s in the order of its lines (--order file), and %s in that of :%s (--order "
-		    "%s)",
+		    "%s. The history is %s in the order of its lines (--order file), and %s when sorted by :%s "
+		    "(--order %s)",
 		    disorder->evidence, verdict_name(verdict(&t->judgement)), verdict_name(verdict(&other)), name,
 		    name);
 	else
-		warn(t, "%s; the verdict is the same in the order of the lines and in that of :%s", disorder->evidence,
-		    name);
+		warn(t, "%s; the verdict is the same in the order of the lines and when sorted by :%s",
+		    disorder->evidence, name);
 }
 
 static void
@@ -125,7 +124,7 @@ settle_order(struct trial *t)
 	if (order == ORDER_UNSAID || order == ORDER_TIME)
 		clock = audit_joined_clock(t->arena, t->history, &t->check.reading);
 	if (clock != NULL) {
-		warn(t, ":%s was taken for the order of :time, which is missing", clock);
+		warn(t, ":%s was used for the order, since :time is missing", clock);
 		t->history = audit_time_by(t->arena, t->history, clock);
 		t->check.reading.ignored = audit_add_field(t->arena, t->check.reading.ignored, clock);
 	}
@@ -196,9 +195,8 @@ doubt_pairs(struct trial *t)
 		try_split(t, &check, "its values are [key value]", "--independent", "--independent=false");
 	else if ((asking = audit_asking_read(t->arena, t->history)) != NULL)
 		doubt(t,
-		    "%s. If that is a key, every :value must be [key value], or the key a field of its own; if not, "
-		    "give "
-		    "--independent=false",
+		    "%s. If that is a key, every :value must be [key value], or the key must have its own field; if "
+		    "not, give --independent=false",
 		    asking);
 	if (may_have_keys(t) && t->judgement.histories->has_no_values &&
 	    !recognition_lists(check.reading.ignored, "value"))
@@ -264,8 +262,8 @@ doubt_completions(struct trial *t)
 		say(t, "%s. Both lines must have the argument as their :value, or one of them nil", changed);
 	else if ((field = audit_denying_field(j->history, &t->check.reading)) != NULL)
 		say(t,
-		    "an operation has :type :ok, but :%s false. If it had no effect, its type must be :fail; if it "
-		    "had, give --ignore %s",
+		    "an operation has :type :ok, but :%s false. If it had no effect, its type must be :fail; "
+		    "otherwise, give --ignore %s",
 		    field, field);
 }
 

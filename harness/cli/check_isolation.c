@@ -71,9 +71,9 @@ check_isolation(struct arena *arena, const struct judgement *judgement, const st
 		if (models.usual[i].verdict == VERDICT_VALID)
 			kept[count++] = usual[i];
 	}
-	models.words = arena_printf(arena, "The consistency model is %s%s. Of the usual models, the history keeps %s.",
-	    models.judged,
-	    check_has_flag(options, "consistency-models") ? "" : ", which eddy assumes unless it is told another",
-	    count > 0 ? words_list(arena, kept, count) : "none");
+	models.words =
+	    arena_printf(arena, "The consistency model is %s%s. Among the usual models, the history satisfies %s.",
+		models.judged, check_has_flag(options, "consistency-models") ? "" : ", which is eddy's default",
+		count > 0 ? words_list(arena, kept, count) : "none");
 	return models;
 }

@@ -34,7 +34,7 @@ warn_of_idle_flags(struct arena *arena, struct judgement *judgement, const struc
 		warn(arena, judgement, arena_printf(arena, "--independent has no effect on %s", judgement->name));
 	if (models != NULL && models[0] == NULL && recognition_lists(judgement->histories->flags, "anomalies"))
 		warn(arena, judgement,
-		    "only the anomalies of --anomalies were looked for, and no consistency model was checked (see "
+		    "eddy looked only for the anomalies in --anomalies, and checked no consistency model (see "
 		    "--consistency-models)");
 }
 

@@ -111,7 +111,7 @@ find_command(struct check_run *run)
 	if (text_under(entry, "command") != NULL)
 		return text_under(entry, "command");
 	if (json[0] != '\0')
-		run->warning = "the flags of the run are not known, since its test.json has no command";
+		run->warning = "the run's flags are unknown, since its test.json has no command";
 	log = strstr(head_of(&run->arena, run->folder, "jepsen.log"), label);
 	if (log == NULL)
 		return NULL;
@@ -224,8 +224,7 @@ take_flags(struct check_run *run, const struct shell_words *command, const struc
 		run->options = both;
 		run->flags = taken;
 	} else {
-		run->warning =
-		    arena_printf(&run->arena, "the flags of the run were not taken: %s", buffer_string(&error));
+		run->warning = arena_printf(&run->arena, "the run's flags were not used: %s", buffer_string(&error));
 		options_free(&both);
 	}
 	buffer_free(&error);
@@ -250,7 +249,7 @@ take_command(struct check_run *run, const struct options *user)
 	if (command == NULL || (!run->is_whole && check_has_flags(user)))
 		return;
 	if (!split(&words, command)) {
-		run->warning = "the flags of the run were not taken: its command cannot be read";
+		run->warning = "the run's flags were not used: its command cannot be read";
 		return;
 	}
 	name = value_of(&words, "workload");
@@ -309,7 +308,7 @@ take_maelstrom_folder(struct check_run *run, const struct options *user)
 	if (m.theirs == NULL && m.log.has_opened_journal && !m.log.is_analysed && !check_has_flags(user) &&
 	    run->history->unfinished == NULL)
 		history_break_off(
-		    run->history, HISTORY_UNFINISHED "its folder has no results, and `eddy why` tells more");
+		    run->history, HISTORY_UNFINISHED "its folder has no results; `eddy why` can tell you more");
 	take_results(run, m.theirs != NULL ? value_copy(&run->arena, m.theirs) : NULL);
 	maelstrom_run_free(&m);
 }

@@ -49,7 +49,7 @@ add_stats(struct buffer *text, const struct value *stats)
 	for (size_t i = 0; i < by_f->count; i += 2) {
 		if (verdict_of(by_f->items[i + 1]) == VERDICT_VALID)
 			continue;
-		buffer_printf(text, "  no %s succeeded, so the run tells little (stats)\n", by_f->items[i]->text);
+		buffer_printf(text, "  no %s succeeded, so the run proves little (stats)\n", by_f->items[i]->text);
 	}
 }
 

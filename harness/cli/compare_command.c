@@ -110,7 +110,7 @@ print_fields(const struct comparison *c, bool has_table, bool verbose)
 		buffer_printf(&text, "\n%zu of %zu fields are the same.\n", c->field_count - c->count, c->field_count);
 		if (c->net_caveat != NULL)
 			buffer_printf(
-			    &text, "Of :net only the sums and ratios were checked, since %s.\n", c->net_caveat);
+			    &text, "In :net, only the sums and ratios were checked, since %s.\n", c->net_caveat);
 	}
 	if (has_table || c->worst == DIFFERENCE_REAL)
 		side_by_side_differences(&text, c, verbose);

@@ -91,7 +91,7 @@ confine(const struct request *r, struct buffer *error)
 	if (can || r->bin == NULL)
 		return true;
 	buffer_append_string(error, "the program could change the real run's files, since eddy cannot confine it here. "
-				    "That takes " CONFINE_NEEDS ". To run it anyway, add --bin ");
+				    "That requires " CONFINE_NEEDS ". To run it anyway, add --bin ");
 	shell_words_quote(error, r->bin);
 	return false;
 }
@@ -107,8 +107,7 @@ announce(struct request *r, struct buffer *error)
 	shell_words_quote_all(&line, (const char *const *)r->real.args.items);
 	command = words_take(&r->arena, &line);
 	if (program_is_in_path(r->bin) && !is_interpreter(r) && registry_find(r->bin) == NULL) {
-		buffer_printf(
-		    error, "the run has tested a program from PATH: %s. If you trust that, add --bin ", command);
+		buffer_printf(error, "the run tested a program from PATH: %s. If you trust that, add --bin ", command);
 		shell_words_quote(error, r->bin);
 		return false;
 	}
@@ -120,7 +119,7 @@ static bool
 read_request(struct request *r, struct buffer *error)
 {
 	if (has_flag(r, "explore") || has_flag(r, "replay")) {
-		buffer_append_string(error, "a stored run gives the test: leave out --explore and --replay");
+		buffer_append_string(error, "a stored run already defines the test: leave out --explore and --replay");
 		return false;
 	}
 	if (find_bare_word(r->words) != NULL) {
@@ -136,7 +135,7 @@ read_request(struct request *r, struct buffer *error)
 		buffer_printf(error, "%s does not name its program: give it with --bin", r->folder);
 	else if ((r->bin = find_program(r)) == NULL)
 		buffer_printf(error,
-		    "the run has tested %s, which is not there: go to the directory of that test, or give --bin",
+		    "the run tested %s, which does not exist here: go to the directory of that test, or give --bin",
 		    r->real.bin);
 	return r->bin != NULL && announce(r, error);
 }
@@ -205,7 +204,7 @@ tell_found(struct request *r, const struct recurrence *found)
 	else if (found->obstacle[0] != '\0')
 		how = arena_printf(&r->arena, "fails, but that proves nothing, since %s", found->obstacle);
 	else if (!r->real.has_failed)
-		how = "fails, although no failure is known of the stored run";
+		how = "fails, although the stored run has no known failure";
 	else if (r->real.is_only_ignored && found->likeness == LIKENESS_SAME)
 		how = "has the same late reply, after which Maelstrom ignores the node";
 	else if (found->likeness == LIKENESS_OTHER)
@@ -248,7 +247,7 @@ tell_none(struct request *r, const struct options *options, const struct recurre
 	struct screen screen = {0};
 
 	screen_add(&screen, SCREEN_TITLE,
-	    !r->real.has_failed ? "No simulation failed, and no failure is known of the stored run"
+	    !r->real.has_failed ? "No simulation failed, and the stored run has no known failure"
 				: arena_printf(arena, "No simulation failed as the stored run did (%s)",
 				      failure_words(arena, r->real.failure)));
 	screen_add(&screen, SCREEN_SEEN,

@@ -46,7 +46,7 @@ advise(const char *command, char *const words[], const char *missing)
 	shell_words_quote_all(&line, (const char *const *)words);
 	if (missing != NULL)
 		buffer_printf(&line, " %s", missing);
-	fprintf(stderr, "Type: %s\n`eddy help` lists the commands, and `eddy list` our nodes and workloads.\n",
+	fprintf(stderr, "Type: %s\n`eddy help` lists the commands, and `eddy list` the built-in nodes and workloads.\n",
 	    buffer_string(&line));
 	buffer_free(&line);
 }

@@ -241,7 +241,7 @@ tell(const struct stored_run *run, const char *directory, const struct request *
 		fputs(screen_has(&screen, SCREEN_COST) ? "\n" : "", stdout);
 		results_print_warnings(run->results, "warning: ", "\n", stdout);
 		if (is_valid)
-			printf("%s: the run is valid. Name a value or a key to see what became of it: %s VALUE\n",
+			printf("%s: the run is valid. Name a value or a key to see what happened to it: %s VALUE\n",
 			    directory, next_command(&e.arena, "why", directory, NULL));
 		else
 			printf("%s: %s\n", directory,
@@ -289,7 +289,7 @@ tell_code(const struct stored_run *run, const char *directory, int64_t row)
 
 	if (*code == '\0') {
 		fprintf(stderr,
-		    "eddy why: %s has no source lines. Only a simulation whose screen shows code has them\n",
+		    "eddy why: %s has no source lines. They are stored only when a simulation's screen shows code\n",
 		    directory);
 		return 1;
 	}

@@ -90,7 +90,7 @@ bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, si
 		" has timed out and is gone: a client waits 5 s for a reply (10 s for init), and that includes "
 		"the time in the queue, so answer well before or not at all"},
 	    [BAD_TWICE] = {"init-twice", "answered-init-twice", "answered init twice: ",
-		" has had its init_ok. Maelstrom closes that client then, and ignores a node that writes to it "
+		" already got its init_ok. Maelstrom closes that client then, and ignores a node that writes to it "
 		"afterwards"},
 	    [BAD_EARLY] = {"early", NULL, "wrote to ",
 		" before that node had started: on a slow machine Maelstrom would ignore the sender from then on "

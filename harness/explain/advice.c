@@ -18,7 +18,7 @@ static const struct advice {
     {FACT, .key = "no-output",
 	"If the node was still starting, give it more time with --init-timeout SECONDS. Otherwise, read stdin line by "
 	"line, reply to init, and flush stdout after each line."},
-    {FACT, .key = "exit-0", "A node must not end by itself: read stdin in a loop until it is closed."},
+    {FACT, .key = "exit-0", "A node must not exit on its own: read stdin in a loop until it is closed."},
     {FACT, .key = "race", "Two threads use this memory, one of them writes, and no lock orders them."},
     {FACT, .key = "no-files",
 	"In a lab, or with --no-files, a node cannot write files. A lab's TASKS.md shows how to store a record, and "
@@ -34,10 +34,11 @@ static const struct advice {
 	"Two goroutines used one map at the same time. Hold a sync.Mutex around every read and write of it, also while "
 	"it is encoded as JSON."},
     {PRINTED, .key = "changed size during iteration",
-	"A collection changed while a loop went through it. Loop over a copy, and hold a lock if threads share it."},
+	"A collection changed while a loop was iterating over it. Loop over a copy, and hold a lock if threads share "
+	"it."},
     {PRINTED, .key = "No handler for",
-	"Each type of message needs a handler. So does the reply to a message that had no msg_id: send that as an RPC, "
-	"or do not reply to it."},
+	"Each type of message needs a handler. That includes the reply to a message that had no msg_id: send such a "
+	"message as an RPC, or do not reply to it."},
 
     {NEEDED_FAULT, .key = "kill", "A node that restarts has only what it had stored."},
     {NEEDED_FAULT, .key = "start-duplicate", "Any message may arrive twice, and the second copy may come much later."},
@@ -47,10 +48,11 @@ static const struct advice {
 	"Once the removal of a node is acknowledged, the cluster must work without that node and its disk."},
 
     {NEEDED_CONDITION, CAUSE_STALE_READS,
-	.text = "Only lin-kv always reads the newest value. seq-kv may show a node any state since the last one that "
-		"this node has read or changed."},
+	.text = "Only lin-kv always reads the newest value. seq-kv may show a node any state at least as new as the "
+		"last one that the node read or changed."},
     {NEEDED_CONDITION, CAUSE_POWER,
-	.text = "New bytes need a sync of their file, and a rename one of its directory. --trace lists every loss."},
+	.text = "New bytes need a sync of their file, and a rename needs a sync of its directory. --trace lists every "
+		"loss."},
 };
 
 /* A kill counts only if the node was restarted before a witness. */

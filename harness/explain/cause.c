@@ -87,12 +87,11 @@ cause_words(struct arena *arena, const struct cause *cause)
 		write_parting(&text, arena, cause);
 	if (point->row != 0)
 		buffer_printf(&text,
-		    "Row %zu is the point of no return: of %d other futures, %d fail if they begin after it, and %d if "
-		    "they "
-		    "begin before it.\n",
+		    "Row %zu is the point of no return: out of %d alternative continuations, %d fail if they branch "
+		    "off after it, and %d if they branch off before it.\n",
 		    point->row, CAUSE_FUTURES, point->after, point->before);
 	if (cause->lacks_time)
-		buffer_append_string(&text, "The time ran out before the experiments for its cause were complete.\n");
+		buffer_append_string(&text, "Time ran out before eddy had finished looking for the cause.\n");
 	return text.length > 0 ? words_take(arena, &text) : NULL;
 }
 

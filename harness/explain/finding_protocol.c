@@ -52,19 +52,19 @@ promise_of(const struct evidence *evidence, const struct value *entry)
 	if (has_rule(entry, "reply") && own != NULL)
 		return own;
 	if (has_rule(entry, "error"))
-		return "A node has a handler for each request of the workload, and that does not fail.";
+		return "A node has a handler for each of the workload's requests, and the handler does not fail.";
 	if (has_rule(entry, "early"))
 		return "A node writes only to nodes that have started.";
 	if (has_rule(entry, "schema"))
 		return "A reply has exactly the type, the keys and the kinds of values that the workload's protocol "
 		       "names.";
 	if (has_rule(entry, "reply"))
-		return "A reply is about what its request asked for, and returns only values that clients wrote.";
+		return "A reply answers what its request asked, and returns only values that clients wrote.";
 	if (has_rule(entry, "in-reply-to") || has_rule(entry, "reply-twice"))
 		return "A node answers each request once, with the request's msg_id as in_reply_to.";
 	if (has_rule(entry, "late-reply"))
 		return "A node answers before the client times out, or not at all.";
-	return "A node prints one JSON message a line on stdout, from itself to a node, a service or a client.";
+	return "A node prints one JSON message per line on stdout, from itself to a node, a service or a client.";
 }
 
 /* The first operation at a node that timed out, or NULL. */

@@ -28,8 +28,8 @@ tell_growth(struct finding *finding, const struct value *flood)
 	    words_value(arena, evidence_field(flood, "type")));
 	finding_printf(finding, seen,
 	    SENTENCE("message-grew bytes time node last-bytes last-time requested",
-		"The longest message had %" PRId64 " bytes at %s. Then %s sent one of %" PRId64 " bytes at %s. "
-		"All requests of the clients together had only %" PRId64 " bytes."),
+		"The longest message had %" PRId64 " bytes at %s. Then %s sent one of %" PRId64
+		" bytes at %s. All client requests together had only %" PRId64 " bytes."),
 	    evidence_number(first, "bytes"), words_time(arena, evidence_number(first, "time")),
 	    evidence_text(flood, "sender"), evidence_number(last, "bytes"),
 	    words_time(arena, evidence_number(last, "time")), evidence_number(flood, "requested-bytes"));
@@ -97,7 +97,7 @@ find_storm(struct finding *finding, const struct evidence *evidence)
 	finding_printf(finding, title, SENTENCE("storm body place nodes", "Message storm: %s keeps circling %s %s"),
 	    evidence_text(latest, "body"), servers->count == 1 ? "at" : "between",
 	    words_names(finding->arena, servers));
-	finding->promised = "The messages that one request or one timer causes come to an end.";
+	finding->promised = "A request or a timer causes only a finite chain of messages.";
 	finding_message(finding, storm_message(finding->transcript->trace, root));
 	finding->from_ns = evidence_number(root, "time");
 	finding->to_ns = evidence_number(latest, "time");

@@ -122,7 +122,8 @@ tell_extent(struct finding *finding, const struct history *h, const struct op **
 	}
 	if (total > 1)
 		finding_printf(finding, seen,
-		    SENTENCE("set-extent before count lacking", "%s Of %zu acknowledged, the last reads lack %s."),
+		    SENTENCE("set-extent before count lacking",
+			"%s Out of %zu acknowledged values, the last reads lack %s."),
 		    finding->seen, acknowledged, words_list(arena, parts, count));
 }
 
@@ -150,7 +151,7 @@ tell_missing(struct finding *finding, const struct history *h, const struct set_
 	finding->seen_says_all = true;
 	finding_printf(finding, title,
 	    SENTENCE("missing-value value how node", "Value %s was %s, but is missing at %s"), name, how, node);
-	finding->promised = "Every value that was acknowledged is in every node's reads in the end.";
+	finding->promised = "Every acknowledged value eventually appears in every node's reads.";
 	finding_printf(finding, seen,
 	    SENTENCE(
 		"missing-value-seen value how read node row", "Value %s was %s%s, but the %s read at %s lacks it%s."),
@@ -224,7 +225,8 @@ find_repeated(struct finding *finding, const struct history *h, const struct set
 	finding->seen_says_all = true;
 	finding->promised = "A read returns each value once.";
 	finding_printf(finding, seen,
-	    SENTENCE("set-repeats node read value count", "A read at %s returned %s%s. Value %s is in it %zu times."),
+	    SENTENCE(
+		"set-repeats node read value count", "A read at %s returned %s%s. Value %s appears in it %zu times."),
 	    evidence_node(read), words_value(finding->arena, read->value), finding_cite_wrong(finding, read), name,
 	    evidence_occurrences(read->value, element->value));
 	return true;
@@ -338,6 +340,6 @@ measures_of_set(struct arena *arena, const struct value *result)
 
 	if (median == NULL || longest == NULL)
 		return NULL;
-	return arena_printf(arena, "All reads had a value after %s ms in the median, and after %s ms at most.",
+	return arena_printf(arena, "A value took a median of %s ms to appear in all reads, and at most %s ms.",
 	    words_value(arena, median), words_value(arena, longest));
 }

@@ -102,7 +102,7 @@ finding_of_short_run(struct finding *finding, const struct evidence *evidence)
 		finding_printf(finding, seen,
 		    SENTENCE("too-short-killed tried count after",
 			"Clients tried only %" PRId64 ", and %" PRId64 " went to a node that was killed.%s"),
-		    count, down, down < count ? " The checker found the refusals of the others correct." : "");
+		    count, down, down < count ? " The checker found that the others were correctly refused." : "");
 	else
 		finding_printf(finding, seen,
 		    "Clients tried only %" PRId64 ", and the checker found %s refusal correct.", count,

@@ -246,7 +246,7 @@ find_liveness(struct finding *finding, const struct evidence *evidence)
 		}
 	}
 	finding->title = SENTENCE("not-live", "A node fails the liveness check");
-	finding->promised = "While there is no fault, every node completes every kind of operation.";
+	finding->promised = "While there are no faults, every node completes every kind of operation.";
 	if (*evidence_text(result, "core") != '\0') {
 		finding->title = SENTENCE("healthy-node-stuck", "A healthy node is stuck while faults last elsewhere");
 		finding_printf(finding, promised,

@@ -129,9 +129,8 @@ tell_expected(struct finding *finding, const struct value *expected)
 	for (size_t i = 1; i < evidence_length(expected); i++)
 		value_push(finding->arena, suffix, evidence_item(expected, i));
 	finding->expected = is_suffix ? NULL : expected;
-	finding_printf(finding, seen, "%s After its own operations before that, it should have been %s%s.",
-	    finding->seen, is_suffix ? "a list that ends with " : "",
-	    words_value(finding->arena, is_suffix ? suffix : expected));
+	finding_printf(finding, seen, "%s Given its own earlier operations, it should have read %s%s.", finding->seen,
+	    is_suffix ? "a list that ends with " : "", words_value(finding->arena, is_suffix ? suffix : expected));
 }
 
 static void
@@ -150,11 +149,11 @@ tell_wrong_read(struct finding *finding, const struct evidence *evidence, const 
 	if (strcmp(name, "G1a") == 0)
 		finding_printf(finding, seen,
 		    SENTENCE("txn-aborted-read",
-			"%s The one that wrote %s got a definite error%s, so it must leave nothing behind."),
+			"%s The transaction that wrote %s got a definite error%s, so it must have no effect."),
 		    finding->seen, text, finding_cite(finding, writer));
 	else if (strcmp(name, "G1b") == 0)
-		finding_printf(finding, seen, "%s The one that wrote %s then wrote to the key again%s.", finding->seen,
-		    text, finding_cite(finding, writer));
+		finding_printf(finding, seen, "%s The transaction that wrote %s then wrote to the key again%s.",
+		    finding->seen, text, finding_cite(finding, writer));
 	else if (strcmp(name, "internal") == 0)
 		tell_expected(finding, evidence_field(anomaly, "expected"));
 	else if (strcmp(name, "future-read") == 0)
@@ -162,7 +161,7 @@ tell_wrong_read(struct finding *finding, const struct evidence *evidence, const 
 		    SENTENCE("txn-future-read before value", "%s It appended %s only afterwards."), finding->seen,
 		    text);
 	else if (strcmp(name, "duplicate-elements") == 0)
-		finding_printf(finding, seen, SENTENCE("txn-repeated before value", "%s %s is there more than once."),
+		finding_printf(finding, seen, SENTENCE("txn-repeated before value", "%s %s appears more than once."),
 		    finding->seen, text);
 	if (duplicates->type == VALUE_MAP)
 		finding_op(finding, txn_that(evidence, WRITES, evidence_item(mop, 1), element));
@@ -259,16 +258,15 @@ tell_versions(struct finding *finding, const struct evidence *evidence, const ch
 	} else if (strcmp(name, "lost-update") == 0) {
 		finding_printf(finding, seen,
 		    SENTENCE("txn-lost-update value key row other-row",
-			"A transaction read %s from key %s and then wrote to it%s, and so did another%s. One had to "
-			"see "
-			"what the other wrote."),
+			"A transaction read %s from key %s and then wrote to it%s, and so did another%s. One of them "
+			"should have seen the other's write."),
 		    words_value(arena, evidence_field(anomaly, "value")), words_value(arena, key),
 		    finding_cite(finding, first), finding_cite(finding, last));
 	} else if (strcmp(name, "dirty-update") == 0) {
 		finding_op(finding, txn_that(evidence, READS, key, evidence_item(values, 0)));
 		finding_printf(finding, seen,
-		    "A read of key %s had the elements %s. The append of the first was refused%s, but that of the last "
-		    "succeeded%s.",
+		    "A read of key %s had the elements %s. The append of the first was refused%s, but the append of "
+		    "the last succeeded%s.",
 		    words_value(arena, key), words_value(arena, values), finding_cite(finding, first),
 		    finding_cite(finding, last));
 	} else if (strcmp(name, "cyclic-versions") == 0) {

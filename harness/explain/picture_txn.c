@@ -72,8 +72,8 @@ pictures_of_txn(struct gallery *gallery, const struct evidence *evidence)
 		    .title = arena_printf(arena, "Lost update %zu of %zu: both transactions read %s from key %s", i + 1,
 			evidence_length(updates), picture_label(arena, evidence_field(update, "value")),
 			picture_label(arena, key)),
-		    .note = "An arrow leads from a read to a write that it has not seen. So each transaction would "
-			    "have to come before the other.",
+		    .note = "An arrow leads from a read to a write that it did not see. So each transaction would have "
+			    "to come before the other.",
 		    .kind = PICTURE_BOXES,
 		    .boxes = {{0}, {0}},
 		};

@@ -147,7 +147,7 @@ single_missed(struct arena *arena, const struct history *history)
 {
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
 		if (single_form_of(op) == FORM_NO_EFFECT)
-			return arena_printf(arena, SENTENCE("hit-nothing time reason", "at %s has hit nothing: %s"),
+			return arena_printf(arena, SENTENCE("hit-nothing time reason", "at %s hit nothing: %s"),
 			    words_time(arena, op->time), op->value->text);
 	return NULL;
 }

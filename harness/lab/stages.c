@@ -83,7 +83,7 @@ read_flags(struct reader *r, const char *before, const struct test_case **test)
 	return read_case(r, before, test) &&
 	       ((*test)->anomalies[0] == NULL ||
 		   mistake(r, arena_printf(r->arena,
-				  "'%s' is neither a flag nor a budget such as peers<=3, which has no blanks",
+				  "'%s' is neither a flag nor a budget such as peers<=3, written without spaces",
 				  (*test)->anomalies[0])));
 }
 
@@ -114,7 +114,7 @@ read_without(struct reader *r)
 	const char *text;
 
 	if (r->lab->without_line != 0 || r->lab->stage_count > 0)
-		return mistake(r, "a lab has one line 'without', before its first stage");
+		return mistake(r, "a lab has one 'without' line, before its first stage");
 	r->lab->without_line = r->line;
 	if (!read_text(r, &text))
 		return false;
@@ -131,7 +131,7 @@ read_run(struct reader *r, struct stage *stage)
 	struct run_line *series;
 
 	if (stage->line_count == most)
-		return mistake(r, arena_printf(r->arena, "too many lines 'run': a %s stage may have %d",
+		return mistake(r, arena_printf(r->arena, "too many 'run' lines: a %s stage may have %d",
 				      lab_tasks[stage->task], most));
 	series = &stage->lines[stage->line_count++];
 	series->seeds = MAX(series->seeds, 1);
@@ -168,7 +168,7 @@ read_detail(struct reader *r, struct stage *stage, const char *word)
 		stage->right = next_word(r);
 		return *stage->right != '\0' || mistake(r, "expected the program that fails, and the one that passes");
 	}
-	return mistake(r, arena_printf(r->arena, "a %s stage has no line '%s'", lab_tasks[stage->task], word));
+	return mistake(r, arena_printf(r->arena, "a %s stage cannot have a line '%s'", lab_tasks[stage->task], word));
 }
 
 static bool
@@ -234,5 +234,5 @@ lab_parse(struct lab *lab, struct arena *arena, const char *text, struct buffer 
 			return mistake(&r, arena_printf(arena, "stage %d needs %s", i + 1, lacks(&lab->stages[i])));
 	}
 	r.line = 1;
-	return (lab->title != NULL && lab->stage_count > 0) || mistake(&r, "a lab needs a line 'week', and a stage");
+	return (lab->title != NULL && lab->stage_count > 0) || mistake(&r, "a lab needs a 'week' line, and a stage");
 }

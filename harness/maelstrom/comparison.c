@@ -436,7 +436,7 @@ comparison_of(struct maelstrom_run *m)
 
 	if (value_get(c.ours, "net") == NULL) {
 		c.ours = check_with(arena, c.ours, "net", derived_net(m));
-		c.net_caveat = m->survey.has_journal ? "the journal is not whole" : "the run has no journal";
+		c.net_caveat = m->survey.has_journal ? "the journal is incomplete" : "the run has no journal";
 	}
 	if (m->log.test != NULL && maelstrom_log_option(arena, &m->log, "availability") == NULL &&
 	    value_get(c.theirs, "availability") == NULL)

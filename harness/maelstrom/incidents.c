@@ -123,7 +123,7 @@ misaddressed(
 	if (kind == BAD_EARLY) { /* a right node may do that, but it has been cut off all the same */
 		breach.kind = breach.rule;
 		breach.rule = "early";
-		breach.cause = arena_printf(arena, "wrote to %s before that had started: run the test again", id);
+		breach.cause = arena_printf(arena, "wrote to %s before that node had started: run the test again", id);
 		breach.warning = true;
 	} else if (kind == BAD_LATE && !history_has_clients(&m->run.history)) { /* the set-up has other time-outs */
 		breach.cause = arena_printf(arena, "wrote to %s, a client that Maelstrom had already closed", id);
@@ -156,7 +156,7 @@ breach_of(struct maelstrom_run *m, struct buffer *cause, const char *node, const
 	}
 	other = bad_line_unreadable(cause, "", 0, "");
 	other.cause = arena_printf(
-	    arena, "printed a line that is no message: Maelstrom logged only %.200s", first_line(arena, exception));
+	    arena, "printed a line that is not a message: Maelstrom logged only %.200s", first_line(arena, exception));
 	return other;
 }
 

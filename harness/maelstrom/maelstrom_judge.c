@@ -47,7 +47,7 @@ with_violation(
 	}
 	if (strcmp(entry->rule, "stdout") == 0 && entry->line->length > 0)
 		what = arena_printf(
-		    arena, "%s printed a line that is no message: %s", entry->node, check_text(arena, entry->line));
+		    arena, "%s printed a line that is not a message: %s", entry->node, check_text(arena, entry->line));
 	else if (entry->line->length > 0)
 		what = arena_printf(arena, "%s (%s)", what, entry->line->text);
 	if (count > 0)

@@ -117,7 +117,7 @@ maelstrom_results_read(struct arena *arena, const char *folder, const char **why
 	if (results != NULL && results->type != VALUE_MAP)
 		results = NULL;
 	if (results == NULL && text.length > 0 && why != NULL)
-		*why = error != NULL ? error : "it is no map";
+		*why = error != NULL ? error : "it is not a map";
 	buffer_free(&text);
 	return results;
 }
@@ -170,7 +170,7 @@ make_test(struct maelstrom_run *m, const struct workload *workload, struct buffe
 	if (!maelstrom_flags_parse(&m->flags, &m->options, error))
 		return false;
 	if (!m->has_flags) {
-		add_warning(history, "the flags of the run are not known, since it has no jepsen.log with them");
+		add_warning(history, "the run's flags are unknown, since it has no jepsen.log that lists them");
 		if (workload == NULL && (workload = store_workload_of(m->folder)) == NULL)
 			workload = guess_workload(history);
 		m->options.test.workload = workload;
@@ -265,7 +265,7 @@ join_messages(struct maelstrom_run *m)
 		    arena_printf(&history->arena, "it lacks messages of operation %" PRId64, played.missing->index);
 
 	if (survey->damage != NULL)
-		add_warning(history, NET_JOURNAL " is cut or damaged (%s), so any message may be missing from it",
+		add_warning(history, NET_JOURNAL " is truncated or damaged (%s), so any message may be missing from it",
 		    survey->damage);
 	else if (survey->has_journal && played.misfit != NULL)
 		add_warning(history,

@@ -93,7 +93,7 @@ open_stripe(struct net_journal *journal, const char *folder, const char *name)
 	stripe->name = path + strlen(folder) + 1;
 	stripe->event = (struct net_event){.id = -1, .time = -NET_JOURNAL_TIME_MAX, .stripe = journal->stripe_count++};
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
-		give_up(journal, stripe, "it is no regular file");
+		give_up(journal, stripe, "it is not a regular file");
 	else if ((stripe->reader.file = fopen(path, "re")) == NULL)
 		give_up(journal, stripe, strerror(errno));
 	else if (advance(journal, stripe))

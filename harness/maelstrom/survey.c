@@ -84,8 +84,8 @@ follow_message(struct survey *t, const struct net_event *event)
 	is_same = was_sent && *digest == digest_of(event);
 	*digest = 0;
 	if (t->damage == NULL && !is_same)
-		t->damage =
-		    arena_printf(&t->arena, "message %" PRId64 " was not sent as it has arrived", event->message_id);
+		t->damage = arena_printf(
+		    &t->arena, "message %" PRId64 " differs between its sending and its arrival", event->message_id);
 	return is_same;
 }
 

@@ -47,11 +47,10 @@ build_asked(struct options *o)
 		return bin_source_build(o->in_c, BIN_CHECKED, false);
 	if ((facts & (C_IS_STALE | C_LACKS_BUILD)) != 0)
 		return tool_fail(EXIT_ARGUMENTS,
-		    "this run needs the checks of %s: build it again, or name its sources with --bin", o->in_c);
+		    "this run needs the checked build of %s: build it again, or name its sources with --bin", o->in_c);
 	if (checked_build_kind(o->in_c) != CHECKED_KIND_UNKNOWN)
 		return 0;
-	warnx("warning: --checked has no effect, since eddy does not know the sources of %s. Name its C files in its "
-	      "place",
+	warnx("warning: --checked has no effect, since eddy does not know the sources of %s. Name its C files instead",
 	    o->in_c);
 	return 0;
 }
@@ -71,7 +70,7 @@ checked_options_build(struct options *o)
 
 	if (node->cooperative && (c_program_facts(o->in_c) & C_READS_CLOCK) != 0)
 		warnx("warning: %s reads the system's clock, which only the tracer simulates. So the verdict may be "
-		      "wrong. Use node_now_ms() or node_wall_ms() in place of time() and its like",
+		      "wrong. Use node_now_ms() or node_wall_ms() instead of time() and similar functions",
 		    o->in_c);
 	if (node->checked)
 		return build_asked(o);
@@ -107,7 +106,7 @@ checked_options_advice(struct arena *arena, const char *word)
 	    checked_build_kind(word) != CHECKED_KIND_UNKNOWN)
 		return NULL;
 	return arena_printf(arena,
-	    "If %s is written in C, name its source files in its place (--bin %s), or build it with `eddy build`", word,
+	    "If %s is written in C, name its source files instead (--bin %s), or build it with `eddy build`", word,
 	    file_is_regular(source) ? tool_quote(arena, source) : "node.c,other.c");
 }
 

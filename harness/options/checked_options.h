@@ -28,9 +28,9 @@ const char *checked_options_advice_for(struct arena *, const struct options *);
 const char *checked_options_program(const struct options *);
 /* Returns whether that build is wanted, but is missing or has no AddressSanitizer. */
 bool checked_options_lack_checks(const struct options *);
-#define CHECKED_OPTIONS_CANNOT                                                               \
-	"eddy could not look for memory errors. Name another compiler in CC, or do without " \
-	"by " NODE_SOURCE_CHECKED_VARIABLE "=off"
+#define CHECKED_OPTIONS_CANNOT                                                                    \
+	"eddy could not look for memory errors. Name another compiler in CC, or skip the checks " \
+	"with " NODE_SOURCE_CHECKED_VARIABLE "=off"
 
 /* Puts that program in place of the plain node, in such a way that a simulation stays the same run. */
 void checked_options_use(struct options *);

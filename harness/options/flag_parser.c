@@ -70,7 +70,7 @@ flag_take(struct parsing *p, const struct flag *flag, char *const words[])
 	else if (word[1] != '-' && word[2] != '\0')
 		value = word + 2 + (word[2] == '=');
 	if (flag->metavar == NULL && value != NULL && word[1] != '-')
-		return flag_bad(p, "-%c takes no value, unlike '%s'", flag->letter, word), 0;
+		return flag_bad(p, "-%c takes no value, but got '%s'", flag->letter, word), 0;
 	if (flag->metavar != NULL && value == NULL)
 		return flag_bad(p, "--%s: %s is missing", flag->name, flag->metavar), 0;
 	if (flag->metavar != NULL && is_quoted_in_vain(p, flag, value))

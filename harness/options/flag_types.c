@@ -253,7 +253,8 @@ parse_models(struct parsing *p, const struct flag *flag, const char *value)
 		flag_bad(p, "--%s: '%s' is not one of ", flag->name, models.items[i]);
 		for (const struct model_name *m = model_names; m->name != NULL; m++)
 			buffer_printf(p->text, "%s%s", m > model_names ? ", " : "", m->name);
-		buffer_append_string(p->text, ". A workload's page may name models of its own, which stand alone");
+		buffer_append_string(
+		    p->text, ". A workload's page may list its own models, which cannot be combined with others");
 		return false;
 	}
 	p->options->test.check.consistency_models = models.items;
@@ -738,8 +739,7 @@ parse_budgets(struct parsing *p, const struct flag *flag, const char *value)
 		return false;
 	for (int i = 0; i < budgets.count; i++)
 		if (!figure_parse(&p->options->arena, budgets.items[i], &figure))
-			return bad_value(
-			    p, flag, "bounds such as 'peers<=3', with commas between them", budgets.items[i]);
+			return bad_value(p, flag, "bounds such as 'peers<=3', separated by commas", budgets.items[i]);
 	p->options->test.budgets = budgets.items;
 	return true;
 }

@@ -142,7 +142,7 @@ parse_range(struct parsing *p, const struct flag *flag, const char *value, const
 	if (!decimal_integer(least, 1, NODES_MAX, &o->least_nodes) ||
 	    !decimal_integer(dots + strlen(".."), o->least_nodes, NODES_MAX, &o->most_nodes))
 		return flag_bad(p,
-		    "--%s: expected a range such as 3..5, from 1 to %d and with the least size first, not '%s'",
+		    "--%s: expected a range such as 3..5, from 1 to %d with the smaller size first, not '%s'",
 		    flag->name, NODES_MAX, value);
 	p->node_count = o->least_nodes;
 	return true;

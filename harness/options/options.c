@@ -39,7 +39,7 @@ unknown_flag(struct parsing *p, const char *word)
 			    command_names[c], command_names[p->options->command]);
 	if (p->options->command != COMMAND_CHECK && word[1] == '-' && fault_bit(word + 2) != 0)
 		return flag_bad(p, "unknown flag %s: for that fault, type --nemesis %s", word, word + 2);
-	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help-all`; flags of the node go after --)", length, word,
+	return flag_bad(p, "unknown flag %.*s (see `eddy %s --help-all`; the node's flags go after --)", length, word,
 	    command_names[p->options->command]);
 }
 
@@ -155,7 +155,7 @@ finish_core(struct parsing *p)
 	if (o->nemesis.core.size == CORE_ALL || p->options->swarm || test_has_core(o))
 		return true;
 	if (o->schedule.liveness_s <= 0)
-		return flag_bad(p, "--core needs a time within which the nodes must make progress: add --liveness 30");
+		return flag_bad(p, "--core needs a deadline for the nodes to make progress: add --liveness 30");
 	return flag_bad(p, "--core needs faults that can last: add partition, kill or pause to --nemesis");
 }
 
@@ -265,8 +265,8 @@ finish_tracing(struct parsing *p)
 	if (node->races != RACES_NONE && node->simulator != vtime_traced)
 		return flag_bad(p, "--races is for a traced program: use --bin without --cooperative, or leave it out");
 	if (node->node_files != NULL && node->simulator != vtime_traced)
-		return flag_bad(p, "--node-files is for a traced program, as no other node has a directory of its own: "
-				   "use `eddy sim --bin` without --cooperative, or leave it out");
+		return flag_bad(p, "--node-files is for a traced program, since only traced nodes have their own "
+				   "directory: use `eddy sim --bin` without --cooperative, or leave it out");
 	if (node->env != NULL && (node->program != NULL || p->options->source != NULL))
 		return flag_bad(p, "--env is for the program of --bin: give the node arguments instead, after --");
 	return true;
@@ -402,7 +402,7 @@ finish_way(struct parsing *p)
 	if (!o->test.as_maelstrom || (!o->strict_given && o->test.check.choice.graver_than == NULL))
 		return true;
 	return flag_bad(p,
-	    "%s is for eddy's way of judging, and --as-maelstrom chooses Maelstrom's: leave out one of them",
+	    "%s applies when judging by eddy's rules, but --as-maelstrom chooses Maelstrom's: leave out one of them",
 	    o->strict_given ? "--strict" : "--graver-than");
 }
 

@@ -243,10 +243,11 @@ take_lone_program(struct parsing *p)
 		    p, "the workload comes first: %s %s %s", command, p->options->test.cluster.node.args[1], word);
 	if (p->bare_count > 1 && registry_find(word) != NULL)
 		return flag_bad(p,
-		    "%s is a node. Its arguments go after --, and another program after its workload: %s WORKLOAD %s",
+		    "%s is a node. Its arguments go after --. To test another program, name the workload first: %s "
+		    "WORKLOAD %s",
 		    word, command, p->options->test.cluster.node.args[1]);
 	if (promise_of_node(word) != NULL && access(word, F_OK) == 0 && !os_is_program(word) && !bin_source_is(word)) {
-		warnx("warning: ./%s is no program, so this tests eddy's own node", word);
+		warnx("warning: ./%s is not a program, so this tests the built-in node", word);
 		return take_program_as(p, bare_word_node(&p->options->arena, word)) && take_workload_of(p, word);
 	}
 	if (!take_program(p))
@@ -286,7 +287,7 @@ take_beside_program(struct parsing *p)
 
 	if (is_given(p, "workload") || ((is_given(p, "concurrency") || o->swarm) && !is_stranger)) {
 		if (names_scenario || (names_workload && !is_given(p, "workload")))
-			warnx("warning: '%s' is only an argument of the node here. If that is not what you mean, write "
+			warnx("warning: '%s' is passed to the node as an argument. If that is not what you mean, write "
 			      "%s %s",
 			    peek(p), names_scenario ? "--replay" : "-w", peek(p));
 		return true;

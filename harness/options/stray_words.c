@@ -8,7 +8,7 @@
 #include "options.h"
 
 #define NO_VALUE "\001" /* only a flag for free text takes this */
-#define ADVICE   "Arguments of the node go after --, as in: -- %s"
+#define ADVICE   "The node's arguments go after --, as in: -- %s"
 
 static bool
 accepts(const struct parsing *p, const struct flag *flag, const char *value)
@@ -47,7 +47,7 @@ refuse(struct parsing *p, const struct flag *flag, char *const *words, const cha
 	const char *value = flag->metavar != NULL ? flag_word_value(flag, (const char *const *)words) : NULL;
 
 	if (flag->metavar == NULL && (strcmp(word, "true") == 0 || strcmp(word, "false") == 0))
-		return flag_bad(p, "--%s takes no further word: %s. " ADVICE, flag->name,
+		return flag_bad(p, "--%s takes no argument: %s. " ADVICE, flag->name,
 		    *word == 't' ? "leave out 'true'" : "leave out both words", word);
 	if (value != NULL && accepts(p, flag, arena_printf(arena, "%s,%s", value, word)) &&
 	    !accepts(p, flag, arena_printf(arena, "%s," NO_VALUE, value)))

@@ -165,7 +165,7 @@ add_failure(struct answer_writer *a, const struct run *run, const struct options
 	answer_text(a, "signature", failure);
 	answer_text(a, "found", report_title(&a->arena, run, &options->test));
 	preview(a);
-	status_set(STATUS_STEP, "shrinking a run that fails");
+	status_set(STATUS_STEP, "shrinking a failing run");
 	if ((failure[0] == '\0' && !is_focused) || !shrink(&shrunk, &kept, NULL, NULL, limits, &error) ||
 	    shrunk.gave_up || shrunk.failure[0] == '\0' ||
 	    !add_shrunk_run(a, &shrunk, &kept.test, unanswered_focus_words(&a->arena, &focus))) {

@@ -421,7 +421,7 @@ checked_run_end(const struct options *o, int status)
 		warnx("%s", extent_words(&arena, o));
 	fputs(checked_run_warnings(&arena, "eddy: warning: ", asks_compiler ? o->in_c : NULL, has_failed), stderr);
 	if (lacks_verdict)
-		warnx("the verdict is UNKNOWN, since the checks could not run. That is no fault of the program. Try "
+		warnx("the verdict is UNKNOWN, since the checks could not run. That is not the program's fault. Try "
 		      "another compiler with CC, or leave out --checked");
 	arena_free(&arena);
 	return lacks_verdict ? verdict_exit_status(VERDICT_UNKNOWN) : status;

@@ -219,7 +219,7 @@ explain(struct shown_run *shown)
 	screen_add(&footer, SCREEN_REPLAY, replay_command(shown));
 	screen_add(&footer, SCREEN_SHRINK, is_unfinished ? further_command(shown) : NULL);
 	if ((context.cause = find_cause(shown)) == NULL) {
-		puts("no cause: the run does not fail in the same way each time, so no experiment can be made");
+		puts("no cause: the run does not fail in the same way each time, so eddy cannot experiment with it");
 	} else if ((rendered = present_render_shrunk(shown, context)) == RENDERED_NOTHING) {
 		offer_shrinking(shown);
 	} else {

@@ -277,7 +277,7 @@ history_figure_write(const struct explanation *e, FILE *out)
 		fprintf(out, "<path d=\"M0 %dH%d\"/>", i * TRACK + TRACK / 2, d.width);
 	for (size_t i = 0; i < d.count; i++)
 		draw_bar(&d, &d.bars[i], out);
-	fputs("</svg></div>\n<p>These are the nearest operations that have not failed", out);
+	fputs("</svg></div>\n<p>These are the nearest operations that did not fail", out);
 	if (key != NULL) {
 		fputs(", on the key ", out);
 		markup_value(out, key, VALUE_BYTES);

@@ -207,8 +207,8 @@ draw_caption(const struct figure *f, const struct value *paths)
 		fputs(length_of(paths) > 1 ? ". In one of them: " : ": ", f->out);
 		markup_text(f->out, objection);
 	}
-	fputs(
-	    ".</text>\n<text x=\"8\" y=\"36\">Lines are the orders that were tried. Point at one to read it.</text>\n",
+	fputs(".</text>\n<text x=\"8\" y=\"36\">Each line is an order that was tried. Hover over one to read "
+	      "it.</text>\n",
 	    f->out);
 }
 

@@ -178,8 +178,8 @@ find_crash(struct finding *finding, const struct run *run, const struct evidence
 	if (result_is_failure(value_get(run->results, "workload")) && finding_of_run(&proven, evidence) &&
 	    (finding->seen == NULL || strstr(finding->seen, proven.title) == NULL))
 		finding->seen = words_join(finding->arena, finding->seen, "\n",
-		    arena_printf(finding->arena, SENTENCE("also-invalid finding", "The run is invalid for this: %s."),
-			proven.title));
+		    arena_printf(finding->arena,
+			SENTENCE("also-invalid finding", "The run is invalid for this reason: %s."), proven.title));
 }
 
 /* ---- runs that did not finish ------------------------------------------------------------ */
@@ -257,8 +257,8 @@ tell_not_started(struct finding *finding, const struct maelstrom_run *m)
 
 	if (number == ENOENT && strchr(m->flags.bin, ' ') != NULL)
 		finding->seen = SENTENCE("bin-is-no-command",
-		    "That file does not exist. --bin takes the path of one file, and no command line. Put arguments "
-		    "at the end of Maelstrom's command, after --, or name a script that starts your program.");
+		    "That file does not exist. --bin takes the path of one file, not a command line. Put arguments at "
+		    "the end of Maelstrom's command, after --, or name a script that starts your program.");
 	else if (number == ENOENT)
 		finding->seen = SENTENCE("bin-is-missing", "That file does not exist, or its interpreter is missing.");
 	else if (number == EACCES && is_path_of_folder(m->flags.bin))
@@ -290,7 +290,7 @@ tell_end(struct finding *finding, const struct maelstrom_run *m, const struct ev
 	if (finding->failed != NULL || (!has_begun && m->log.crash == NULL))
 		finding_add_last_lines(finding, &m->run, has_begun ? evidence_node(failed) : cluster->nodes[0]);
 	if (finding->seen == NULL && has_begun)
-		finding->seen = SENTENCE("no-mistake", "eddy finds no mistake in the operations up to then.");
+		finding->seen = SENTENCE("no-mistake", "eddy finds no mistake in the operations up to that point.");
 	if (m->late_reply != NULL)
 		tell_late_reply(finding, m->late_reply);
 }
@@ -368,7 +368,7 @@ maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *
 		screen_add(screen, SCREEN_CAUSE,
 		    arena_printf(&arena,
 			SENTENCE("ignored-nodes nodes",
-			    "After a line that it could not take, Maelstrom ignored all messages of %s."),
+			    "After a line that it could not accept, Maelstrom ignored all messages of %s."),
 			words_names(&arena, ignored)));
 	arena_free(&arena);
 }
@@ -390,7 +390,7 @@ const char *
 maelstrom_report_after_pass(struct arena *arena, const struct maelstrom_run *m, const struct value *results)
 {
 	if (results_overlooked(arena, results) != NULL)
-		return next_command(arena, "why", m->folder, "what Maelstrom has overlooked");
+		return next_command(arena, "why", m->folder, "what Maelstrom overlooked");
 	return m->flags.bin != NULL ? next_command_simulate(arena, m->folder, m->flags.bin) : NULL;
 }
 

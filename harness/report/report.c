@@ -310,7 +310,7 @@ report_verdict(struct arena *arena, const struct run *run)
 	switch (run->verdict) {
 	case VERDICT_VALID:
 		if (both != NULL)
-			return arena_printf(arena, "%s%s In eddy's own way of judging, it does not pass.",
+			return arena_printf(arena, "%s%s By eddy's own rules, it does not pass.",
 			    strncmp(both, "Valid", strlen("Valid")) == 0 ? "" : "Valid. ", both);
 		return "Valid: the checkers found no broken promise.";
 	case VERDICT_UNKNOWN:

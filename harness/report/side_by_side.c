@@ -175,7 +175,7 @@ side_by_side_differences(struct buffer *out, const struct comparison *c, bool al
 {
 	add_differences(out, c, DIFFERENCE_REAL, "These fields differ:\n", all);
 	add_differences(out, c, DIFFERENCE_UNDECIDED,
-	    "These fields differ, perhaps since a checker of Maelstrom has not gone as far as eddy's:\n", all);
+	    "These fields differ, perhaps because one of Maelstrom's checkers stopped earlier than eddy's:\n", all);
 	add_differences(
 	    out, c, DIFFERENCE_EXAMPLE, "These fields differ, but only illustrate the same findings:\n", all);
 }

@@ -335,7 +335,7 @@ index_write_cancelled(const char *folder, FILE *out)
 	    out);
 	if (*run.seed != '\0')
 		write_between(out, "<p id=\"repeat\">To judge it, repeat the command with <code>--seed ", run.seed,
-		    "</code> in place of <code>--seeds</code>.</p>\n");
+		    "</code> instead of <code>--seeds</code>.</p>\n");
 	fputs("<p><a id=\"list\" href=\"../../index.html\">All runs</a></p></body></html>\n", out);
 	arena_free(&arena);
 }

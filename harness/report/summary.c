@@ -97,7 +97,7 @@ print_promises(struct arena *arena, const struct summary *s)
 	const char *whole = s->workload != NULL ? s->workload->summary : s->promise;
 
 	if (promise == NULL)
-		print_promise(whole != NULL && *whole != '\0' ? whole : "the checker has found no broken promise",
+		print_promise(whole != NULL && *whole != '\0' ? whole : "the checker found no broken promise",
 		    s->tried.successes == 0 || is_unjudged(s) ? UNTESTED : NULL);
 	for (; promise != NULL && promise->text != NULL; promise++)
 		if (was_judged(s, promise))
@@ -113,7 +113,7 @@ print_survivors(struct arena *arena, const struct value *survivors)
 	const size_t keys = (size_t)evidence_number(survivors, "key-count");
 
 	if (nodes == 0)
-		printf("  the survivors were not checked: no fault lasted that --core covers\n");
+		printf("  the survivors were not checked: there was no lasting fault that --core covers\n");
 	else if (keys == 0)
 		print_promise("the survivors of a lasting fault answer", words_count(arena, nodes, "node"));
 	else

@@ -135,7 +135,7 @@ timeline_write(const struct recording *r, FILE *out)
 	fprintf(out, ": operations</title>\n%s<h1>Operations by client</h1>\n<p>%zu of %zu operations, up to %.1f s. ",
 	    style, drawn, ops, (double)scale.to / S_NS);
 	fprintf(out,
-	    "Blue: they succeeded; red: failed; yellow: unknown. Point at one to read it.</p>\n"
+	    "Blue: succeeded; red: failed; yellow: unknown. Hover over one to read it.</p>\n"
 	    "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\">\n",
 	    scale.width, MARGIN * 2 + OP_ROW * count);
 	for (size_t i = 0; i < band_count; i++)

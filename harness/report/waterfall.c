@@ -118,7 +118,7 @@ heading_of(struct arena *arena, const struct cost_path *path)
 	if (!path->is_of_value)
 		return arena_printf(arena, "%s: %s", path->name, whole);
 	return arena_printf(
-	    arena, "%s: stable after %lld ms. Its whole way took %s", path->name, (long long)path->lacked_ms, whole);
+	    arena, "%s: stable after %lld ms. Its whole path took %s", path->name, (long long)path->lacked_ms, whole);
 }
 
 /* Returns the baseline of its axis. */

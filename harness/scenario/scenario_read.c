@@ -33,7 +33,7 @@ parse_words(struct scenario_reader *r, int count)
 	if (scenario->options.replay != NULL || scenario->options.test.seed != scenario->options.last_seed)
 		return line_bad(r, "a scenario is one run: --seeds and --replay are not allowed");
 	if (scenario->options.record != NULL)
-		return line_bad(r, "a scenario is a recorded run already: leave out --record");
+		return line_bad(r, "a scenario is already a recorded run: leave out --record");
 	return true;
 }
 

@@ -37,7 +37,7 @@ warn_of_copy(const char *path, const char *copy)
 
 	own_command_begin(&command);
 	shell_words_quote_all(&command, (const char *const[]){"sim", copy, NULL});
-	fprintf(stderr, "eddy: %s had another text, which is now in %s.\nTo replay that: %s\n", path, copy,
+	fprintf(stderr, "eddy: %s had different contents, which are now in %s.\nTo replay that: %s\n", path, copy,
 	    buffer_string(&command));
 	buffer_free(&command);
 }

@@ -197,13 +197,13 @@ add_messages(struct layout *l)
 	add_rest(l, &costs->all, l->origins_max, 0, width);
 	if (l->has_sample)
 		screen_add(l->screen, SCREEN_COST,
-		    arena_printf(l->arena, "For more than %d messages of a type, the lines are those of a sample.",
+		    arena_printf(l->arena, "For more than %d messages of a type, the source lines come from a sample.",
 			COST_SAMPLE));
-	add_needless(l, "Repeats of what was already answered", &costs->repeats);
+	add_needless(l, "Repeats of messages that were already answered", &costs->repeats);
 	add_needless(l, "Repeats that were sent before a reply could arrive", &costs->early_repeats);
 	add_known_values(l, &costs->values);
 	add_needless(l,
-	    arena_printf(l->arena, "Sent when no client had asked for %.0f s", (double)COST_QUIET_NS / S_NS),
+	    arena_printf(l->arena, "Sent after %.0f s without a client request", (double)COST_QUIET_NS / S_NS),
 	    &costs->quiet);
 	if (2 * costs->unknown > costs->all.messages)
 		screen_add(l->screen, SCREEN_COST,
@@ -289,7 +289,7 @@ add_time(struct layout *l, size_t paths_max)
 		add_paragraph(
 		    l, "A receiver takes one message at a time. The others are queued, even if they are due earlier.");
 	if (l->costs->unanswered > 0)
-		add_paragraph(l, arena_printf(l->arena, "%s got no reply, and so no path.",
+		add_paragraph(l, arena_printf(l->arena, "%s got no reply, so there is no path to show.",
 				     words_count(l->arena, l->costs->unanswered, "request")));
 }
 
@@ -312,7 +312,7 @@ screen_add_costs(struct screen *screen, const struct costs *costs, enum costs_vi
 		add_paragraph(&l, "The log of messages has gaps, so the costs may be higher.");
 	else if (!trace_is_whole(trace))
 		add_paragraph(&l,
-		    arena_printf(&arena, "These are the costs of only the first %zu messages, up to %s.",
+		    arena_printf(&arena, "These costs cover only the first %zu messages, up to %s.",
 			trace->message_count, words_time(&arena, trace->messages[trace->message_count - 1].sent_ns)));
 	if (view != COSTS_TIME_FIRST)
 		add_messages(&l);
@@ -330,6 +330,6 @@ screen_endless_repeats(struct arena *arena, const struct costs *costs)
 	if (costs->quiet_repeats.messages == 0)
 		return NULL;
 	return arena_printf(arena,
-	    "when no client had asked for %.0f s, nodes still repeated messages that had been answered: %s",
+	    "after %.0f s without a client request, nodes were still resending messages that had been answered: %s",
 	    (double)COST_QUIET_NS / S_NS, parts_words(arena, &costs->quiet_repeats, NEEDLESS_MAX));
 }

@@ -11,7 +11,7 @@ Sweeps seeds of `eddy sim flag...` over machines. In DIR are then:
   chunks/     what eddy printed for each chunk of seeds, and its part for `eddy merge`
   date        the default of --date, which is the same for all chunks
   joblog      which machine ran which chunk
-The same command goes on with the seeds that are missing.
+Run the same command again to continue with the missing seeds.
   --seeds A..B     which (default 1..10000)
   --chunk N        seeds at a time (default 100)
   --sshlogin LIST  machines, as GNU parallel has them: "8/one,4/user@two,:" (default $SSHLOGIN, or this one)
@@ -229,7 +229,7 @@ merge_chunks() {
 	collect "$dir/chunks"
 	merge "$@" "$dir/chunks"
 	status=$?
-	[ $status -ne 254 ] || [ -s "$dir/merged" ] || bad "to begin anew, remove $dir or name another one with --dir"
+	[ $status -ne 254 ] || [ -s "$dir/merged" ] || bad "to start over, remove $dir or name another one with --dir"
 }
 
 began=$(date +%s) stopped=''
@@ -245,7 +245,7 @@ fi
 [ ! -f "$summary" ] || merge --summary "$summary" "$dir/probe"
 [ -p "$junit" ] || [ -c "$junit" ] || merge ${junit:+--junit "$junit"} "$dir/probe" || [ $? -ne 254 ] || exit 254
 [ ! -e "$dir/command" ] || [ "$(cat "$dir/command")" = "$what" ] ||
-	bad "$dir is of another sweep: $(cat "$dir/command")"
+	bad "$dir belongs to another sweep: $(cat "$dir/command")"
 rm -f "$dir/failing" "$dir/summary.json"
 
 # All chunks simulate the same date, on whichever day they run. The second form of date(1) is that of the BSDs.
@@ -279,7 +279,7 @@ runs=$(figure runs) failed=$(wc -l <"$dir/failing")
 if [ -n "$(said '/^missing seeds /p; /: the workload failed$/p')" ]; then
 	status=2
 	tail -n 5 "$dir/errors" >&2
-	[ -z "$(figure missing)" ] || echo "$(figure missing) seeds are missing: the same command goes on with them"
+	[ -z "$(figure missing)" ] || echo "$(figure missing) seeds are missing: run the same command again to continue with them"
 elif [ $status -ne 0 ]; then
 	status=$((failed > 0 ? 1 : 2))
 fi

@@ -41,7 +41,7 @@ pool_check_job(const struct job *job)
 		return;
 	file_read_end(&output, job->output, REASON_TAIL);
 	if ((reason = strstr(buffer_string(&output), said)) == NULL)
-		trouble_errx("a run could not be completed, and %s has no room for the reason", job->output);
+		trouble_errx("a run could not be completed, and %s has no room to store the reason", job->output);
 	reason += strlen(said);
 	trouble_errx("%.*s", (int)strcspn(reason, "\n"), reason);
 }

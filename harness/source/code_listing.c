@@ -190,7 +190,7 @@ code_listing_write_legend(struct buffer *to, bool is_partial, bool has_dot)
 {
 	if (is_partial)
 		buffer_append_string(
-		    to, "A step was too long to watch it all, so lines without a star may have run, too.\n");
+		    to, "A step was too long to watch completely, so lines without a star may have run, too.\n");
 	if (has_dot)
 		buffer_append_string(
 		    to, "A line with a dot has no code of its own, so eddy cannot tell whether it ran.\n");

@@ -216,8 +216,9 @@ write_introduction(struct buffer *to, const struct gathering *g, size_t length)
 	const bool has_stars = g->all->execution->visit_count > 0;
 
 	if (g->extent >= IN_CITED_ROWS)
-		buffer_printf(
-		    to, "The functions that ran have %zu lines. eddy why --code ROW prints those of a row.\n", length);
+		buffer_printf(to,
+		    "The functions that ran have %zu lines. eddy why --code ROW prints the functions for one row.\n",
+		    length);
 	if (g->listing.count == 0)
 		return;
 	if (g->extent == ACTIVE_IN_CITED_ROWS)

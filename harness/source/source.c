@@ -328,11 +328,12 @@ finish_aiming(struct source_replay *r)
 		value_put_int(&x->arena, map, "stop", (int64_t)episode_beginning(x, &e));
 		write_result(p, map, "text",
 		    arena_printf(&x->arena,
-			"%s stands before the code that it ran %s. Time stands still while it does.",
+			"%s is stopped just before the code that it ran %s. Simulated time does not pass while it is "
+			"stopped.",
 			trace_name(x->trace, e.node), e.occasion));
 	} else if (obstacle == NULL && x->visit_count == 0) {
 		write_result(
-		    p, map, "text", "it has seen none of your code. It needs C, C++, Rust, Go, or Python from 3.7 on");
+		    p, map, "text", "it has seen none of your code. It needs C, C++, Rust, Go, or Python 3.7 or later");
 	} else {
 		write_result(
 		    p, map, "text", obstacle != NULL ? obstacle : "none of your code ran for that row: name another");
@@ -674,7 +675,7 @@ static void
 finish_too_early(struct source_replay *r)
 {
 	fprintf(stderr, "eddy debug: %s\n",
-	    find_obstacle(r) != NULL ? find_obstacle(r) : "the program ran other lines than in the last replay");
+	    find_obstacle(r) != NULL ? find_obstacle(r) : "the program ran different lines than in the last replay");
 	in_child_exit(1);
 }
 

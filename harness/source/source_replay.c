@@ -102,7 +102,7 @@ finish(void)
 		in_child_exit(0);
 	}
 	printf("eddy: the node has ended, and %s\n",
-	    replay->difference == NULL ? "all messages so far were those of the run" : "has departed from the run");
+	    replay->difference == NULL ? "all messages so far matched the run" : "has diverged from the run");
 	fflush(stdout);
 	if (debugger != NULL)
 		debugger_close(debugger);

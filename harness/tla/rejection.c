@@ -375,8 +375,8 @@ rejection_print(struct tlc *tlc, const struct tlc_search *search, const struct s
 	if (!say_rules(&t, tlc) && tlc->is_users)
 		say(&t, "hint", 0,
 		    arena_printf(t.arena,
-			"No single rule forbids this step. If the program is right, check how %s translates its state "
-			"and these messages.",
+			"No single rule forbids this step. If the program is correct, check how %s translates its "
+			"state and these messages.",
 			folder_base(tlc->module)));
 	print_links(&t, rejected_moment(&t));
 }

@@ -90,8 +90,8 @@ prepare(struct validation *v, const char *folder, struct tlc_search *search, con
 	}
 	if (steps.is_real_time)
 		buffer_printf(error,
-		    "%s ran in real time, where the order of states and messages is not exact. Use eddy sim in place "
-		    "of eddy test",
+		    "%s ran in real time, where the order of states and messages is not exact. Use eddy sim instead of "
+		    "eddy test",
 		    folder);
 	else
 		search->nodes = tlc_prepare(&v->tlc, folder, &steps, error);
@@ -123,8 +123,8 @@ print_failure(struct validation *v, const struct tlc_search *search)
 	if (!steps_read(&steps, search->folder, &error)) {
 		status = complain(&error, EXIT_CRASH);
 	} else if (steps.count != search->lines) {
-		buffer_printf(
-		    &error, "%s has changed meanwhile. Name the folder of a run that has ended", search->folder);
+		buffer_printf(&error, "%s changed while eddy was reading it. Name the folder of a run that has ended",
+		    search->folder);
 		status = complain(&error, EXIT_CRASH);
 	} else if (search->outcome == TLC_REJECTED) {
 		printf("%s: rejected at step %zu of %zu%s%s\n", search->folder, search->line, search->lines,

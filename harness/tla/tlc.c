@@ -73,7 +73,7 @@ find_tools(struct tlc *tlc, struct buffer *error)
 	if (jar == NULL || *jar == '\0')
 		buffer_append_string(error, TLC_VARIABLE " is not set. " TLC_ADVICE);
 	else if ((tlc->jar = find_file(&tlc->arena, jar)) == NULL)
-		buffer_printf(error, TLC_VARIABLE " names %s, which is no file. " TLC_ADVICE, jar);
+		buffer_printf(error, TLC_VARIABLE " names %s, which is not a file. " TLC_ADVICE, jar);
 	else if (!has_java)
 		buffer_append_string(error, "TLC needs Java 11 or later, but there is no java in PATH. On Debian, "
 					    "install default-jre-headless");

@@ -211,7 +211,7 @@ find_trouble(struct arena *arena, const struct job *job, const char *log)
 	const char *assertion = find_assertion(arena, log), *trouble;
 
 	if (job->timed_out)
-		buffer_printf(&text, "TLC has not finished within %d s. Validate a shorter run.\n", TLC_LIMIT_S);
+		buffer_printf(&text, "TLC did not finish within %d s. Validate a shorter run.\n", TLC_LIMIT_S);
 	else if (strstr(log, "-noGenerateSpecTE") != NULL ||
 		 strstr(log, "Cannot find source file for module Json") != NULL)
 		buffer_append_string(&text,
@@ -223,11 +223,11 @@ find_trouble(struct arena *arena, const struct job *job, const char *log)
 	else if (assertion != NULL)
 		append_line(&text, assertion);
 	else if (job->status == 0)
-		buffer_append_string(&text, "TLC has printed no report. Define TraceReport as Report(Rules).\n");
+		buffer_append_string(&text, "TLC printed no report. Define TraceReport as Report(Rules).\n");
 	else
 		quote_error(&text, log);
 	if (text.length == 0)
-		buffer_printf(&text, "Java has ended with status %d.\n", job->status);
+		buffer_printf(&text, "Java exited with status %d.\n", job->status);
 	trouble = arena_copy(arena, text.bytes, text.length);
 	buffer_free(&text);
 	return trouble;

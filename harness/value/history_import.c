@@ -175,13 +175,13 @@ static const struct {
 	const char *start, *advice;
 } other_files[] = {
     {"JEPSEN", "this is Jepsen's test.jepsen: take history.edn in the same folder"},
-    {"PK\3\4", "this is a zip archive: unpack it, and take history.edn"},
+    {"PK\3\4", "this is a zip archive: unpack it, and use history.edn"},
     {"\x28\xb5\x2f\xfd", "this is compressed with zstd: use zstdcat FILE | eddy check -"},
     {"\xfd"
      "7zXZ",
 	"this is compressed with xz: use xzcat FILE | eddy check -"},
     {"BZh", "this is compressed with bzip2: use bzcat FILE | eddy check -"},
-    {"version https://git-lfs", "this is a pointer of Git LFS: fetch the file with git lfs pull"},
+    {"version https://git-lfs", "this is a Git LFS pointer: fetch the file with git lfs pull"},
 };
 
 static bool

@@ -208,10 +208,10 @@ accept_last(struct history_reader *reader, const struct value *op)
 	if (op != NULL && (strchr("])}\" \t", reader->end[-1]) != NULL || value->type == VALUE_NIL))
 		return true;
 	if (op == NULL || may_be_cut(reader->history, value)) {
-		history_warn(reader, "the file ends without a line end, so this line may be cut off, and was left out");
+		history_warn(reader, "the file ends without a newline, so this line may be cut off, and was left out");
 		return false;
 	}
-	history_warn(reader, "the file ends without a line end; this line was taken to be whole");
+	history_warn(reader, "the file ends without a newline; eddy assumed that this line is complete");
 	return true;
 }
 
@@ -339,7 +339,7 @@ take_message(struct history_reader *reader, const char *line, const char *end, i
 	take_progress(reader, line, end, time);
 	if (reader->history->count > 0 && find(line, end, "jepsen.core") != NULL &&
 	    find(line, end, "Running test") != NULL)
-		return history_refuse(reader, "a second test begins here: give each one a file of its own", NULL);
+		return history_refuse(reader, "a second test begins here: put each test in its own file", NULL);
 	return true;
 }
 
@@ -354,7 +354,7 @@ history_read_log(struct history_reader *reader)
 		if (at != NULL && reader->history->count == 0)
 			reader->history->exact = find(line, at, "jepsen.util -") != NULL;
 		if (at == NULL && end == reader->end)
-			history_warn(reader, "the file ends without a line end, in a line that has no operation");
+			history_warn(reader, "the file ends without a newline, in a line that has no operation");
 		if (at != NULL ? !take_line(reader, at, end, time) : !take_message(reader, line, end, time))
 			return false;
 		reader->cursor = end + (end < reader->end);

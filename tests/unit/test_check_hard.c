@@ -111,7 +111,7 @@ assert_refuted(const struct true_shape *shape, const char *ending)
 	assert_int_equal(value_get(result, "configs")->count, 1);
 	assert_mentions(value_get(result, "final-paths"), "Inconsistent");
 	lines = value_get(result, "eddy/explanation");
-	assert_mentions(lines->items[lines->count - 2], "in one of the orders that explain all before");
+	assert_mentions(lines->items[lines->count - 2], "in one of the orders that explain all earlier operations");
 	assert_mentions(lines->items[lines->count - 1], "(does not fit)");
 	history_free(&history);
 	history_free(&more);

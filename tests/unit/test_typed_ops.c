@@ -35,7 +35,7 @@ static const struct {
     {"txn-rw-register", "[txn [[:r 0 1]]]", "must be nil, not 1"},
     {"txn-rw-register", "[txn [[:w 0]]]", "[:w 0] must have 3 items"},
     {"txn-rw-register", "[txn [[:w 0 1] [:w 0 1]]]", "the run has [:w 0 1] already"},
-    {"txn-rw-register", "[txn [[:w 0 1]] txn [[:r \"x\" nil]]]", "0 and \"x\" are not of one kind"},
+    {"txn-rw-register", "[txn [[:w 0 1]] txn [[:r \"x\" nil]]]", "0 and \"x\" are of different types"},
     {"txn-rw-register", "[txn [[:w \"x\" 1]] txn [[:w \"y\" 1] [:r \"x\" nil]]]", NULL},
     {"echo", "[echo {1 2}]", "a key in a map must be a string, not 1"},
     {"echo", "[echo {\"a\" [#{1}]}]", "an echo must be a JSON value, not #{1}"},

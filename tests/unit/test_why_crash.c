@@ -73,7 +73,7 @@ static const struct {
 } crashes[] = {
     {TWO, ASK("") DIE("ping_ok", "No handler for $line"),
 	"n0 <<crash-exited status=1>> <<crash-while-handling>> a ping_ok from n1", "ping_ok",
-	"So does the reply to a message that had no msg_id"},
+	"That includes the reply to a message that had no msg_id"},
     {TWO, ASK("") DIE("ping_ok", "division by zero"),
 	"n0 <<crash-exited status=1>> <<crash-while-handling>> a ping_ok from n1", "ping_ok", NULL},
     {TWO, ASK(",\"msg_id\":5") DIE("ping_ok", "KeyError: 'ping_ok'"),
@@ -89,7 +89,7 @@ static const struct {
     {"-w echo", DIE("echo", "fatal error: concurrent map writes"),
 	"n0 <<crash-exited status=1>> <<crash-while-handling>> an echo from c2", "c2 -> n0  echo", "sync.Mutex"},
     {"-w echo", "init) exit 0", "<<crash-before-init before=n0 <<crash-exited status=0>>>>",
-	"n0 <<crash-exited status=0>>", "must not end by itself"},
+	"n0 <<crash-exited status=0>>", "must not exit on its own"},
     {"-w echo", "init) :", "n0 did not answer init within 10 s (--init-timeout)", "n0  init", "flush stdout"},
     {"-w echo", "init) send $src '\"type\":\"init_ok\"'", "n0 did not answer init within 10 s (--init-timeout)",
 	"init_ok", NULL},

@@ -7,7 +7,7 @@
 
 const struct meaning bank_meanings[] = {
     /* Errors. */
-    {"false-refusal", "A transfer was refused for lack of money that was there."},
+    {"false-refusal", "A transfer was refused for lack of money, although the account had enough."},
     {"impossible-balance", "A balance does not follow from the transfers."},
     {"negative-value", "An account was overdrawn."},
     {"no-order", "The bank is not strict serializable."},
@@ -17,7 +17,7 @@ const struct meaning bank_meanings[] = {
     {"wrong-total", "The balances of a read do not add up to the total."},
 
     /* Other keys of the result. */
-    {"loose-count", "How many transfers of a bank were not tried in every order, since too many were open."},
+    {"loose-count", "How many transfers were not checked in every order, because too many were in flight."},
     {"read-count", "How many reads were judged."},
     {"snapshot-count", "How many snapshots were judged."},
     {"under-way-count", "How many snapshots found money in flight."},
@@ -52,12 +52,14 @@ tell_balance(struct finding *finding, const struct op *read, const struct value 
 	    finding_cite(finding, read));
 	if (least != NULL && value_equal(least, most)) {
 		finding->expected = least;
-		finding_printf(finding, seen, SENTENCE("bank-transfers-leave", "%s Its transfers leave %s."),
+		finding_printf(finding, seen,
+		    SENTENCE("bank-transfers-leave", "%s After its transfers, the balance should be %s."),
 		    finding->seen, words_value(finding->arena, least));
 	} else if (least != NULL) {
 		finding_printf(finding, seen,
-		    SENTENCE("bank-transfers-leave-range", "%s Its transfers leave %s to %s."), finding->seen,
-		    words_value(finding->arena, least), words_value(finding->arena, most));
+		    SENTENCE("bank-transfers-leave-range",
+			"%s After its transfers, the balance should be between %s and %s."),
+		    finding->seen, words_value(finding->arena, least), words_value(finding->arena, most));
 	}
 }
 
@@ -79,7 +81,9 @@ bank_finding(struct finding *finding, const struct evidence *evidence)
 		total = evidence->check->total_amount;
 	finding_title_of_error(finding, evidence, name);
 	finding_printf(finding, promised,
-	    "The bank has %" PRId64 ", no account is overdrawn, and a transfer changes both accounts or none.", total);
+	    "The accounts add up to %" PRId64
+	    ", no account is overdrawn, and a transfer changes both accounts or none.",
+	    total);
 	if (account != NULL) {
 		tell_balance(finding, read, error);
 	} else {

@@ -73,7 +73,7 @@ unasked_payers(struct finding *finding, const struct run *run, const struct trac
 
 const struct workload_figure bank_figures[] = {
     {.name = "unasked-payers",
-	.meaning = "transfers succeeded without a word from the node of the payer's account",
+	.meaning = "transfers succeeded without any message from the node that holds the payer's account",
 	.measure = unasked_payers,
 	.needs_messages = true},
     {0},

@@ -81,7 +81,8 @@ judge_balances(const struct bounds *b, const struct posting *p, struct named_err
 			continue;
 		named_error_tell(b->ledger->arena, error, NULL, p->ended,
 		    SENTENCE("bank-out-of-bounds kind time balance account limit sum",
-			"The %s at %.3f s has %lld for account %d%s. The transfers until then leave at %s %lld in it."),
+			"The %s at %.3f s has %lld for account %d%s. After the transfers up to then, it should have at "
+			"%s %lld."),
 		    p->asked->f, named_error_seconds(p->ended), seen, account,
 		    p->kind == POSTING_SNAPSHOT && !b->booked
 			? SENTENCE("bank-money-in-flight", ", with its money in flight")

@@ -176,8 +176,8 @@ ledger_check_order(const struct ledger *l, struct named_error *error, size_t *lo
 		last = l->postings[ops[search.at].to].ended;
 	if (verdict == VERDICT_INVALID)
 		named_error_tell(l->arena, error, NULL, last,
-		    "No order of the operations explains the answer to the %s of process %lld at %.3f s, together with "
-		    "the earlier answers.",
+		    "No order of the operations explains the answer to the %s of process %lld at %.3f s as well as the "
+		    "earlier answers.",
 		    last->f, (long long)last->process, named_error_seconds(last));
 	register_search_free(&search);
 	value_table_free(&bank.states);

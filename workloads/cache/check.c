@@ -238,8 +238,8 @@ judge_store(struct cache *c, const struct op *stored)
 		if (value->type == VALUE_INT && value->integer >= 0 && put->end != INT64_MAX &&
 		    put->others_end <= put->asked - ops && value_table_find(&numbers, value) == VALUE_TABLE_NONE)
 			named_error_tell(c->arena, &c->errors[UNSTORED], NULL, &ops[put->end],
-			    "The put of %lld was the last one of key %s. No value that lin-kv took has these digits in "
-			    "it.",
+			    "The put of %lld was the last one of key %s. No value that lin-kv accepted contains these "
+			    "digits.",
 			    (long long)value->integer, check_text(c->arena, put->asked->value->items[0]));
 	}
 	value_table_free(&numbers);

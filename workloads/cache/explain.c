@@ -10,10 +10,10 @@ const struct meaning cache_meanings[] = {
     {"invented-value", "A get returned a value that nobody had put, or whose put was refused."},
     {"stale-value", "A get returned a value that had been replaced more than 2 s before."},
     {"unstored-value", "A put was acknowledged, but never reached the store."},
-    {"wrong-error", "A get was refused with another error than 11."},
+    {"wrong-error", "A get was refused with an error other than 11."},
 
     /* Other keys of the result. */
-    {"probe-count", "How many requests went to a silent service from nodes that could know of its silence."},
+    {"probe-count", "How many requests went to a silent service from nodes that could have known it was silent."},
     {0},
 };
 
@@ -21,7 +21,8 @@ const struct meaning cache_meanings[] = {
 static void
 tell_probes(struct finding *finding, const struct op *earlier, const struct op *op)
 {
-	finding->promised = "Once a node can know that the service is silent, it sends it at most one probe a second.";
+	finding->promised =
+	    "Once a node can tell that the service is silent, it probes the service at most once a second.";
 	finding_printf(finding, seen,
 	    SENTENCE("cache-probes", "%s sent the silent service a request at %s, and another one %s later."),
 	    op->value->text, words_time(finding->arena, earlier->time),

@@ -5,13 +5,14 @@
 
 const struct meaning causal_meanings[] = {
     /* Errors. */
-    {"early-answer", "A read returned a post before one that it answers, or without it."},
+    {"early-answer", "A read returned an answer before the post that it answers, or without that post."},
     {"forgotten-post", "A read lacks a post that the same client had read before."},
     {"lost-post", "A final read lacks a post that was acknowledged."},
-    {"other-order", "Two reads returned posts in different orders, or one left out what the other began with."},
+    {"other-order",
+	"Two reads returned posts in different orders, or one left out a post from the start of the other."},
     {"repeated-post", "A read returned a post more than once."},
     {"stranded-post", "A final read lacks a post that an earlier read had returned."},
-    {"unasked-post", "A read returned a post that nobody had asked for, or that had been refused."},
+    {"unasked-post", "A read returned a post that no client had sent, or that had been refused."},
 
     /* Other keys of the result. */
     {"post-count", "How many posts there were."},
@@ -73,7 +74,7 @@ tell_repeated(struct finding *finding, const struct wrong_read *w)
 {
 	finding_printf(finding, title, "A read returned post %s more than once", w->name);
 	finding->promised = "A read returns each post once.";
-	finding_printf(finding, seen, "Post %s%s is %zu times in a read at %s%s.", w->name,
+	finding_printf(finding, seen, "Post %s%s appears %zu times in a read at %s%s.", w->name,
 	    finding_cite(finding, w->posted), evidence_occurrences(w->read->value, w->post), evidence_node(w->read),
 	    finding_cite(finding, w->read));
 }
@@ -83,7 +84,7 @@ tell_forgotten(struct finding *finding, const struct wrong_read *w)
 {
 	finding_printf(
 	    finding, title, SENTENCE("causal-post-vanished", "Post %s was read, but a later read lacks it"), w->name);
-	finding->promised = "What a client has read stays in all that it reads later.";
+	finding->promised = "Once a client has read a post, all its later reads contain that post.";
 	finding_printf(finding, seen, "A client read %s%s, but its later read at %s lacks it%s.", w->name,
 	    finding_cite(finding, last_read_with(w->evidence->history, w->read, w->post)), evidence_node(w->read),
 	    finding_cite(finding, w->read));
@@ -116,8 +117,8 @@ tell_other_order(struct finding *finding, const struct wrong_read *w)
 	size_t place = 0;
 
 	finding_printf(
-	    finding, title, SENTENCE("causal-other-order", "Two reads disagree on the place of post %s"), w->name);
-	finding->promised = "Of any two reads, one is a prefix of the other.";
+	    finding, title, SENTENCE("causal-other-order", "Two reads disagree on the position of post %s"), w->name);
+	finding->promised = "For any two reads, one is a prefix of the other.";
 	if (other == NULL)
 		return;
 	while (place < evidence_length(posts) && !value_equal(evidence_item(posts, place), w->post))
@@ -127,7 +128,7 @@ tell_other_order(struct finding *finding, const struct wrong_read *w)
 	finding_subject(finding, rival);
 	finding_printf(finding, seen,
 	    SENTENCE("causal-other-order-seen place node post other-node other-post",
-		"In place %zu, a read at %s has post %s%s, but a read at %s has post %s%s."),
+		"At position %zu, a read at %s has post %s%s, but a read at %s has post %s%s."),
 	    place + 1, evidence_node(other), words_value(finding->arena, rival), finding_cite(finding, other),
 	    evidence_node(w->read), w->name, finding_cite(finding, w->read));
 }
@@ -140,7 +141,7 @@ tell_lost(struct finding *finding, const struct wrong_read *w)
 	finding->followed =
 	    (struct finding_followed){.value = w->posted != NULL ? w->post : NULL, .write = w->posted, .read = w->read};
 	finding->seen_says_all = true;
-	finding->promised = "Every post that was acknowledged is in every node's reads in the end.";
+	finding->promised = "Every acknowledged post eventually appears in every node's reads.";
 	finding_printf(finding, seen, "Post %s was acknowledged%s, but the final read at %s lacks it%s.", w->name,
 	    finding_cite(finding, w->posted), evidence_node(w->read), finding_cite(finding, w->read));
 }

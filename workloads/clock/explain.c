@@ -25,9 +25,8 @@ find_gap(struct finding *finding, const struct value *error, const struct op *ah
 	int64_t gap_ms = evidence_number(error, "gap-ms");
 
 	finding->title = SENTENCE("clock-disjoint", "Two intervals cannot both contain the true time");
-	finding->promised =
-	    "Every interval contains the true time, while fewer than half of the clocks have been wrong "
-	    "since the last fault-free period.";
+	finding->promised = "Every interval contains the true time, as long as fewer than half of the clocks have been "
+			    "wrong since the last fault-free period.";
 	finding_printf(finding, seen,
 	    "The time was %s at %s%s, and %s later %s at %s%s. If the first is right, the second is %stoo %s.",
 	    words_value(finding->arena, first->value), evidence_node(first), first_row,

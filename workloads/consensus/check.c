@@ -139,7 +139,7 @@ why_malformed(const struct consensus *c, const struct op *op)
 		return "the value of a proposal is not [instance value]";
 	if (op->type == OP_OK &&
 	    !value_equal(op->value->items[CONSENSUS_INSTANCE], invocation_of(c, op)->value->items[CONSENSUS_INSTANCE]))
-		return "a proposal ends with another instance than it began with";
+		return "a proposal ends with a different instance than it began with";
 	return NULL;
 }
 

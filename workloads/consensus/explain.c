@@ -10,7 +10,7 @@ const struct meaning consensus_meanings[] = {
     {"unproposed-value", "A decided value had not been proposed for its instance, or only by proposals that failed."},
 
     /* Other keys of the result. */
-    {"decided-count", "For how many instances a client was told a decision."},
+    {"decided-count", "How many instances had a decision that reached a client."},
     {0},
 };
 
@@ -61,7 +61,8 @@ find_unproposed(struct finding *finding, const struct evidence *evidence, const 
 			"consensus-refused-proposal", "each proposal of that value until then got a definite error%s"),
 		    finding_cite(finding, refused));
 	}
-	finding->promised = "Validity: a decision is the value of a proposal that has begun and is not refused.";
+	finding->promised =
+	    "Validity: the decided value comes from a proposal that has already started and is not refused.";
 	finding_printf(finding, seen,
 	    SENTENCE("consensus-answer instance node value objection", "For instance %s, %s answered %s%s, but %s."),
 	    part(finding, answer, CONSENSUS_INSTANCE), evidence_node(answer), part(finding, answer, CONSENSUS_VALUE),

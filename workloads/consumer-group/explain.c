@@ -9,15 +9,15 @@ const struct meaning group_meanings[] = {
     /* Errors. */
     {"changed-result", "Two fetches show different results at one offset."},
     {"invented-result", "A result belongs to no record of its partition."},
-    {"late-result", "An output log stood still, although a record was waiting."},
+    {"late-result", "An output log stopped growing, although a record was waiting."},
     {"missing-result", "An acknowledged record has no result."},
     {"reordered-results", "Two results are not in the order of their records."},
     {"repeated-result", "A record has two results."},
-    {"shrunken-log", "An output log ends before a result that it has shown."},
+    {"shrunken-log", "An output log now ends before a result that it showed earlier."},
 
     /* Other keys of the result. */
     {"acknowledged-count", "How many records were acknowledged."},
-    {"missing-count", "How many acknowledged records have no result, although their log has long stood still."},
+    {"missing-count", "How many acknowledged records have no result, although their log stopped growing long ago."},
     {"pending-count", "How many other acknowledged records have no result in any fetch."},
     {"repeated-count", "How many records have more than one result."},
     {0},
@@ -25,14 +25,15 @@ const struct meaning group_meanings[] = {
 
 const struct meaning group_promises[] = {
     {"changed-result", "A result keeps its offset, and all nodes show the same log."},
-    {"invented-result", "Each result is a record of its partition in capitals. A refused record gets none."},
-    {"late-result", "Without faults, a log grows within the settling time while a record waits."},
+    {"invented-result",
+	"Each result is the upper-case form of a record in its partition. A refused record gets no result."},
+    {"late-result", "Without faults, a log with a waiting record grows within the settling time."},
     {"missing-result",
 	"Each acknowledged record gets a result. Only --consistency-models at-most-once lets a fault lose one."},
     {"reordered-results",
 	"Records get their first results in order. Only --consistency-models at-most-once allows another order."},
     {"repeated-result", "A record gets one result. Only --consistency-models at-least-once allows more."},
-    {"shrunken-log", "Once a fetch has shown a result, no later one finds the end of the log before it."},
+    {"shrunken-log", "Once a fetch has shown a result, no later fetch finds that the log ends before that result."},
     {0},
 };
 

@@ -145,7 +145,7 @@ judge_refusal(struct election *election, const struct op *op)
 	else if (op->time >= 0 && op->time - election->majority.fault_free.settle_ns / 2 >= asker->waits->time)
 		named_error_tell(election->arena, &election->errors[LEADERLESS], asker->waits, op,
 		    SENTENCE("election-no-leader-named process from to since",
-			"Process %lld was told of no leader from %.3f s to %.3f s. Its node had been in a majority "
+			"Process %lld was not given a leader from %.3f s to %.3f s. Its node had been in a majority "
 			"since %.3f s."),
 		    (long long)op->process, named_error_seconds(asker->waits), named_error_seconds(op),
 		    (double)election->majority.fault_free.changed / (double)S_NS);
@@ -190,7 +190,7 @@ judge_leader(struct election *election, const struct op *op)
 		return;
 	if (value_compare(election_term(op->value), election_term(before->value), &comparable) < 0 && comparable)
 		named_error_tell(arena, &election->errors[FALLING_TERM], before, op,
-		    "Process %lld was told of term %s, and then of term %s.", (long long)op->process,
+		    "Process %lld was given term %s, and then term %s.", (long long)op->process,
 		    check_text(arena, election_term(before->value)), check_text(arena, election_term(op->value)));
 }
 

@@ -6,16 +6,16 @@
 const struct meaning election_meanings[] = {
     /* Errors. */
     {"absent-leader", "In the end nodes named a leader that did not name any leader itself."},
-    {"changing-leader", "A majority did not keep to one leader."},
+    {"changing-leader", "A majority kept changing its leader."},
     {"dead-leader", "A majority did not replace a leader that it had lost."},
-    {"falling-term", "A client was told of an earlier term than before."},
+    {"falling-term", "The term that a client was given went backwards."},
     {"leaderless", "A majority found no leader."},
     {"no-leader", "In the end a node did not say who leads."},
     {"other-leader", "In the end nodes named different leaders, or changed their minds."},
     {"two-leaders", "Two nodes were named as the leader of the same term."},
 
     /* Other keys of the result. */
-    {"term-count", "How many terms clients were told of."},
+    {"term-count", "How many different terms clients saw."},
     {0},
 };
 

@@ -75,7 +75,7 @@ excess_reads(struct finding *finding, const struct run *run, const struct trace 
 			asked += op->value->integer;
 		if (!is(op, OP_OK, "read") || op->value->integer <= asked || count++ > 0)
 			continue;
-		finding->promised = "A read counts no add twice, and none that nobody has asked for.";
+		finding->promised = "A read counts only adds that clients requested, and counts no add twice.";
 		finding_printf(finding, seen,
 		    "At %s, %s answered %" PRId64 ", but all adds so far come to %" PRId64 ".",
 		    words_time(finding->arena, op->time), op->node, op->value->integer, asked);
@@ -86,6 +86,6 @@ excess_reads(struct finding *finding, const struct run *run, const struct trace 
 
 const struct workload_figure g_counter_figures[] = {
     {"stale-ms", "milliseconds after an add was acknowledged, a read missed it", stale_ms, false},
-    {"excess-reads", "of the reads came out greater than the sum of all adds so far", excess_reads, false},
+    {"excess-reads", "of the reads returned more than the sum of all adds so far", excess_reads, false},
     {0},
 };

@@ -20,28 +20,28 @@
 enum { OVERLAP, OFFSET_ORDER, DAMAGED, MISSING, REFUSED_RECORD, PHANTOM_CHUNK, ALWAYS_REFUSED, ERRORS };
 
 const struct meaning gfs_meanings[] = {
-    [OVERLAP] = {"overlap", "Two records were acknowledged at the same place."},
+    [OVERLAP] = {"overlap", "Two records were acknowledged at the same position."},
     [OFFSET_ORDER] = {"offset-order", "A record was put before one that had been acknowledged earlier."},
-    [DAMAGED] = {"damaged-record", "A replica has other bytes in the place of an acknowledged record."},
+    [DAMAGED] = {"damaged-record", "A replica has different bytes where an acknowledged record should be."},
     [MISSING] = {"missing-record", "A replica lacks an acknowledged record."},
     [REFUSED_RECORD] = {"refused-record", "A file has a record whose append was refused, or was for another file."},
     [PHANTOM_CHUNK] = {"phantom-chunk", "A read returned a chunk that does not exist."},
 
     /* Other keys of the result. */
     {"record-count", "How many records were acknowledged."},
-    {"duplicate-count", "How many records some replica has twice, or at another place than the acknowledged one. That "
-			"is allowed."},
+    {"duplicate-count",
+	"How many records some replica has twice, or at a position other than the acknowledged one. That is allowed."},
     {"padding-count", "How many bytes belong to no record, in the last read of each chunk. They are allowed."},
     {0},
 };
 
 #define WHOLE                         \
 	SENTENCE("gfs-whole-promise", \
-	    "An acknowledged record is whole, at its offset, in every replica that a later read is given.")
+	    "An acknowledged record is whole, at its offset, in every replica that a later read uses.")
 
 const struct meaning gfs_promises[] = {
-    {"overlap", "Each acknowledged record has a place of its own."},
-    {"offset-order", "In a chunk, a record comes after all that were acknowledged before its append began."},
+    {"overlap", "Acknowledged records do not overlap."},
+    {"offset-order", "In a chunk, a record comes after every record that was acknowledged before its append began."},
     {"damaged-record", WHOLE},
     {"missing-record", WHOLE},
     {"refused-record", "A file has only the records that were appended to it, and none that got a definite error."},
@@ -371,7 +371,7 @@ check_gfs(struct arena *arena, const struct history *history, const struct check
 	free(files.records);
 	free(files.chunks);
 	if (odd != NULL)
-		return check_failed(arena, "operation %" PRId64 " is no append or read of the workload gfs: %s",
+		return check_failed(arena, "operation %" PRId64 " is not an append or read of the workload gfs: %s",
 		    odd->index, check_text(arena, odd->value));
 	always_refused_judge(arena, history, options, NULL, &files.errors[ALWAYS_REFUSED]);
 	named_errors_put(arena, result, files.errors, ERRORS,

@@ -303,7 +303,7 @@ judge(struct checker *c, const struct check_options *options)
 		if (verdict == VERDICT_INVALID)
 			complain(c, c->key_numbers.values[i], &c->keys[i].record);
 		else if (verdict == VERDICT_UNKNOWN)
-			unproven = "the search for an order of a key's puts was given up: raise --search-budget";
+			unproven = "the search for an order of a key's puts reached its limit: raise --search-budget";
 	}
 	always_refused_judge(c->arena, c->history, options, NULL, &c->errors[REFUSED]);
 	named_errors_put(c->arena, result, c->errors, ERRORS, unproven);

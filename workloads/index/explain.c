@@ -70,7 +70,8 @@ promise_of(const struct evidence *evidence, const struct value *error)
 			continue;
 		if (value_get(error, "eventual?") != NULL)
 			return "The index agrees with a record once its puts have had time to spread.";
-		return "A find is as fresh as a get. Only --consistency-models eventual lets the index lag behind.";
+		return "A find is as up to date as a get. Only --consistency-models eventual lets the index lag "
+		       "behind.";
 	}
 	return "Each put takes effect at one moment, and a get returns the last one.";
 }

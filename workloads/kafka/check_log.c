@@ -212,7 +212,7 @@ sorted_set(struct kafka *kafka, const struct kafka_key *key, const struct kafka_
 	for (i = 0; i < place->count; i++)
 		value_push(kafka->arena, set, sorted[i].value);
 	if (!comparable)
-		kafka_fail(kafka, "messages at one offset cannot be compared: they are not of one kind");
+		kafka_fail(kafka, "messages at one offset cannot be compared: they are of different types");
 	free(sorted);
 	return set;
 }

@@ -251,7 +251,7 @@ sort(struct kafka *kafka, struct sorted *sorted, size_t count)
 	for (i = 1; i < count; i++)
 		value_compare(sorted[i - 1].value, sorted[i].value, &comparable);
 	if (!comparable)
-		kafka_fail(kafka, "unseen messages or their keys cannot be compared: they are not of one kind");
+		kafka_fail(kafka, "unseen messages or their keys cannot be compared: they are of different types");
 }
 
 /* The last operation that succeeded. Its time is that of the report. */

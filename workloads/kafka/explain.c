@@ -9,14 +9,15 @@
 
 const struct meaning kafka_meanings[] = {
     /* Errors. */
-    {"duplicate", "A message is at several offsets of a log."},
+    {"duplicate", "A message appears at several offsets of a log."},
     {"inconsistent-offsets", "Several messages are at the same offset of a log."},
     {"int-nonmonotonic-poll", "A single poll returned messages out of order, or a message twice."},
     {"int-nonmonotonic-send", "A transaction sent messages, and a later one got a lower offset."},
     {"int-poll-skip", "A single poll left out a message between two that it returned."},
-    {"int-send-skip", "Between the messages of a transaction, there is one of another transaction. This is allowed."},
+    {"int-send-skip",
+	"A message from another transaction lies between the messages of a transaction. This is allowed."},
     {"lost-write",
-	"A message was acknowledged, and successful polls returned later ones of its log, but never this one."},
+	"A message was acknowledged, and successful polls returned later messages from its log, but never this one."},
     {"nonmonotonic-poll", "A client went back in a log: it polled a message again, or an earlier one."},
     {"nonmonotonic-send", "A client sent two messages one after the other, and the second one got a lower offset."},
     {"poll-skip", "A client left out a message between one poll and the next."},
@@ -25,8 +26,8 @@ const struct meaning kafka_meanings[] = {
 
     /* Other keys of the result. */
     {"error-types", "The names of all errors that were found, whether they are allowed or not."},
-    {"info-txn-causes", "The errors that left the outcome of operations open."},
-    {"worst-realtime-lag", "The oldest data that a client got: how many seconds old it was, when, and of which key."},
+    {"info-txn-causes", "The errors that left the outcome of operations unknown."},
+    {"worst-realtime-lag", "The oldest data that a client got: its age in seconds, when it was polled, and its key."},
     {0},
 };
 
@@ -394,8 +395,7 @@ tell_lost(struct finding *finding, const struct evidence *evidence, const struct
 	const struct op *poll = first_poll_past(evidence->history, key, send);
 
 	finding_printf(finding, title,
-	    SENTENCE(
-		"kafka-passed-over message key", "Message %s of key %s was acknowledged, but polls passed over it"),
+	    SENTENCE("kafka-passed-over message key", "Message %s of key %s was acknowledged, but polls skipped it"),
 	    words_value(finding->arena, message), words_value(finding->arena, key));
 	follow(finding, evidence->history, message, send, poll);
 	if (poll != NULL) /* so that no row elides the gap */
@@ -441,7 +441,7 @@ static const struct {
 	void (*tell)(struct finding *, const struct evidence *, const struct value *error);
 	const char *promised;
 } errors[] = {
-    {"duplicate", tell_duplicate, "A message is in the log once."},
+    {"duplicate", tell_duplicate, "Each message appears in the log only once."},
     {"inconsistent-offsets", tell_shared_offset, "An offset of a key always has the same message."},
     {"lost-write", tell_lost, "A client that polls past the offset of an acknowledged message gets that message."},
     {"nonmonotonic-send", tell_step, "A client's sends to a key get increasing offsets."},

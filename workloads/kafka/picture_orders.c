@@ -247,8 +247,9 @@ fill_picture(struct arena *arena, struct order *o, struct picture *picture)
 
 	picture->grid = grid;
 	picture->note = arena_printf(arena,
-	    "A cell has the message that was sent or polled at that offset. Shaded offsets have several messages, and "
-	    "what an error names is red. These are %zu of %zu offsets, and %zu of the %zu operations that saw them.",
+	    "Each cell shows the message that was sent or polled at that offset. Shaded offsets have several messages, "
+	    "and the cells involved in an error are red. These are %zu of %zu offsets, and %zu of the %zu operations "
+	    "that saw them.",
 	    grid.columns - 1, key->place_count, grid.rows - 1, operations);
 }
 

@@ -189,9 +189,8 @@ kafka_picture_lag(struct gallery *gallery, struct kafka *kafka)
 	struct picture picture = {
 	    .name = "realtime-lag",
 	    .title = "Lag of each client, s",
-	    .note =
-		"At each poll: for how long one of the client's keys has had a later offset than the client has got. "
-		"A copy that is stuck gives a line that rises by one second each second.",
+	    .note = "Each poll shows how long one of the client's keys has had a newer offset than the client has "
+		    "seen. A stuck replica appears as a line that rises by one second per second.",
 	    .kind = PICTURE_PLOT,
 	};
 

@@ -17,7 +17,7 @@
 static const struct error_kind invented = {
     "invented-commit", "A node lists only offsets that clients have committed, and leaves out other keys."};
 static const struct error_kind zero = {"uncommitted-zero",
-    "A node may leave out a key without a commit. If it lists 0, a client cannot tell that from a commit of 0."};
+    "A node may leave out a key without a commit. If it lists 0, a client cannot distinguish that from a commit of 0."};
 static const struct error_kind nonmonotonic = {
     "nonmonotonic-commit", "With monotonic reads, a node never lists a lower offset than before."};
 static const struct error_kind missing = {"missing-commit",

@@ -5,12 +5,11 @@
 
 const struct meaning limit_meanings[] = {
     /* Errors. */
-    {"needless-refusal", "A take was not granted, although no fault stood in the way and demand had been low for 2 s."},
+    {"needless-refusal", "A take was not granted, although no fault prevented it and demand had been low for 2 s."},
     {"over-limit", "Within some window, more tokens were granted than the burst and the rate allow."},
 
     /* Other keys of the result. */
-    {"steady-count",
-	"How many takes had to be granted, since no fault stood in the way and demand had been low for 2 s."},
+    {"steady-count", "How many takes had to be granted, since no fault prevented it and demand had been low for 2 s."},
     {0},
 };
 

@@ -4,7 +4,7 @@
 const struct meaning lock_meanings[] = {
     /* Errors. */
     {"free-lock-refused", "A free lock was not granted."},
-    {"holder-refused", "The holder of the lock could not write, or not release it."},
+    {"holder-refused", "The lock's holder could not write, or could not release the lock."},
     {"lock-stuck", "Nobody got the lock for a long time, and no fault explains it."},
     {"old-token", "A later acquire did not get a greater token than an earlier one."},
     {"overlap", "Two clients held the lock at the same time."},
@@ -19,7 +19,8 @@ const struct meaning lock_meanings[] = {
 
 const struct meaning lock_promises[] = {
     {"old-token", "An acquire that is sent after another one was answered gets a greater token."},
-    {"overlap", "Claims never overlap. A claim lasts until its release, or for its ttl from the request on."},
+    {"overlap",
+	"Claims never overlap. A claim lasts until it is released, or until its ttl has passed since the request."},
     {"stale-write", "Once a write is acknowledged, later writes with smaller tokens get error 22."},
     {0},
 };

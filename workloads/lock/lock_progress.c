@@ -112,7 +112,7 @@ judge_use(struct progress *p, const struct acquire *a, const struct op *asked, c
 		return;
 	named_error_tell(p->arena, &p->errors[HOLDER_REFUSED], a->ended, ended,
 	    SENTENCE("lock-holder-refused process from to kind time",
-		"Process %lld had the lock from %.3f s to %.3f s. It asked for a %s at %.3f s, and had no success."),
+		"Process %lld had the lock from %.3f s to %.3f s. It asked for a %s at %.3f s, which did not succeed."),
 	    (long long)asked->process, named_error_seconds(a->ended), (double)expiry(a) / (double)S_NS, asked->f,
 	    named_error_seconds(asked));
 }
@@ -202,7 +202,7 @@ judge_refusals(struct progress *p)
 			if (has_started && !has_rival && a->asked->time > blocked && is_plain_refusal(a, 2 * p->lag_ns))
 				named_error_tell(p->arena, &p->errors[FREE_REFUSED], NULL, a->ended,
 				    "Process %lld asked at %.3f s, and did not get the lock. All earlier claims were "
-				    "released or over, and nobody else was asking.",
+				    "released or had expired, and nobody else was asking.",
 				    (long long)a->asked->process, named_error_seconds(a->asked));
 			if (refusals >= STUCK_REFUSALS &&
 			    a->asked->time - first->asked->time - p->longest_ns > p->fault_free.settle_ns)
@@ -275,8 +275,8 @@ judge_releases(struct progress *p)
 			unexpired = MAX(expiry(a), lease_end(a) - p->lag_ns);
 	}
 	named_error_tell(p->arena, &p->errors[RELEASE_IGNORED], example.ended, example.released,
-	    "%zu times the lock was released early while others wanted it. Nobody ever got it before the last claim "
-	    "would have run out anyway.",
+	    "%zu times the lock was released early while others wanted it. But nobody ever got it before the released "
+	    "claim would have expired anyway.",
 	    wasted);
 }
 
@@ -303,7 +303,8 @@ lock_progress_judge(struct arena *arena, const struct history *history, const st
 		judge_refusals(&p);
 		judge_releases(&p);
 		if (is_always_late(&p))
-			unproven = "every grant came after its time to live, so no client ever had the lock";
+			unproven =
+			    "every grant arrived after its time to live had passed, so no client ever had the lock";
 	}
 	free(p.acquires);
 	return unproven;

@@ -5,7 +5,7 @@
 
 const struct meaning mapreduce_meanings[] = {
     /* Errors. */
-    {"wrong-count", "A job's result differs from counting its words one after another."},
+    {"wrong-count", "A job's result differs from a sequential count of its words."},
 
     /* Other keys of the result. */
     {"job-count", "How many jobs succeeded, and were checked."},
@@ -46,8 +46,8 @@ mapreduce_finding(struct finding *finding, const struct evidence *evidence)
 	wrong = count_wrong(&right, op->value, &word);
 	finding->title = tally_of(&right, word) == 0 ? SENTENCE("mapreduce-invented-word",
 							   "A job's result has a word that is in none of its splits")
-						     : SENTENCE("mapreduce-wrong", "The counts of words are wrong");
-	finding->promised = "A job's result is that of counting its words one after another.";
+						     : SENTENCE("mapreduce-wrong", "The word counts are wrong");
+	finding->promised = "A job's result equals a sequential count of its words.";
 	finding->expected = value_int(finding->arena, tally_of(&right, word));
 	finding->actual = value_find(op->value, word);
 	finding_printf(finding, seen,

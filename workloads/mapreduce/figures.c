@@ -141,7 +141,7 @@ rushed_jobs(struct finding *finding, const struct run *run, const struct trace *
 		if (rush == NULL || count++ > 0)
 			continue;
 		finding->promised =
-		    "Other nodes map the splits. Each maps one at a time, and takes the job's ms for it.";
+		    "Other nodes map the splits. Each node maps one split at a time, and spends the job's ms on it.";
 		finding_printf(
 		    finding, seen, "%s answered a job at %s. %s", op->node, words_time(finding->arena, op->time), rush);
 		finding_op(finding, op);
@@ -167,7 +167,7 @@ tell_repeats(const struct job *job, const struct value *word, int64_t count)
 
 	finding->promised = "Workers add up the counts of a word, so the coordinator gets only the sum.";
 	finding_printf(finding, seen,
-	    "%s was told of the word %s %" PRId64 " times during the job that it answered at %s.", job->answered->node,
+	    "%s received the word %s %" PRId64 " times during the job that it answered at %s.", job->answered->node,
 	    words_value(finding->arena, word), count, words_time(finding->arena, job->answered->time));
 	finding_op(finding, job->answered);
 	for (const struct trace_message *m = job->request; m < job->reply; m++)
@@ -260,7 +260,8 @@ job_duration_ms(struct finding *finding, const struct run *run, const struct tra
 	}
 	if (worst == NULL)
 		return 0;
-	finding->promised = "While its own node and more than half of all nodes run, a job succeeds soon.";
+	finding->promised =
+	    "A job succeeds quickly as long as its own node and more than half of all nodes are running.";
 	finding_printf(finding, seen, "%s got a job at %s, which %s at %s%s.", worst->node,
 	    words_time(finding->arena, ops[worst->pair].time), worst->type == OP_OK ? "succeeded" : "failed",
 	    words_time(finding->arena, worst->time),
@@ -275,7 +276,7 @@ job_duration_ms(struct finding *finding, const struct run *run, const struct tra
 
 const struct workload_figure mapreduce_figures[] = {
     {"rushed-jobs", "of the jobs were answered before workers could have mapped their splits", rushed_jobs, true},
-    {"word-repeats", "times a coordinator was told of the same word during one job", word_repeats, true},
+    {"word-repeats", "times a coordinator received the same word during one job", word_repeats, true},
     {"job-ms", "milliseconds for a job while enough nodes were running", job_duration_ms, true},
     {0},
 };

@@ -51,7 +51,7 @@ members_finding(struct finding *finding, const struct evidence *evidence)
 	if (op == NULL)
 		return false;
 	finding_title_of_error(finding, evidence, name);
-	finding->promised = "From 10 s after the last fault on, every node names exactly the nodes that are alive.";
+	finding->promised = "Starting 10 s after the last fault, every node names exactly the nodes that are alive.";
 	if (member != NULL)
 		tell_member(finding, evidence, name, op, member);
 	else

@@ -5,9 +5,9 @@
 
 const struct meaning or_set_meanings[] = {
     /* Errors. */
-    {"kept-element", "A remove left an add that its node had shown."},
+    {"kept-element", "A remove did not cancel an add that its node had already shown."},
     {"missing-element",
-	"A final read lacks an element that was added, with an acknowledgement, after every remove of it had ended."},
+	"A final read lacks an element whose add began after every remove of it had ended, and was acknowledged."},
     {"removed-element",
 	"A final read returned an element although each node that had added it removed it later, or nobody added it."},
     {"repeated-element", "A read returned an element more than once."},

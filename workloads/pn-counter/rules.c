@@ -11,7 +11,7 @@
 #include "harness/value/sentence.h"
 
 static const struct error_kind impossible = {
-    "impossible-read", "A read counts no add twice, and none that nobody has asked for."};
+    "impossible-read", "A read counts only adds that clients requested, and counts no add twice."};
 static const struct error_kind nonmonotonic = {
     "nonmonotonic-read", "With monotonic reads, a counter that only grows never shrinks at a node."};
 static const struct error_kind wrong_sum = {

@@ -161,7 +161,7 @@ judge(struct registers *r, const struct history *history)
 		value_table_free(&r->keys[i].readers);
 	}
 	named_errors_put(r->arena, result, r->errors, ERRORS,
-	    r->proven ? NULL : "a final read failed, or a key that was written has none");
+	    r->proven ? NULL : "a final read failed, or a written key has no final read");
 	value_put_int(r->arena, result, "key-count", (int64_t)r->names.count);
 	return result;
 }

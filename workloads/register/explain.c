@@ -7,7 +7,7 @@ const struct meaning register_meanings[] = {
     /* Errors. */
     {"diverged", "Final reads of a key returned different values."},
     {"overwritten-value",
-	"A final read returned what had been overwritten. A client had read it before it wrote, or it is nil."},
+	"A final read returned an overwritten value. It is nil, or a client had read it and then written another."},
     {"unwritten-value", "A final read returned a value that nobody had written, or whose write had been refused."},
 
     /* Other keys of the result. */
@@ -60,7 +60,7 @@ registers_finding(struct finding *finding, const struct evidence *evidence)
 		return finding_of_register(finding, evidence);
 	finding_title_of_error(finding, evidence, name);
 	finding->promised =
-	    "In the end all nodes read one value that was written, and that no client read and then overwrote.";
+	    "In the end all nodes read the same written value, and never one that a client read and then overwrote.";
 	finding->actual = evidence_item(final->value, 1);
 	finding_printf(finding, seen, SENTENCE("register-final-read", "The final read of key %s at %s returned %s%s."),
 	    words_value(finding->arena, evidence_item(final->value, 0)), evidence_node(final),

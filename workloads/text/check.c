@@ -27,11 +27,11 @@ enum { INVENTED, REPEATED, MISPLACED, REORDERED, LOST, REVIVED, DIVERGED, ALWAYS
 
 const struct meaning text_meanings[] = {
     [INVENTED] = {"invented-character", "A document has a character that was never inserted."},
-    [REPEATED] = {"repeated-character", "A character was typed once, but is there twice."},
-    [MISPLACED] = {"misplaced-edit", "An edit was not done at its index."},
+    [REPEATED] = {"repeated-character", "A character was typed once, but appears twice."},
+    [MISPLACED] = {"misplaced-edit", "An edit was applied at the wrong index."},
     [REORDERED] = {"reordered", "Two characters changed their order."},
     [LOST] = {"lost-character", "A character is missing, although nobody deleted it."},
-    [REVIVED] = {"revived-character", "A deleted character is there again, or still."},
+    [REVIVED] = {"revived-character", "A deleted character came back, or never disappeared."},
     [DIVERGED] = {"diverged", "The nodes have different texts in the end."},
 
     /* Other keys of the result. */
@@ -42,11 +42,11 @@ const struct meaning text_meanings[] = {
 const struct meaning text_promises[] = {
     {"invented-character", "A document has only characters that were inserted into it."},
     {"repeated-character", "Each insert takes effect once."},
-    {"misplaced-edit", "An edit is done at its index, or at the end if the text is too short for that."},
+    {"misplaced-edit", "An edit is applied at its index, or at the end if the text is too short."},
     {"reordered", "Two characters have the same order at all nodes, and at all times."},
     {"lost-character", "A character stays until it is deleted, and reaches every node."},
     {"revived-character", "A deleted character never comes back, and in the end it is gone at every node."},
-    {"diverged", "After the faults, all nodes come to the same text."},
+    {"diverged", "After the faults, all nodes converge to the same text."},
     {0},
 };
 
@@ -190,7 +190,7 @@ check_characters(struct judge *judge, const struct op *op, const struct value *t
 		}
 		if (++counts[(int)*c] > character->typed) {
 			REPORT(judge, REPEATED, character->known, op,
-			    "%s. That has \"%c\" more often than it was typed.", answer_text(judge, op), *c);
+			    "%s. That contains \"%c\" more often than it was typed.", answer_text(judge, op), *c);
 			return false;
 		}
 	}
@@ -204,8 +204,8 @@ check_insert(struct judge *judge, const struct op *op)
 	size_t place = result->length >= text->length ? place_of(op, result->length - text->length) : 0;
 
 	if (strncmp(result->text + place, text->text, text->length) != 0)
-		REPORT(judge, MISPLACED, NULL, op, "%s. But %s should be at index %zu of that.", answer_text(judge, op),
-		    check_text(judge->arena, text), place);
+		REPORT(judge, MISPLACED, NULL, op, "%s. But %s should be at index %zu of that text.",
+		    answer_text(judge, op), check_text(judge->arena, text), place);
 }
 
 /* Returns the text as it was before a delete, or NULL if the answer cannot be right. */
@@ -218,7 +218,7 @@ undo_delete(struct judge *judge, const struct op *op)
 	if (!documents_is_ascii(result) || (deleted->length == 0 && result->length == 0))
 		return result;
 	if (deleted->length != 1 || !documents_is_ascii(deleted)) {
-		REPORT(judge, MISPLACED, NULL, op, "%s. But a delete takes one character, unless the text is empty.",
+		REPORT(judge, MISPLACED, NULL, op, "%s. But a delete removes one character, unless the text is empty.",
 		    answer_text(judge, op));
 		return NULL;
 	}
@@ -270,9 +270,9 @@ check_order(struct judge *judge, const struct op *op, const struct value *text)
 				REPORT(judge, REORDERED, other, op, "%s. But %s.%s",
 				    order_text(judge, other, order[k], order[i]),
 				    order_text(judge, op, order[i], order[k]),
-				    is_by_index
-					? SENTENCE("text-wrong-delete", " Or else the delete took the wrong character.")
-					: "");
+				    is_by_index ? SENTENCE("text-wrong-delete",
+						      " Or else the delete removed the wrong character.")
+						: "");
 				return;
 			}
 			if (judge->before[(int)order[i]][(int)order[k]] == NULL)
@@ -492,7 +492,7 @@ check_text_editing(struct arena *arena, const struct history *history, const str
 	free(library.documents);
 	if (odd != NULL)
 		return check_failed(arena,
-		    "operation %" PRId64 " is no insert, delete or read of the workload text: %s", odd->index,
+		    "operation %" PRId64 " is not an insert, delete or read of the workload text: %s", odd->index,
 		    check_text(arena, odd->value));
 	always_refused_judge(arena, history, options, NULL, &judge->errors[ALWAYS_REFUSED]);
 	named_errors_put(arena, result, judge->errors, ERRORS,

@@ -28,7 +28,7 @@ tell_old(struct finding *finding, const struct sighting *read, const struct sigh
 		finding_printf(
 		    finding, seen, SENTENCE("txn-went-back first second", "%s. After that, %s."), first, second);
 	else
-		finding_printf(finding, seen, "%s, in place of %s. After that, %s.", first,
+		finding_printf(finding, seen, "%s, replacing %s. After that, %s.", first,
 		    words_value(finding->arena, read->value), second);
 }
 
@@ -126,7 +126,8 @@ misses_a_part(struct finding *finding, const struct sightings *reader, const str
 			continue;
 		if (finding->seen != NULL)
 			return true;
-		finding->promised = "A transaction that sees one write of another sees all of them, or later ones.";
+		finding->promised =
+		    "A transaction that sees one of another transaction's writes sees all of them, or later values.";
 		finding_printf(finding, seen,
 		    "At %s one transaction at %s wrote %s under key %s and %s under key %s. At %s one at %s read that "
 		    "%s, "
@@ -175,7 +176,8 @@ is_dirty(struct finding *finding, const struct sightings *writer, const struct s
 			continue;
 		if (finding->seen != NULL)
 			return true;
-		finding->promised = "Two transactions that write the same keys have the same order under all of them.";
+		finding->promised =
+		    "Two transactions that write the same keys are in the same order on all of those keys.";
 		finding_printf(finding, seen,
 		    "Under key %s, the value %s of a transaction at %s replaced the %s of one at %s. But under key %s "
 		    "the second one's %s replaced the first one's %s.",
@@ -254,7 +256,7 @@ failed_audits(struct finding *finding, const struct run *run, const struct trace
 const struct workload_figure txn_rw_register_figures[] = {
     {"stale-ms", "milliseconds after a value was replaced, a read still found it", stale_ms, false},
     {"reverted-reads", "of the reads found a value that their own node had replaced", reverted_reads, false},
-    {"fractured-reads", "of the transactions saw only a part of another one", fractured_reads, false},
+    {"fractured-reads", "of the transactions saw only part of another transaction", fractured_reads, false},
     {"dirty-writes", "of the transactions came before another under one key, and after it under another", dirty_writes,
 	false},
     {"diverged-keys", "of the keys had different values at different nodes in the end", diverged_keys, false},

@@ -7,7 +7,8 @@
 static const struct error_kind misread = {"misread-own-write",
     "The operations of a transaction take effect in their order, so a read sees the earlier writes and no later one."};
 static const struct error_kind not_last = {"wrong-final-value",
-    "In the end a key has the last write of a transaction that has committed, and that no other one has followed."};
+    "In the end a key holds the last write of a committed transaction, and no other writer came "
+    "after that transaction."};
 
 struct versions {
 	struct accesses all;
@@ -178,7 +179,7 @@ why_later(const struct versions *v, const struct access *final, const struct acc
 		return NULL;
 	if (v->replaced[other - v->all.items] == final && review_node(r, other->txn) == review_node(r, final->txn))
 		return "A later one at the same node read that, and";
-	return forbids(v, ANOMALY_G0_REALTIME) ? "A transaction that began after its end" : NULL;
+	return forbids(v, ANOMALY_G0_REALTIME) ? "A transaction that began after it ended" : NULL;
 }
 
 /* `later` is NULL if the transaction of the final value has failed. */

@@ -12,8 +12,8 @@
 
 static const struct error_kind g0 = {
     "G0", "Read uncommitted forbids write cycles: the writes of any two transactions take effect in one order."};
-static const struct error_kind g1c = {
-    "G1c", "Read committed forbids a cycle of transactions in which each reads or replaces a write of the one before."};
+static const struct error_kind g1c = {"G1c",
+    "Read committed forbids a cycle of transactions in which each reads or replaces a write of the previous one."};
 /* Either the writes of two transactions were interleaved, or a read has ignored the write before it. */
 static const struct error_kind hidden = {
     "hidden-own-write", "A transaction reads its own write, unless a later transaction has replaced that."};
@@ -110,7 +110,7 @@ witness_dependency(const struct accesses *all, const struct dependency *d, size_
 		break;
 	case READ_INSTEAD:
 		review_witness(r, d->to->txn, "T%zu wrote %s to key %s", to, new, key);
-		review_witness(r, d->from->txn, "T%zu read that in place of its own %s", from, old);
+		review_witness(r, d->from->txn, "T%zu read that instead of its own %s", from, old);
 		break;
 	case OUTLASTED:
 		review_witness(r, d->to->txn, "T%zu wrote %s to key %s", to, new, key);
@@ -139,8 +139,7 @@ tell_cycle(const struct search *s, const struct error_kind *kind)
 	}
 	find_cycle(s, at, before);
 	if (kind == &hidden)
-		review_title(
-		    s->all->review, "a transaction read the value of an earlier one in place of its own write");
+		review_title(s->all->review, "a transaction read the value of an earlier one instead of its own write");
 	else
 		review_title(s->all->review, "each of %zu transactions %s a write of the %s (%s)", shortest,
 		    kind == &g0 ? "replaced" : "read or replaced", shortest == 2 ? "other" : "next", kind->name);

@@ -257,7 +257,7 @@ check_unique_ids(struct arena *arena, const struct history *history, const struc
 	if (!timed)
 		result = check_failed(arena, "an operation lacks its time, so the order of ids cannot be judged");
 	else if (!ids.comparable && needs_order(result, options))
-		result = check_failed(arena, "the ids cannot be compared: they are not of one kind");
+		result = check_failed(arena, "the ids cannot be compared: they are of different types");
 	value_table_free(&ids.table);
 	free(ids.counts);
 	return result;

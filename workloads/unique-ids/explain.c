@@ -7,7 +7,7 @@
 
 const struct meaning unique_ids_meanings[] = {
     /* Errors. */
-    {"unordered-ids", "An id is not greater than one that was answered long enough before."},
+    {"unordered-ids", "An id is not greater than one that was returned sufficiently long before it."},
 
     /* Other keys of the result. */
     {"acknowledged-count", "How many ids the nodes gave out."},
@@ -17,7 +17,7 @@ const struct meaning unique_ids_meanings[] = {
 };
 
 const struct meaning unique_ids_promises[] = {
-    {"unordered-ids", "An id is greater than every id that was answered long enough before its request."},
+    {"unordered-ids", "An id is greater than every id that was returned sufficiently long before its request."},
     {0},
 };
 

@@ -380,7 +380,7 @@ connected(struct call *call, const struct value *reply)
 	else if (!is_natural(session))
 		call_malformed(call, reply, "a session is an integer from 0 to 2^63 - 1");
 	else if (handle->session != NULL && !value_equal(session, handle->session))
-		call_malformed(call, reply, "it names another session than the request");
+		call_malformed(call, reply, "its session differs from the request's session");
 	else if (take_reply(call, reply)) {
 		handle->session = session;
 		go_on(call);
@@ -407,10 +407,10 @@ flaw_of(struct call *call, const struct value *reply)
 	switch (kind_of(call)) {
 	case CREATE:
 		if (!has_flag(call, "sequential"))
-			return value_equal(path, asked) ? NULL : "its path is another than that of the request";
+			return value_equal(path, asked) ? NULL : "its path differs from the request's path";
 		if (!is_path(path) || path->length != asked->length + SEQUENCE_DIGITS ||
 		    memcmp(path->text, asked->text, asked->length) != 0 || zookeeper_sequence(path) == -1)
-			return "the path of a sequential znode is that of the request, followed by 10 digits";
+			return "a sequential znode's path is the requested path, followed by 10 digits";
 		return NULL;
 	case SET:
 	case GET:

@@ -492,7 +492,8 @@ replay_set(const struct model *model, struct znode *znode)
 	if (step->refusal != NOT_REFUSED) {
 		if (step->expected == -1)
 			REPORT(model, WRONG_VERSION, earlier,
-			    "%s has another version than expected. But the set expected none.", subject(model, znode));
+			    "%s was refused for its version. But the set did not name a version.",
+			    subject(model, znode));
 		else if (step->expected == version)
 			REPORT(model, WRONG_VERSION, earlier,
 			    "%s does not have the expected version %" PRId64
@@ -609,8 +610,7 @@ check_missed_events(const struct model *model)
 		else
 			REPORT(model, MISSED_EVENT, watch->changed_by,
 			    "A session began to watch the %s with %s. There was a change by the time of %s. The "
-			    "session has "
-			    "got as far as %s, but has had no event.",
+			    "session has reached %s, but has had no event.",
 			    what, text_of(model, watch->set_by), text_of(model, watch->changed_by),
 			    text_of(model, model->step));
 		*link = watch->next_of_session;

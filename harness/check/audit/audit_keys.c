@@ -68,11 +68,12 @@ lacks_key(struct arena *arena, const struct op *op, const char *const *fields)
 {
 	if (fields == NULL)
 		return arena_printf(
-		    arena, "the value of operation %lld (:%s) is no pair [key value]", (long long)op->index, op->f);
+		    arena, "the value of operation %lld (:%s) is not a [key value] pair", (long long)op->index, op->f);
 	while (fields[1] != NULL && audit_field(op, fields[0]) != NULL)
 		fields++;
 	return arena_printf(arena,
-	    "operation %lld (:%s) has no :%s. If that field names no object, give --ignore %s, or another --key",
+	    "operation %lld (:%s) has no :%s. If that field does not identify an object, give --ignore %s, or another "
+	    "--key",
 	    (long long)op->index, op->f, fields[0], fields[0]);
 }
 

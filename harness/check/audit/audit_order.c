@@ -145,7 +145,7 @@ audit_sort(struct arena *arena, const struct history *history, enum reading_orde
 	for (size_t i = 0; i < history->count; i++)
 		ops[i].index = (int64_t)i;
 	value_push(arena, warnings,
-	    value_string(arena, "the operations were numbered anew from 0, in the order that was judged"));
+	    value_string(arena, "the operations were renumbered from 0, in the order that was judged"));
 	return history_derive(arena, history, ops, history->count);
 }
 

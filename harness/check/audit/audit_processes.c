@@ -64,7 +64,7 @@ choose_numbers(
 		return NULL;
 	value_push(arena, warnings,
 	    value_printf(
-		arena, "Jepsen ignores processes with names; here they are clients: %s", buffer_string(&shown)));
+		arena, "Jepsen ignores named processes, but eddy treats them as clients: %s", buffer_string(&shown)));
 	buffer_free(&shown);
 	return numbers;
 }
@@ -80,7 +80,7 @@ warn_of_others(
 			continue;
 		value_push(arena, warnings,
 		    value_printf(arena,
-			"operation %lld (:%s) and others of its process were not judged: that is no client",
+			"operation %lld (:%s) and others of its process were not judged: that process is not a client",
 			(long long)op->index, op->f));
 		return;
 	}

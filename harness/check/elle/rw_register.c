@@ -180,7 +180,7 @@ first_value_is_not_written(const struct rw_register *rw)
 		if (elle->mops[i].write && elle->mops[i].count > 0 &&
 		    is_first_value(rw, elle->elements[elle->mops[i].first]))
 			return elle_fail(
-			    rw->elle, "the value of --initial is written again, so reads of it tell no order");
+			    rw->elle, "the value of --initial is written again, so reads of it imply no order");
 	return true;
 }
 

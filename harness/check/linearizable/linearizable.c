@@ -185,7 +185,7 @@ check_keys(struct keys *keys)
 		judge_all(keys);
 		result = compose(keys, sorted, count);
 	} else {
-		result = check_failed(keys->arena, "the keys cannot be compared: they are not of one kind");
+		result = check_failed(keys->arena, "the keys cannot be compared: they are of different types");
 	}
 	free(sorted);
 	return result;

@@ -279,7 +279,7 @@ put_cause(const struct register_report *r, struct value *map)
 	value_put_keyword(r->arena, map, "error",
 	    value_printf(r->arena,
 		"the search for an order reached its limit at operation %lld: too many operations overlap or have no "
-		"answer. `eddy check --search-budget MILLIONS` allows more steps and memory; it was %lld",
+		"answer. `eddy check --search-budget MILLIONS` allows more steps and memory; the limit was %lld",
 		index_of_stop(r), (long long)r->millions));
 }
 
@@ -418,7 +418,7 @@ register_explain(const struct register_report *r, const struct value *key)
 		buffer_append_string(&name, ": ");
 	}
 	say(r, lines, "%snothing explains what operation %lld returned%s", buffer_string(&name), index_of_stop(r),
-	    r->search->now.count == 0 ? ", together with all before; the first error may be an earlier one" : "");
+	    r->search->now.count == 0 ? ", given all earlier operations; the first error may be an earlier one" : "");
 	buffer_free(&name);
 	say_before(r, lines);
 	for (size_t i = 0; i < r->object->count && shown < OPEN_SHOWN; i++)
@@ -427,8 +427,8 @@ register_explain(const struct register_report *r, const struct value *key)
 	if (!r->search->is_partial)
 		say_states(r, lines);
 	else if (r->search->now.count > 0)
-		say(r, lines, "  by then the %s %s, in one of the orders that explain all before", r->object->held,
-		    check_text(r->arena, state_value(r, register_state(r->search, 0))));
+		say(r, lines, "  by then the %s %s, in one of the orders that explain all earlier operations",
+		    r->object->held, check_text(r->arena, state_value(r, register_state(r->search, 0))));
 	say_op(r, lines, r->search->at, "  (does not fit)");
 	say_spelling(r, lines);
 	return lines;

@@ -305,7 +305,7 @@ case_table_tick(struct case_table *view)
 	}
 	printf("%zu of %zu ended, %lld s", ended, view->count, (long long)(now - view->started));
 	if (ended + running < view->count)
-		printf("; %zu waiting until the machine has time", view->count - ended - running);
+		printf("; %zu waiting for a free processor", view->count - ended - running);
 	putchar('\n');
 	view->live++;
 	fflush(stdout);
@@ -412,8 +412,8 @@ explain_missed(const struct case_table *view)
 	for (size_t i = 0; i < view->count; i++)
 		missed += view->rows[i].runs[0]->missed != NULL;
 	if (missed > 0 && !view->compare && !view->overview)
-		printf("! %zu missed a performance target, which is no failure in real time: the machine may have been "
-		       "busy\n",
+		printf("! %zu missed a performance target, which does not count as a failure in real time: the machine "
+		       "may have been busy\n",
 		    missed);
 }
 

@@ -32,7 +32,7 @@ print_effort(const struct explored *explored)
 	else if (explored->runs == 0)
 		printf("unknown: no path has finished\n");
 	else if (!explored->has_success)
-		printf("unknown: no operation succeeded on any path. If the node is right, give it more --ops\n");
+		printf("unknown: no operation succeeded on any path. If the node is correct, give it more --ops\n");
 	else
 		printf("all %svalid\n", explored->end == EXPLORE_ALL ? "" : "were ");
 }

@@ -181,7 +181,7 @@ read_run(struct real_run *real, struct arena *arena, const char *folder, struct 
 		return read_of_maelstrom(real, folder, error);
 	if (!read_test_command(&line, entry)) {
 		buffer_printf(error,
-		    "%s is no run of `eddy test` or of Maelstrom. Name the folder of such a run, or let `eddy why` "
+		    "%s is not a run of `eddy test` or Maelstrom. Name the folder of such a run, or let `eddy why` "
 		    "show how to repeat a simulation",
 		    folder);
 		return false;

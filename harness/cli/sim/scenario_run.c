@@ -52,7 +52,8 @@ find_seed_for_disk(const char *path, struct scenario *scenario)
 		      "failure now",
 		    path, FURTHER_SEEDS);
 	} else if (tried > 0) {
-		warnx("%s was recorded with the disk of an earlier release. Its failure now takes --seed %" PRIu64,
+		warnx(
+		    "%s was recorded with the disk of an earlier release. To see its failure now, use --seed %" PRIu64,
 		    path, *seed);
 	}
 	scenario->options.last_seed = *seed;
@@ -74,7 +75,7 @@ compare_with_record(const char *path, const struct scenario *scenario, const str
 	    !failure_is_as_recorded(earlier, scenario->comment, false))
 		fprintf(stderr,
 		    "eddy: %s was recorded as '%s', but now ends as '%s'. The node, the flags or eddy have changed. "
-		    "Another timing can hide a bug: sweep again to be sure\n",
+		    "Different timing can hide a bug: sweep again to be sure\n",
 		    path, scenario->comment, now);
 }
 

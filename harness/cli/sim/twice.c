@@ -115,7 +115,7 @@ compare(struct trial trials[2], const struct test_options *test)
 		: "files outside its directory, the times of files, /proc, or the processor's own random numbers");
 	if (!test->cluster.node.cooperative && vtime_shows_random())
 		fputs("This machine cannot hide the instruction rdrand, which C++'s std::random_device uses.\n"
-		      "That takes a processor with the flag cpuid_fault in /proc/cpuinfo.\n",
+		      "That requires a processor with the flag cpuid_fault in /proc/cpuinfo.\n",
 		    stderr);
 }
 /* NOLINTEND(clang-analyzer-unix.Malloc) */

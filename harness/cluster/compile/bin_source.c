@@ -102,7 +102,7 @@ why_not_built(const char *bin)
 	if ((in_path = os_find_in_path(bin)) == NULL)
 		return NULL;
 	free(in_path);
-	return "PATH has a program of that name; write ./ before it to mean the source";
+	return "PATH has a program of that name; put ./ in front if you mean the source";
 }
 
 /* Says which one eddy takes, if a name is both here and in PATH. */
@@ -113,9 +113,9 @@ tell_namesake(const char *bin)
 	char *other = found != NULL ? realpath(found, NULL) : NULL;
 
 	if (other != NULL && strcmp(here, other) != 0 && os_is_program(bin))
-		warnx("this takes ./%s, and not %s", bin, found);
+		warnx("this uses ./%s, not %s", bin, found);
 	else if (other != NULL && strcmp(here, other) != 0)
-		warnx("warning: this takes %s, since ./%s is no executable file", found, bin);
+		warnx("warning: this uses %s, since ./%s is not an executable file", found, bin);
 	free(here);
 	free(found);
 	free(other);

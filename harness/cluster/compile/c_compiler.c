@@ -23,7 +23,7 @@ c_compiler_default(const char *source)
 		return "cc";
 	status = tool_ask(&(struct tool){.source = source, .missing = TOOL_CC_MISSING},
 	    arena_printf(&arena, "set -- --for-nodes '%s'\n%s", TOOLCHAIN_CC, script),
-	    "needs a C compiler, and the search for one has failed", &arena, &found);
+	    "needs a C compiler, and the search for one failed", &arena, &found);
 	tool_end();
 	if (status != 0) {
 		found = NULL;

@@ -354,8 +354,8 @@ follow_origin(const char *binary, step_fn *const *steps)
 	    (change = c_origin_change(&origin, &arena)) == NULL)
 		status = take_steps(&(struct build){.word = binary, .quiet = true}, steps);
 	if (change != NULL)
-		warnx("warning: %s since %s was built. So eddy has only that binary, and cannot check it for errors in "
-		      "C. Build it again",
+		warnx("warning: %s since %s was built. So eddy has only that binary, and cannot check it for memory "
+		      "errors. Build it again",
 		    change, binary);
 	else if (status != 0)
 		warnx("warning: %s is not checked for memory errors, since its sources do not compile here", binary);

@@ -207,7 +207,7 @@ build(struct recipe_job *job)
 	if (*choice.all == '\0')
 		return tool_fail(EXIT_ARGUMENTS, "%s is a library: add src/main.rs to its project", job->tool.source);
 	return tool_fail(EXIT_ARGUMENTS, "%s %s. Name the main file of one:%s", job->tool.source,
-	    choice.count > 1 ? "has several binaries" : "is no binary", choice.all);
+	    choice.count > 1 ? "has several binaries" : "is not a binary", choice.all);
 }
 
 static void

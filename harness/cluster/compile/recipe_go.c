@@ -70,7 +70,7 @@ compile(const struct recipe_job *job, const char *flags, const char *package)
 	else if (job->is_file)
 		problem = "does not compile. If the program has more files, name their folder";
 	if ((status = tool_run(&job->tool, command, problem)) == 0 && !os_is_program(job->output))
-		return tool_fail(EXIT_ARGUMENTS, "%s is no program: its package is not main", job->tool.source);
+		return tool_fail(EXIT_ARGUMENTS, "%s is not a program: its package is not main", job->tool.source);
 	return status;
 }
 

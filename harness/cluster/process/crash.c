@@ -22,7 +22,7 @@ crash_cause(int signal)
 		       "borrowed value)";
 	case SIGSEGV:
 	case SIGBUS:
-		return "a NULL pointer or freed memory was used, or a recursion did not end";
+		return "a NULL pointer or freed memory was used, or the stack overflowed in a recursion";
 	case SIGFPE:
 		return "an integer was divided by zero";
 	case SIGKILL:

@@ -29,7 +29,7 @@ doubt_words(
 	if (brought == NULL || brought->ended > read->ended)
 		return "";
 	return arena_printf(arena,
-	    " But %s still lacked it %s after a message with it had come, so its way may be longer.",
+	    " But %s still lacked it %s after a message containing it had arrived, so its path may be longer.",
 	    cost_word(arena, trace_name(t->trace, read->dest)),
 	    words_duration(arena, read->ended_ns - brought->ended_ns));
 }
@@ -67,7 +67,7 @@ add_value(struct arena *arena, struct costs *costs, const char *rank, const stru
 		    cost_path_words(arena, path, t));
 	buffer_append_string(&text, doubt_words(arena, t, &spread, value->lacking));
 	if (unseen > 0)
-		buffer_printf(&text, " Its way to %s is unknown: eddy cannot tell which message has the value.",
+		buffer_printf(&text, " Its path to %s is unknown: eddy cannot tell which message carries the value.",
 		    words_count(arena, unseen, "node"));
 	path->words = words_take(arena, &text);
 }

@@ -63,7 +63,7 @@ deadline_choose(struct arena *arena, struct student *student, const char *deadli
 	if (taken == NULL) {
 		student->late = true;
 		chosen.refusal = arena_printf(
-		    arena, "no attempt met the deadline; the last is of %s", deadline_in_words(arena, last));
+		    arena, "no attempt met the deadline; the last is dated %s", deadline_in_words(arena, last));
 		return chosen;
 	}
 	for (struct roster_entry **entry = &student->entries; *entry != NULL;)
@@ -72,7 +72,7 @@ deadline_choose(struct arena *arena, struct student *student, const char *deadli
 		else
 			entry = &(*entry)->next;
 	if (all > 1)
-		chosen.note = arena_printf(arena, "took attempt %d of %d, of %s, the last one%s", in_time, all,
+		chosen.note = arena_printf(arena, "took attempt %d of %d, dated %s, the last one%s", in_time, all,
 		    deadline_in_words(arena, taken), in_time < all ? " " DEADLINE_NOTE : "");
 	return chosen;
 }

@@ -4,7 +4,7 @@
 
 #include "roster.h"
 
-#define DEADLINE_FORM "a date and perhaps a time, as the names of the submissions have them: '2031-05-17 23:59'"
+#define DEADLINE_FORM "a date and an optional time, as in the names of the submissions: '2031-05-17 23:59'"
 #define DEADLINE_NOTE "before the deadline" /* in the note of an attempt, if there were later ones */
 
 /* Returns the last second that a deadline includes, in the form of an attempt's date. Returns NULL if it is no date. */

@@ -402,7 +402,7 @@ begin(struct roster *roster, const struct grading *g, const char *class, const c
 	settings_write(s, g->deadline);
 	remove_former(roster, students);
 	if (g->unfinished.is_resumed)
-		printf("Going on with the unfinished grading in %s.\n", s->out);
+		printf("Resuming the unfinished grading in %s.\n", s->out);
 	if (*roster->left_out != '\0')
 		printf("Left out, since they belong to no student: %s\n", name_shown(s->arena, roster->left_out));
 }
@@ -419,7 +419,7 @@ finish(const struct grading *g, int interrupt)
 	unfinished_close(&g->unfinished, interrupt == 0 && !g->broke);
 	if (interrupt != 0) {
 		printf("Interrupted: %zu of %zu submissions marked, in %s/" GRADEBOOK_CSV
-		       ". The same command goes on.\n",
+		       ". Run the same command to continue.\n",
 		    marked, count, g->s->out);
 		return 128 + interrupt;
 	}
@@ -428,7 +428,7 @@ finish(const struct grading *g, int interrupt)
 		    words_count(g->s->arena, g->undated, "submission"));
 	if (g->s->secret == NULL)
 		puts("No secret was given, so this grading used the public seeds, which students can try themselves. "
-		     "For others, set $" CONFINEMENT_SECRET ".");
+		     "For other seeds, set $" CONFINEMENT_SECRET ".");
 	printf("%zu of %zu submissions graded: %s has marks.csv, marks.json and students/NAME/" FOLDER_REPORT "\n",
 	    marked, count, g->s->out);
 	if (marked < count)

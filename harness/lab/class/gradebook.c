@@ -124,8 +124,8 @@ gradebook_write_results(const struct submission *s, const json_t *marks, const c
 		output = arena_printf(
 		    s->arena, "%s\nThis score of 0 is not a grade. Hand in again, or tell your teacher.", output);
 	else if (*output != '\0' && s->secret != NULL)
-		output =
-		    "These runs had other seeds than yours. `eddy lab --secret WORD` draws new ones from any word.";
+		output = "These runs used different seeds from yours. `eddy lab --secret WORD` draws new ones from any "
+			 "word.";
 	if (*notes != '\0')
 		output = arena_printf(s->arena, "%s%sNotes: %s.", output, *output != '\0' ? "\n" : "", notes);
 	results = json_pack("{s:I, s:s, s:s, s:s, s:o}", "score", json_integer_value(json_object_get(marks, "points")),
@@ -213,6 +213,6 @@ gradebook_read(struct arena *arena, const char *folder)
 
 	if (!json_is_array(all))
 		errx(EXIT_ARGUMENTS, "%s has no grades of `eddy lab grade`: %s", folder,
-		    all == NULL ? error.text : SUBMISSION_MARKS " is no array");
+		    all == NULL ? error.text : SUBMISSION_MARKS " is not an array");
 	return all;
 }

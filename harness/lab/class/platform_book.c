@@ -289,8 +289,8 @@ platform_book_read(struct platform_book *book, struct arena *arena, const char *
 		errx(EXIT_ARGUMENTS, "%s: %s", path, why);
 	if ((format = recognise(book)) == NULL)
 		errx(EXIT_ARGUMENTS,
-		    "%s is no gradebook of Canvas, Moodle or Blackboard. Export it in English, with a column for the "
-		    "lab, and keep its titles",
+		    "%s is not a Canvas, Moodle or Blackboard gradebook. Export it in English, with a column for the "
+		    "lab, and keep its column titles",
 		    path);
 	if (book->sheet.open_quote != 0)
 		errx(EXIT_ARGUMENTS, "%s:%d: a quote is not closed: export it again", path, book->sheet.open_quote);

@@ -141,8 +141,8 @@ points_for(struct filling *f, const struct book_student *student, const json_t *
 	char mark = f->book.sheet.separator == ';' ? ',' : '.', *text, *dot;
 
 	if (*student->possible != '\0' && !read_number(f, student->possible, &most, &mark))
-		errx(EXIT_ARGUMENTS, "%s: it is not clear how many points '%s' is: write it as in 1000 or 12.5",
-		    f->path, name_shown(f->arena, student->possible));
+		errx(EXIT_ARGUMENTS, "%s: it is not clear how many points '%s' is: write it like 1000 or 12.5", f->path,
+		    name_shown(f->arena, student->possible));
 	f->lacks_scale |= most == 0;
 	if (most > 0 && possible > 0 && most != possible) {
 		f->is_scaled = true;
@@ -208,8 +208,8 @@ print_outcome(struct filling *f, const char *output)
 	const bool is_unmatched = f->unmatched.length > 0;
 	bool needs_teacher;
 
-	print_list("These rows have no submission, and stay as they were", &f->absent);
-	print_list("These students are exempt, and their rows stay as they were", &f->kept);
+	print_list("These rows have no submission, and were left unchanged", &f->absent);
+	print_list("These students are exempt, and their rows were left unchanged", &f->kept);
 	print_list("These grades replace earlier ones", &f->replaced);
 	needs_teacher = print_list("These submissions have no grade", &f->ungraded);
 	needs_teacher |=
@@ -218,9 +218,9 @@ print_outcome(struct filling *f, const char *output)
 		puts(
 		    "The gradebook is not UTF-8, so its names were read as Latin-1. If they differ, save it as UTF-8.");
 	if (f->is_scaled)
-		puts("The points are scaled to the most that the column allows.");
+		puts("The points are scaled to the column's maximum.");
 	if (f->lacks_scale)
-		puts("The file does not say how many points the column allows, so they are the lab's own.");
+		puts("The file does not say how many points the column allows, so the lab's points are used unscaled.");
 	printf("%zu of %zu rows of %s filled in, in the column \"%s\". Import %s\n", f->filled, f->book.count,
 	    f->book.kind, name_shown(f->arena, spreadsheet_cell(f->book.titles, f->book.column)), output);
 	return needs_teacher ? GRADEBOOK_EXIT_UNMARKED : 0;

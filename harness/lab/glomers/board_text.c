@@ -195,7 +195,7 @@ add_untested(struct summary *s)
 	}
 	add_files(s, &other_nodes, "init is answered, but not the requests of any challenge");
 	add_files(s, &no_nodes, "not a node; such a file exits without answering init");
-	add_files(s, &r->old_builds, "eddy tests the source in place of a binary. Name a binary to test it");
+	add_files(s, &r->old_builds, "eddy tests the source instead of a binary. Name a binary to test it");
 	add_files(s, &r->scripts, "eddy starts a shell script only if you name it");
 }
 

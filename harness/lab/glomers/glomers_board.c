@@ -59,9 +59,8 @@ refuse(const struct board *b)
 			warnx("%s is %s.", strcmp(p->folder, ".") == 0 ? "this folder" : p->folder,
 			    board_project_advice(b, p));
 	if (r->count > 0)
-		warnx(
-		    "some of these files may not be nodes, and eddy cannot confine them here. That takes " CONFINE_NEEDS
-		    ". Name each program that you want to test:");
+		warnx("some of these files may not be nodes, and eddy cannot confine them here. That "
+		      "requires " CONFINE_NEEDS ". Name each program that you want to test:");
 	for (size_t i = 0; i < r->count; i++)
 		fprintf(stderr, "  %s\n",
 		    glomers_command_for(&b->programs[i].entrant, b->chosen[1] == NULL ? b->chosen[0] : NULL));

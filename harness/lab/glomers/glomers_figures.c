@@ -167,7 +167,7 @@ glomers_figures(
 	print_figure(&c, "wait.max", "longest wait of a client, ms");
 	if (figure_of(theirs, "timeouts") + figure_of(ours, "timeouts") > 0)
 		print_figure(&c, "timeouts", "operations that timed out");
-	printf("  Ours is the node %s, simulated with the same flags and seed.\n", challenge->node[0]);
+	printf("  \"Ours\" is the built-in node %s, simulated with the same flags and seed.\n", challenge->node[0]);
 }
 
 static const char *

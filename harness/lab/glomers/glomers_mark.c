@@ -346,7 +346,7 @@ sweep(struct searching *s, const struct challenge_test *test, struct glomers_run
 		printf("nothing %sfound in %s\n", s->known.kind != NULL ? "more severe " : "",
 		    words_count(s->m->arena, (size_t)runs, "run"));
 	else if (summary != NULL && runs == 0 && evidence_number(summary, "too_many_messages") == 0)
-		puts("no run has finished in time. --search gives it more.");
+		puts("no run finished in time. --search allows more time.");
 	else
 		printf("no result%s; see %s\n",
 		    evidence_number(summary, "cut_short") > 0 ? ", since runs had too many messages" : "",
@@ -399,7 +399,7 @@ search_on(struct searching *s, const struct challenge_test *test)
 			s->severity = s->known.severity;
 		}
 		if (s->known.severity > SEVERITY_FAILURE && ranks_has(&s->listed, s->known.kind))
-			printf("    That is the finding %s again.\n", s->known.kind);
+			printf("    That repeats the finding %s.\n", s->known.kind);
 		else if (s->known.severity > SEVERITY_FAILURE)
 			printf("    Found: %s.\n    Explain it: %s\n", s->known.title, run.command);
 		else if (s->shown.folder != run.folder)
@@ -467,7 +467,7 @@ print_further_failure(const struct marking *m, const struct mark *mark, const st
 	close_mark(m, mark, ", but a further test has failed");
 	if (screen_window_height(stdout) == 0) /* for scripts */
 		closing_printf(
-		    "Challenge %s is passed, but a further test has found the failure above.\n", mark->challenge->name);
+		    "Challenge %s passed, but a further test found the failure above.\n", mark->challenge->name);
 }
 
 /* ---- one challenge, or several ----------------------------------------------------------- */
@@ -519,12 +519,12 @@ print_figures(const struct marking *m, const struct mark *mark, const struct val
 	if (ours != NULL)
 		glomers_figures(m->arena, challenge, glomers_figures_of(m->arena, &mark->runs[0]), ours);
 	else
-		printf("  There are no figures of our node: see %s/output.txt\n", folder);
+		printf("  There are no figures for the built-in node: see %s/output.txt\n", folder);
 	if (mark->why == NULL && challenge->note != NULL)
 		printf("  %s\n", challenge->note);
 	if (mark->why == NULL && mark->runs[0].not_simulated == NULL)
-		puts("  Yours was simulated, too: computing takes no time, and threads hardly race. For real time add "
-		     "--real.");
+		puts("  Yours was simulated too, so computation takes no time and threads rarely race. For real time, "
+		     "add --real.");
 }
 
 static void
@@ -535,7 +535,7 @@ print_paths(struct arena *arena, const struct mark *mark)
 		printf(" is written on request: %s", mark->runs[0].again);
 	putchar('\n');
 	if (mark->why == NULL && mark->challenge->shows_costs)
-		printf("Costs    after that command, all of them with their lines: eddy why %s\n",
+		printf("Costs    after that command, see all costs with their source lines: eddy why %s\n",
 		    tool_quote(arena, folder_path(arena, mark->runs[0].folder, "latest")));
 }
 
@@ -778,9 +778,8 @@ glomers_mark(struct entrant *e, const char *stage)
 		printf("Warning: %s fails on the requests of %s: %s. To see why: %s\n", e->bin,
 		    doubt.challenge->probe->workload, doubt.finding, glomers_command_for(e, doubt.challenge));
 	if (chosen[0] == NULL) {
-		printf(
-		    "%s answers the requests of no challenge. To see why, name the one that it is for: " GLOMERS_USAGE
-		    "\n",
+		printf("%s does not answer the requests of any challenge. To see why, name the challenge that it is "
+		       "meant for: " GLOMERS_USAGE "\n",
 		    e->bin);
 		junit_add(&m.junit,
 		    &(struct junit_case){.group = GLOMERS_NAME, .name = "any challenge", .outcome = JUNIT_FAILED});

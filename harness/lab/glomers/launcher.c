@@ -23,7 +23,7 @@ refuse_folder(struct arena *arena, const char *folder)
 
 	if (!unbuilt_advise(folder, &advice))
 		buffer_append_string(&advice, "Name a script, or build the program and name its file");
-	errx(EXIT_ARGUMENTS, "%s is a folder, but no Go package or Cargo project. %s.", folder,
+	errx(EXIT_ARGUMENTS, "%s is a folder, but not a Go package or Cargo project. %s.", folder,
 	    words_take(arena, &advice));
 }
 
@@ -50,7 +50,7 @@ refuse_run(const struct entrant *e, const char *stage)
 	shell_words_quote_all(&text, (const char *const[]){os_arguments[0], GLOMERS_NAME, stage, NULL});
 	shell_words_quote_all(&text, (const char *const[]){source, NULL});
 	errx(EXIT_ARGUMENTS,
-	    "nodes start in another directory, so let eddy build the source in place of `%s run`:\n %s", e->bin,
+	    "nodes start in another directory, so let eddy build the source instead of using `%s run`:\n %s", e->bin,
 	    words_take(arena, &text));
 }
 

@@ -235,7 +235,7 @@ check_rules(struct arena *arena, const struct stage *stage, const struct scenari
 	size_t events = ops->count + scenario->faults.count;
 
 	if (scenario->choices.count > 0 || ops->lists_finals)
-		return arena_printf(arena, "%s: a lab allows no lines 'choice' or 'final'", name);
+		return arena_printf(arena, "%s: a lab does not allow 'choice' or 'final' lines", name);
 	if (ops->count == 0)
 		return arena_printf(arena, "%s has no operation yet", name);
 	if (events > (size_t)stage->most)
@@ -333,7 +333,7 @@ attempt_break(const struct submission *s, const struct stage *stage)
 	if (lines != NULL && (why = try_program(s, stage, &answer, false)) == NULL)
 		why = try_program(s, stage, &answer, true);
 	if (why != NULL && s->confine == NULL) /* a class gets no files */
-		printf("To make %s with clicks in a browser: eddy play %s\n", name,
+		printf("To build %s by clicking in a browser: eddy play %s\n", name,
 		    quoted_path(s->arena, s->out, "scenario"));
 	return why;
 }

@@ -38,9 +38,9 @@ static const char apparmor_remedy[] =
     "  sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0";
 
 static const char sandbox_remedy[] =
-    "It needs Linux, the package bubblewrap, and the right to make namespaces. In a container, root can use\n"
+    "It needs Linux, the package bubblewrap, and permission to create namespaces. In a container, root can use\n"
     "--confine user. If you trust the submissions, --confine limits grades them without a sandbox; they can then read\n"
-    "and write all that you can.";
+    "and write everything that you can.";
 
 bool
 confinement_is(const struct submission *s, const char *how)

@@ -166,8 +166,8 @@ copy_lab(void *arg)
 		}
 	copied.folder = h->to;
 	if (lab_check(&copied, s->arena) != 0)
-		errx(EXIT_ARGUMENTS, "the lab's copy does not work. Of a workload it gets the files and folders whose "
-				     "names begin with \"" WORKLOAD "\"");
+		errx(EXIT_ARGUMENTS, "the lab's copy does not work. From a workload, the lab copies only the files and "
+				     "folders whose names begin with \"" WORKLOAD "\"");
 	return 0;
 }
 

@@ -118,7 +118,7 @@ libraries_check(struct arena *arena, const struct lab *lab, const char *folder, 
 
 			if (name == NULL || is_exception(lab, folder_base(*path)))
 				continue;
-			printf("This lab asks you to write that part yourself. Do without %s.\n",
+			printf("This lab asks you to write that part yourself. You may not use %s.\n",
 			    libraries_words(arena, lab));
 			return arena_printf(arena, "%s uses %s from eddy's %s, which this lab forbids", source, name,
 			    folder_base(*path));

@@ -466,10 +466,10 @@ static void
 print_end(struct sheet *sheet, const struct submission *s)
 {
 	if (sheet->locked.length > 0)
-		printf("   locked: %s\n   A grader runs these, too, and so does: eddy lab --all\n",
+		printf("   locked: %s\n   A grader also runs these. To run them yourself: eddy lab --all\n",
 		    buffer_string(&sheet->locked));
 	if (sheet->failures > 1)
-		printf("\nWhat follows is about stage %d. For another one: eddy lab --stage N\n",
+		printf("\nThe details below are for stage %d. For another stage: eddy lab --stage N\n",
 		    sheet->shown.stage->number);
 	if (sheet->failures > 0 || s->only > 0)
 		print_stage(sheet, s);

@@ -90,7 +90,7 @@ submission_hint(struct submission *s, bool pay)
 	const struct stage *stage;
 
 	if (number == 0) {
-		puts("No stage failed in the last run. `eddy lab hint --stage N` has hints for any stage.");
+		puts("No stage failed in the last run. `eddy lab hint --stage N` gives hints for any stage.");
 		return;
 	}
 	stage = &s->lab->stages[number - 1];

@@ -54,9 +54,9 @@ parse(const struct check *c, struct options *options, enum command command, cons
 		for (const char *const *flag = reserved; *flag != NULL; flag++)
 			if (strcspn(*word, "=") == strlen(*flag) && strncmp(*word, *flag, strlen(*flag)) == 0)
 				return arena_printf(
-				    c->arena, "leave out %s: a line 'seeds N' says which runs a stage has", *flag);
+				    c->arena, "leave out %s: a 'seeds N' line says which runs a stage has", *flag);
 	if (case_has_flag(line, "--budgets"))
-		return "leave out --budgets: write each budget as a word of its own";
+		return "leave out --budgets: write each budget as a separate word";
 	shell_words_add_list(&words, line->flags);
 	if (command == COMMAND_SIM)
 		shell_words_add_flag(&words, "--bin", "node");
@@ -131,7 +131,7 @@ check_budgets(const struct check *c, const struct run_line *series, const struct
 			break;
 		if (!results_number(results, name, &number))
 			refuse(c, is_shared ? series->shared_line : series->line,
-			    "there is no figure '%s': take a number in the results of the workload %s, such as "
+			    "there is no figure '%s': use a number from the results of the workload %s, such as "
 			    "servers.msgs-per-op, or one of %s",
 			    name, workload->name, budgets_known(c->arena, workload));
 	}
@@ -150,7 +150,7 @@ check_series(const struct check *c, const struct run_line *series)
 	for (uint64_t seed = 1; options.swarm && seed <= DRAWS; seed++) {
 		swarm_free(&swarm);
 		if (!swarm_draw(&swarm, &options, seed))
-			refuse(c, series->line, "these flags do not go with what --swarm draws, as said above");
+			refuse(c, series->line, "these flags conflict with what --swarm draws; see the message above");
 	}
 	if (!options.swarm && (mistake = workload_refusal(c->arena, &options.test)) != NULL)
 		refuse(c, series->line, "%s", mistake);
@@ -206,7 +206,7 @@ check_programs(const struct check *c, const struct stage *stage)
 	for (size_t i = 0; stage->wrong != NULL && i < sizeof(names) / sizeof(*names); i++)
 		if (registry_find(names[i]) == NULL && !attempt_lab_has(c->lab, c->arena, names[i]))
 			refuse(c, stage->programs_line,
-			    "there is no program '%s': take a file in the lab's folder, or a name from `eddy list`",
+			    "there is no program '%s': use a file in the lab's folder, or a name from `eddy list`",
 			    names[i]);
 }
 
@@ -218,7 +218,7 @@ check_stages(void *arg)
 	for (char *const *word = c->lab->without; *word != NULL; word++)
 		if (strcmp(*word, LIBRARIES_EXCEPT) != 0 && *libraries_named(c->arena, *word) == NULL)
 			refuse(c, c->lab->without_line,
-			    "eddy has no library '%s': take a header such as raft.h, or the word " LIBRARIES_ALGORITHMS,
+			    "eddy has no library '%s': use a header such as raft.h, or the word " LIBRARIES_ALGORITHMS,
 			    *word);
 	outside_look_in(c->lab->folder);
 	for (const struct stage *stage = c->lab->stages; stage < c->lab->stages + c->lab->stage_count; stage++) {

@@ -163,6 +163,6 @@ submission_start(struct submission *s, const char *name)
 	    s->lab->title, language->suffix, buffer_string(&quoted), language_names(s->arena, all),
 	    home_path(HOME_DOCS));
 	if (strcmp(language->suffix, ".c") == 0 && s->lab->without[0] != NULL)
-		printf("Your node must do without %s.\n", libraries_words(s->arena, s->lab));
+		printf("Your node may not use %s.\n", libraries_words(s->arena, s->lab));
 	buffer_free(&quoted);
 }

@@ -418,7 +418,7 @@ note_unfinished(struct run *run, const struct test_options *test, const struct i
 	const char *warning =
 	    in->rounds == INSPECTION_ROUNDS_MAX
 		? "the final state is unknown, since the nodes were still catching up when eddy stopped asking"
-		: "the final state was not checked, since the questions after the test came to no end";
+		: "the final state was not checked, since eddy's queries after the test never finished";
 
 	replace_workload_result(
 	    run, check_warn_of(&run->history.arena, value_get(run->results, "workload"), RANKS_UNCHECKED, warning));

@@ -7,7 +7,7 @@
 #include "harness/value/sentence.h"
 #include "survivors_keys.h"
 
-#define ARRIVES "While a fault lasts, whatever one survivor has acknowledged or shown, all survivors show in the end."
+#define ARRIVES "While a fault lasts, all survivors eventually show whatever one of them has acknowledged or shown."
 
 static const struct error_kind stuck = {"stuck-key", "While a fault lasts, every key works at every survivor."};
 static const struct error_kind missing = {"missing-at-survivor", ARRIVES};
@@ -89,7 +89,7 @@ judge_sum(struct review *r, const struct checked_key *key, const struct key_view
 	if (sum != bound && review_error(r, &missing, key->key, NULL)) {
 		review_title(r,
 		    SENTENCE("survivor-counter counter value node limit sum",
-			"%s is %" PRId64 " at the survivor %s, but the adds make it at %s %" PRId64),
+			"%s is %" PRId64 " at the survivor %s, but the adds sum to at %s %" PRId64),
 		    name_of(r, key), sum, op_at(r, view->read)->node, sum < bound ? "least" : "most", bound);
 		if (key->written > 0)
 			review_witness(r, op_at(r, key->written), "The survivors' last add was acknowledged by %s",

@@ -167,7 +167,7 @@ read_judge_needs(struct arena *arena, const struct value *answer, struct descrip
 		return "\"messages\" must be true or false";
 	description->wants_messages = messages != NULL && messages->boolean;
 	if (description->model != NULL && (description->wants_messages || figures != NULL))
-		return "\"messages\" and \"figures\" are for a judge, so they do not go with \"model\"";
+		return "\"messages\" and \"figures\" are for a judge, so they cannot be combined with \"model\"";
 	if (figures == NULL)
 		return NULL;
 	if (figures->type != VALUE_MAP || figures->count / 2 > ANSWER_FIGURES_MAX)

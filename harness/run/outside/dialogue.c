@@ -122,7 +122,7 @@ reject_answer(struct dialogue *d, const char *wrong, const char *remedy)
 static void
 reject_output(struct dialogue *d, const char *wrong)
 {
-	reject_answer(d, wrong, "It must print one line of JSON for each question, and all else to stderr");
+	reject_answer(d, wrong, "It must print one line of JSON for each question, and everything else to stderr");
 }
 
 bool
@@ -215,7 +215,7 @@ pass_on_log(struct dialogue *d, struct exchange_state *x)
 	fwrite(chunk, 1, (size_t)count, stderr);
 	x->logged += (size_t)count;
 	if (x->logged > DIALOGUE_LOG_MAX)
-		fail_to_answer(d, "wrote more than %zu MiB to stderr. Let it log less", DIALOGUE_LOG_MAX >> 20);
+		fail_to_answer(d, "wrote more than %zu MiB to stderr. Make it log less", DIALOGUE_LOG_MAX >> 20);
 }
 
 /* Waits a short time for the pipes, and serves those that are ready. Returns whether any was. */

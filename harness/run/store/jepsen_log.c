@@ -299,7 +299,7 @@ jepsen_log_stderr(struct jepsen_log *log, const char *node, const char *line, si
 		return;
 	catch_up(log);
 	if (log->stderr_bytes <= STDERR_MAX && (log->stderr_bytes += LINE_HEAD + length) > STDERR_MAX)
-		say(log, "WARN", RUNNER, "eddy.log", "jepsen.log takes no more of the nodes' stderr: see node-logs/");
+		say(log, "WARN", RUNNER, "eddy.log", "jepsen.log omits the rest of the nodes' stderr: see node-logs/");
 	file = log->file;
 	log->file = log->stderr_bytes <= STDERR_MAX ? file : NULL;
 	begin_entry(log, node);

@@ -70,7 +70,7 @@ json_refusal(struct walk *w, const char *name, const struct value *value, int de
 		return is_text(value) ? NULL : must_be(w, name, "text in UTF-8 without a NUL", value);
 	case VALUE_KEYWORD:
 	case VALUE_SYMBOL:
-		return must_be(w, name, "a JSON value, which has its words in double quotes", value);
+		return must_be(w, name, "a JSON value (strings need double quotes)", value);
 	case VALUE_LIST:
 	case VALUE_VECTOR:
 	case VALUE_MAP:
@@ -123,7 +123,7 @@ ordered_refusal(struct walk *w, const char *name, const struct value *value)
 		value_put_string(w->arena, w->firsts, name, value);
 	if (first == NULL || first->type == value->type)
 		return NULL;
-	return arena_printf(w->arena, "%s and %s are not of one kind, so the checker cannot compare them",
+	return arena_printf(w->arena, "%s and %s are of different types, so the checker cannot compare them",
 	    op_value_text(w->arena, first), op_value_text(w->arena, value));
 }
 
@@ -176,7 +176,7 @@ vector_refusal(struct walk *w, const struct op_schema *schema, const struct valu
 	const char *refusal = NULL;
 
 	if (!value_is_sequence(value))
-		return arena_printf(w->arena, "%s is no vector", op_value_text(w->arena, value));
+		return arena_printf(w->arena, "%s is not a vector", op_value_text(w->arena, value));
 	if (is_list && schema->max > 0 && value->count > (size_t)schema->max)
 		return arena_printf(
 		    w->arena, "%s has more than %" PRId64 " items", op_value_text(w->arena, value), schema->max);
@@ -194,7 +194,7 @@ record_refusal(struct walk *w, const struct op_schema *schema, const struct valu
 	const char *refusal = NULL;
 
 	if (value->type != VALUE_MAP)
-		return arena_printf(w->arena, "%s is no map", op_value_text(w->arena, value));
+		return arena_printf(w->arena, "%s is not a map", op_value_text(w->arena, value));
 	for (size_t i = 0; i < value->count && refusal == NULL; i += 2) {
 		const struct op_schema *member = schema->parts;
 

@@ -199,7 +199,7 @@ totals_judge(struct totals *totals, FILE *warnings)
 		    totals->unknown.count == 1 ? "run is unknown:" : "runs are unknown; the first is",
 		    totals->unknown.first);
 	if (is_hopeless(totals))
-		fputs("eddy had to stop a node in every seed so far, so it tries no further ones\n", warnings);
+		fputs("eddy had to stop a node in every seed so far, so it will not try any more\n", warnings);
 	if (totals->unchecked > 0)
 		fputs(CHECKED_OPTIONS_CANNOT "\n", warnings);
 	if (totals->status == 0 &&

@@ -124,10 +124,10 @@ break_off(struct sweep *sweep)
 	}
 	printf("The sweep has finished seeds %" PRIu64 "..%" PRIu64 ".", o->test.seed, reached);
 	if (sweep->journal.keeps)
-		printf(" The same command goes on from there.");
+		printf(" Run the same command to continue from there.");
 	else if (reached < o->last_seed)
 		printf(" For the rest: --seeds %" PRIu64 "..%" PRIu64 "%s", reached + 1, o->last_seed,
-		    !is_part(o) ? ". With --part FILE, the same command would go on." : "");
+		    !is_part(o) ? ". With --part FILE, the same command would resume there." : "");
 	putchar('\n');
 }
 
@@ -342,7 +342,7 @@ judge_all(struct sweep *sweep)
 		    sweep, o->test.seed, is_invalid ? SCREEN_BAD : SCREEN_DOUBTFUL, is_invalid ? "INVALID" : "UNKNOWN");
 		closing_printf("%s\n", buffer_string(&totals->in_vain));
 		if (is_part(o))
-			closing_printf("That holds for this part alone. `eddy merge` judges all parts together.\n");
+			closing_printf("That applies to this part only. `eddy merge` judges all parts together.\n");
 	} else if (totals->status == 0 && !o->test.quiet) {
 		print_passed(sweep);
 		if (is_part(o))

@@ -191,13 +191,13 @@ read_earlier(struct journal *journal)
 	stale = find_stale(&journal->part, journal->options);
 	if (strcmp(then->flags, now->flags) != 0 || (stale == NULL && strcmp(then->date, now->date) != 0))
 		return arena_printf(&journal->arena,
-		    "is of another sweep: remove it, or name another file. It has the results of\n  %sN%s",
+		    "belongs to another sweep: remove it, or name another file. It has the results of\n  %sN%s",
 		    then->subject.before_seed, then->subject.after_seed);
 	if (stale != NULL) {
 		fprintf(stderr, "eddy: all seeds run again, since %s has changed\n", stale);
 		forget(journal);
 	} else {
-		fprintf(stderr, "eddy: going on with the %zu result%s in %s\n", journal->part.results.count,
+		fprintf(stderr, "eddy: resuming with the %zu result%s in %s\n", journal->part.results.count,
 		    journal->part.results.count == 1 ? "" : "s", journal->options->part);
 	}
 	return NULL;

@@ -155,7 +155,7 @@ check_here(struct merge *m, const char *path, const char *name, const char *dige
 	const char *now = inputs_is_shared(name, digest) ? inputs_digest(&m->arena, name) : NULL;
 
 	return now == NULL || strcmp(now, INPUT_ABSENT) == 0 || strcmp(now, digest) == 0 ||
-	       refuse("%s is stale: it has tested another %s than the one here. Run its seeds again", path, name);
+	       refuse("%s is stale: it tested a different %s from the one here. Run its seeds again", path, name);
 }
 
 static bool
@@ -375,7 +375,8 @@ conclude(struct merge *m)
 	struct totals *totals = &m->totals;
 
 	if (m->model_path != NULL && strcmp(m->model.head.version, version_of_eddy) != 0)
-		warnx("warning: these are the results of eddy %s. This version may give other runs for the same seeds",
+		warnx("warning: these are the results of eddy %s. This version may give different runs for the same "
+		      "seeds",
 		    m->model.head.version);
 	if (record_is_unknown(&totals->first_failure) && !totals_fail_together(totals))
 		print_failure(m, &totals->first_failure);

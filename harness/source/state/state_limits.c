@@ -27,8 +27,8 @@ sentence_of(struct arena *arena, const struct noted *noted)
 {
 	switch (noted->limit) {
 	case LIMIT_OPTIMISED:
-		return "The changes name no lines, since the program is optimised. Build it with -O0, or name its C "
-		       "files.";
+		return "The changes have no line numbers, since the program is optimised. Build it with -O0, or name "
+		       "its C files.";
 	case LIMIT_UNRECORDED:
 		return arena_printf(
 		    arena, "eddy may miss changes behind %s, since it has no record of that memory.", noted->variable);
@@ -37,14 +37,14 @@ sentence_of(struct arena *arena, const struct noted *noted)
 		    "This build hides what is behind %s. The checked build shows more (eddy build --checked).",
 		    noted->variable);
 	case LIMIT_TOO_LARGE:
-		return arena_printf(arena, "eddy may miss changes of %s, since it is too large.", noted->variable);
+		return arena_printf(arena, "eddy may miss changes to %s, since it is too large.", noted->variable);
 	case LIMIT_WORK:
 		return "The last steps show no changes, since the state is too large to read so often.";
 	case LIMIT_STATE_TYPE:
-		return "eddy shows nothing of node_state(), since it lacks its type. Write .state_size = sizeof(struct "
-		       "NAME).";
+		return "eddy cannot show node_state(), since it does not know the type. Write .state_size = "
+		       "sizeof(struct NAME).";
 	default:
-		return "eddy shows the changes of variables only for programs that are all in C, or in Python.";
+		return "eddy shows changes to variables only for programs written entirely in C, or in Python.";
 	}
 }
 

@@ -324,7 +324,7 @@ main(int argc, char *argv[])
 	char question[256];
 
 	if (argc != 2)
-		errx(2, "this program is a part of eddy, and no command");
+		errx(2, "this program is part of eddy, and is not meant to be run directly");
 	snprintf(link_path, sizeof(link_path), "/proc/%d/exe", atoi(argv[1]));
 	if (readlink(link_path, own_path, sizeof(own_path) - 1) == -1)
 		err(1, "%s", link_path);

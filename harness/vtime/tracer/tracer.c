@@ -168,8 +168,8 @@ vtime_shows_random(void)
 bool
 vtime_can_trace(struct buffer *error)
 {
-	buffer_append_string(
-	    error, "this system does not let eddy trace programs: that takes Linux on x86-64 or arm64.\n" OTHER_WAYS);
+	buffer_append_string(error,
+	    "this system does not let eddy trace programs: that requires Linux on x86-64 or arm64.\n" OTHER_WAYS);
 	return false;
 }
 

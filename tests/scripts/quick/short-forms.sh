@@ -82,7 +82,7 @@ check "a user's file is not taken for our node" says 1 '^Invalid' "$eddy" test e
 check 'alone, such a name is refused' says 254 'eddy sim echo ./echo' sim echo
 rm echo && mkdir echo
 check 'nor is a folder' says 255 'cannot start ./echo' "$eddy" test echo echo
-check 'alone, its name means our node' says 0 "is no program, so this tests eddy's own node" sim echo
+check 'alone, its name means our node' says 0 "is not a program, so this tests the built-in node" sim echo
 rmdir echo
 check 'a missing workload is named' says 254 'eddy sim WORKLOAD PROGRAM$' sim --node broken:echo-wrong
 check 'a scenario that is only an argument' says 255 'write --replay failing$' sim failing -w echo --node echo

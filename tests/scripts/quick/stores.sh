@@ -254,16 +254,16 @@ for damage in "rm run/$stripe" ": >run/$stripe" "edit $stripe s/gossip/gossop/" 
 	"dd if=\"\$runs/broadcast-lost/$stripe\" of=run/$stripe bs=999 count=1"; do
 	copy broadcast-lost
 	eval "$damage" 2>/dev/null
-	check "$damage" tells 0 'net-journal is cut or damaged .* gossip .* <<missing-value node=n1>>' why run
+	check "$damage" tells 0 'net-journal is truncated or damaged .* gossip .* <<missing-value node=n1>>' why run
 	check 'absence proves nothing' lacks 'lost \(|no reply|in flight|last attempt|no message'
-	check 'the counts are not compared' tells 0 ' AGREE .* the journal is not whole' compare run
+	check 'the counts are not compared' tells 0 ' AGREE .* the journal is incomplete' compare run
 done
 
 copy echo-values
 edit net-journal/6.fressian s/in_reply_to/in_reply_tk/
-check 'a damaged answer is not blamed on its node' tells 0 'cut or damaged' check --strict run
+check 'a damaged answer is not blamed on its node' tells 0 'truncated or damaged' check --strict run
 rm run/net-journal/[1-5].fressian
-check 'nor if it is the only copy' tells 0 'cut or damaged' check --strict run
+check 'nor if it is the only copy' tells 0 'truncated or damaged' check --strict run
 
 # ---- what else the log may say ------------------------------------------------------
 
@@ -277,10 +277,10 @@ dest='java.lang.AssertionError: Assert failed: Invalid dest for message #maelstr
 malformed='clojure.lang.ExceptionInfo: Malformed network message. Node n0 tried to send the following message via STDOUT:||'
 refused "$malformed{:body {}}" 'but n0 printed an empty line'
 refused "$malformed{:dest \"c5\",| :body {:type \"x\"}}" 'but n0 printed a message that cannot be read: no src'
-refused "java.lang.IllegalArgumentException: Don't know" "but n0 printed a line that is no message: .*Don't know"
+refused "java.lang.IllegalArgumentException: Don't know" "but n0 printed a line that is not a message: .*Don't know"
 refused 'java.lang.AssertionError: Assert failed: Invalid source for message {:src "c5", :dest "n0", :body {}}' 'must swap src and dest'
 refused "$dest, :dest \"c5\", :body {}}" 'but n0 answered too late'
-refused "$dest, :dest \"n1\", :body {}}" 'AGREE .valid for both.* wrote to n1 before that had started'
+refused "$dest, :dest \"n1\", :body {}}" 'AGREE .valid for both.* wrote to n1 before that node had started'
 refused "$dest, :dest \"n7\", :body {}}" 'but n0 sent a message whose dest "n7" does not exist'
 edit jepsen.log 's/maelstrom.db: Setting up n1/maelstrom.db: Tearing down n1/'
 check 'during the teardown that is harmless' tells 0 'AGREE .valid for both' compare run

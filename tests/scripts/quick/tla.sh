@@ -92,7 +92,7 @@ check 'doubts the module of a user' prints 1 '^  hint     No single rule' tla va
 answer other '{"line":8,"sent":0}'
 check 'does not believe a TLC that has failed' with STATUS=75 validates 255 'no result, since TLC has failed'
 echo 'Model checking completed.' >"$ANSWERS/other"
-check 'needs a report' validates 255 'TLC has printed no report'
+check 'needs a report' validates 255 'TLC printed no report'
 printf 'Error: No such field.\nError: The behavior up to this point is:\nline = 3\nline = 4\n' >"$ANSWERS/other"
 check 'quotes an error' with STATUS=75 validates 255 '^Error: No such field.$'
 check '... with its step' has_line 'At 0.004 s n1 received add'
@@ -103,7 +103,7 @@ echo 'Error: Error: unrecognized option: -noGenerateSpecTE' >"$ANSWERS/other"
 check 'TLC 1.7.4' with STATUS=1 validates 255 '^This TLC is too old'
 check '... with the version that is needed' has_line 'version 1.8.0 or later'
 check 'no TLC' with TLA2TOOLS= validates 254 'TLA2TOOLS is not set. Download tla2tools.jar'
-check 'no such TLC' with TLA2TOOLS=/nowhere.jar validates 254 'names /nowhere.jar, which is no file'
+check 'no such TLC' with TLA2TOOLS=/nowhere.jar validates 254 'names /nowhere.jar, which is not a file'
 check 'no such module' prints 254 'there is no specification Paxos.tla' tla validate Paxos "$run"
 edit '1s/.*/{"type":"real-time"}/'
 check 'a run in real time' validates 254 'ran in real time.* Use eddy sim'

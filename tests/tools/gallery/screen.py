@@ -22,7 +22,7 @@ PLACE = re.compile(r"  +((?:after )?\S*:\d+(?: -> (?:after )?(?:\S+:)?\d+)?)$", 
 GAP = r"^ *\.\.\.  (\d+) rows? left out$"
 NEED = r"^  (?:row (\d+))? +((?!when it arrives, |n\d+(?: \(.*?\))?: )\S.*(?:\n {20}.*)*)"
 CAUSE = (r"The run (?:was shrunk|has \d|with)|There was no time|It (?:needs|fails|still fails)|Without faults|This shrunk run|"
-         r"The last fault|The time ran out|The history was judged|In the original run|After a line that")
+         r"The last fault|Time ran out|The history was judged|In the original run|After a line that")
 
 
 class Row(NamedTuple):

@@ -181,7 +181,7 @@ warn_of_exempt(struct guest *guest, const struct files *files)
 		if (file_is_regular(files->outside[i]))
 			buffer_printf(&list, "%s%s", list.length > 0 ? ", " : "", files->outside[i]);
 	if (list.length > 0)
-		guest_warn(guest, "exempt", "wrote outside its directory, where power failures take nothing back: %s",
+		guest_warn(guest, "exempt", "wrote outside its directory, where power failures cannot undo writes: %s",
 		    as_one_line(&list));
 	buffer_free(&list);
 }

@@ -155,7 +155,7 @@ explain_refusal(const struct progress *progress, struct buffer *error)
 		    "  in Docker, if its profile is stricter than the default:\n"
 		    "              docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined\n"
 		    "  with Yama:  sysctl kernel.yama.ptrace_scope=1\n"
-		    "  otherwise:  it takes Linux 5.6 or later with /proc, and no `strace -f` around eddy\n");
+		    "  otherwise:  it needs Linux 5.6 or later with /proc, and no `strace -f` around eddy\n");
 }
 
 static void

@@ -48,11 +48,11 @@ check 'no part' edited 1d 'is not a file that'
 keeps() { cp "$1" before && says 254 "$2" right --seeds 2 --rate 6 --part "$1" && cmp "$1" before; }
 printf precious >notes
 check '--part keeps another file' keeps notes 'is not a file that'
-check 'and another sweep' keeps a.part 'is of another sweep'
+check 'and another sweep' keeps a.part 'belongs to another sweep'
 
 named() { echo "$1" >names && right --swarm --rate 5 --nodes-file names --seeds 1 --part n.part; }
 check 'a swarm with a file of nodes' named n1
-check 'depends on its contents' says 254 'is of another sweep' named n2
+check 'depends on its contents' says 254 'belongs to another sweep' named n2
 
 cp "$eddy" eddy && echo >>eddy
 check 'another build' says 0 'since the build of eddy has changed' \
@@ -74,11 +74,11 @@ stop() {
 	wait $!
 }
 kill_children() { ps -A -o ppid= -o pid= | awk -v parent="$1" '$1 == parent { print $2 }' | xargs kill -KILL; }
-how_far='^The sweep has finished seeds 1\.\.[0-9]+\. The same command goes on'
+how_far='^The sweep has finished seeds 1\.\.[0-9]+\. Run the same command to continue'
 check 'a sweep is killed' expect 137 stop kill -KILL
 check 'and leaves no older summary' test ! -e summary
 check 'an interrupted one says how far it came' says 143 "$how_far" stop kill -TERM
-check 'it had gone on' has_line '^eddy: going on with the [0-9]+ results'
+check 'it had gone on' has_line '^eddy: resuming with the [0-9]+ results'
 check 'its summary says so' has_line '"interrupted": true' summary
 ! has ps || check 'so does one that loses a worker' says 255 "$how_far" stop kill_children
 check 'no seed has run twice' test -z "$(grep -h '^{"seed"' cache/eddy/sweeps/* | sort | uniq -d)"
@@ -97,7 +97,7 @@ notices() {
 	shift 2
 	set -- sim -q -w echo --node-count 1 --time-limit 2 --turn-limit 600 --jobs 1 --seeds 2 --part p.part "$@"
 	rm -f p.part
-	"$eddy" "$@" && says 0 'going on with the 2 results' "$eddy" "$@" && "$eddy" merge --seeds 2 p.part &&
+	"$eddy" "$@" && says 0 'resuming with the 2 results' "$eddy" "$@" && "$eddy" merge --seeds 2 p.part &&
 		cp p.part old.part && eval "$edit" && says_text 1 "since $what has changed" "$eddy" "$@" &&
 		says 254 'is stale|do not belong' "$eddy" merge --seeds 2 old.part p.part
 }
@@ -165,7 +165,7 @@ check 'a variable' notices "\$WRONG" 'WRONG=yes' --env WRONG $node
 traced() { "$eddy" sim -q -w echo --time-limit 1 --node-count 1 --turn-limit 600 --jobs 1 "$@" $node; }
 keeps_its_date() {
 	traced --seeds 1 --part d.part && touch app/notes && unset EDDY_DATE &&
-		says 0 'going on' traced --seeds 2 --part d.part
+		says 0 'resuming' traced --seeds 2 --part d.part
 }
 check 'a sweep goes on with its date, and in spite of notes beside the script' keeps_its_date
 

@@ -77,7 +77,7 @@ PARTS = re.compile(
     r"|^(?:```|<!--|!\[).*",
     re.MULTILINE,
 )
-COST = re.compile(r"with (?P<messages>\S+) messages between servers.*after (?P<ms>\d+) ms in the median", re.DOTALL)
+COST = re.compile(r"with (?P<messages>\S+) messages between servers.*a median of (?P<ms>\d+) ms", re.DOTALL)
 UP_TO_NEXT = re.compile(r"(?:.*\n)*[> ]+\d+ +\d+\.\d+ s .*\n(?:(?!Hint: |Replay |Shrink |Next: |\S+ on the workload ).*\n)*")
 
 

@@ -179,11 +179,11 @@ cp "$node" "Lab 1_bo_${first}_node.py" && cp "$scenario" "Lab 1_bo_${first}_brea
 cp "$other" "Lab 1_bo_${second}_node.py" && cp "$node" "Lab 1_cy_${second}_node.py"
 grade 0 '^3 of 3 submissions' "$PWD"
 row 'Lab 1_a_king' 100 '"Ada King","a_king",,""'
-row 'Lab 1_bo' 60 'took attempt 2 of 2, of 2030-01-31 10:00:00, the last one"'
+row 'Lab 1_bo' 60 'took attempt 2 of 2, dated 2030-01-31 10:00:00, the last one"'
 check 'the student reads that, too' has_line 'took attempt 2 of 2' "$marks/students/Lab 1_bo/report.txt"
 cp "$node" di.py
 grade 2 'does not apply to 1 submission' "$PWD" --deadline '2030-01-31 09:59'
-row 'Lab 1_bo' 100 'took attempt 1 of 2, of 2030-01-30 10:00:00, the last one before the deadline'
+row 'Lab 1_bo' 100 'took attempt 1 of 2, dated 2030-01-30 10:00:00, the last one before the deadline'
 row 'Lab 1_cy' '' 'no attempt met the deadline.*,late,'
 again 2 'deadline of this grading is 2030-01-31 09:59:59' "$PWD" --student cy
 check 'a grading without a secret says so' has_line 'used the public seeds'

@@ -58,7 +58,7 @@ repeats() {
 
 # ---- a built-in lab ---------------------------------------------------------
 
-check 'students hear of forbidden libraries' says 0 'must do without .*raft\.h' eddy lab start echo --lang c --out start
+check 'students hear of forbidden libraries' says 0 'may not use .*raft\.h' eddy lab start echo --lang c --out start
 for student in adelaide barnaby cornelia; do cp -R start "$homes/$student"; done
 (cd "$tree" && solve echo c "$homes/adelaide" && solve echo c "$homes/barnaby")
 # This node answers at once. That fails only the second stage, which locks the third.

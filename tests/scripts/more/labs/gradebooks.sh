@@ -87,7 +87,7 @@ sed 's/10\.00/"1,000"/' canvas >book.csv && refuses "how many points '1,000'" --
 sed 's/10\.00/NaN/' canvas >book.csv && refuses "how many points 'NaN'" --column 501
 sed 's/"King, Ada"/King, Ada/' canvas >book.csv && refuses 'book.csv:4: .*more cells' --column 501
 sed 's/Li",/Li,/' canvas >book.csv && refuses 'book.csv:10: a quote is not closed' --column 501
-echo 'name,points' >book.csv && refuses 'is no gradebook'
+echo 'name,points' >book.csv && refuses 'is not a Canvas, Moodle or Blackboard gradebook'
 printf 'PK\3\4\0\0\0' >book.csv && refuses 'not text'
 refuses 'has no grades' --in nowhere
 

@@ -85,7 +85,7 @@ answer 5 break-5.txt "break-5.txt:2: a second 'run'" '# mine' 'run -w echo --nod
 answer 5 break-5.txt "does not allow the fault 'kill'" 'op 1 0 broadcast 1' 'fault 2 start kill - {"n0" []}'
 answer 5 break-5.txt 'the limit is 4' "$(seq -f 'op %g 0 read nil' 5)"
 answer 5 break-5.txt 'the limit is 120' 'op 1000000 0 read nil'
-answer 5 break-5.txt "no lines 'choice' or 'final'" 'op 1 0 broadcast 1' 'final 1.01 1 read nil'
+answer 5 break-5.txt "not allow 'choice' or 'final' lines" 'op 1 0 broadcast 1' 'final 1.01 1 read nil'
 seed() { "$eddy" lab -v --minimise-budget 0 --in "$me" "$@" | grep -o -e '--seed [0-9]*'; }
 check 'a secret gives seeds of its own, always the same' test "$({
 	seed && seed --secret a && seed --secret a && seed --secret b
@@ -202,7 +202,7 @@ mistake "7: there is no program 'g-sett'" 'break 10 x' 'run -w g-set' 'most 3' '
 mistake '4: eddy has no reference' 'break 10 x' 'run -w g-set' 'most 3'
 mistake '4: there is nothing to repair' 'repair 10 x' 'run -w g-set' 'most 3'
 mistake "6: this model knows no anomaly 'G2-iten'" 'judge 10 x' 'allows -w bank' 'forbids -m list-append G2-iten' 'most 3'
-mistake "4: a lab has one line 'without', before" 'without raft.h'
+mistake "4: a lab has one 'without' line, before" 'without raft.h'
 mistake '5: leave out --budgets' 'build 10 x' 'run -w g-set --budgets peers=1'
 stages 'without raft.h rafts.h' 'build 10 x' 'run -w g-set'
 refuses "own/stages:2: eddy has no library 'rafts.h'" --in "$me"

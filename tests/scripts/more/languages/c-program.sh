@@ -146,7 +146,7 @@ for command_status in sim:2 'sim --seeds 2:2' test:0; do
 	check "$command: a checked build that cannot run" says ${command_status#*:} 'checked build died at its start' \
 		env CFLAGS='-include dies.h' "$eddy" $command echo echo.c --node-count 1 --time-limit 1 --rate 50
 done
-check 'with --checked that leaves no verdict' says 2 'UNKNOWN.*no fault of the program' \
+check 'with --checked that leaves no verdict' says 2 'UNKNOWN.*not the program.s fault' \
 	env CFLAGS='-include dies.h' "$eddy" sim echo echo.c --checked
 echo 'static int deep(int n) { volatile char a[2] = {0}; return n == 0 ? 0 : deep(n - 1) + a[n % 2]; }' >deep.h
 with_code 'if (deep(100000) != 0) return;'

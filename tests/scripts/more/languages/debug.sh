@@ -7,7 +7,7 @@ cd "$(dirname "$0")/../../../.." || exit 1
 . tests/scripts/lib.sh
 about='debug: '
 . tests/programs/source/lib.sh
-unchanged='all messages so far were those of the run'
+unchanged='all messages so far matched the run'
 
 # typing 'COMMAND;...' ARGUMENT...
 typing() {

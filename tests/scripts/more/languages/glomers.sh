@@ -59,7 +59,7 @@ check 'so is the first error 13' says 0 '^> .* error .code: 13, text: .oops' in_
 check 'an exception in a thread is shown' says 1 '^  . RuntimeError: the gossip ends' in_python 3b thread-dies
 check 'claims do not count' in_python 3a claims
 check 'text on stdout silences the node' says 1 '^n0 printed .* stdout is for messages only' in_python 3a prints
-check 'a search does not change the mark' says 0 '^Challenge 3a is passed, but a further test' in_python 3a twice 1000
+check 'a search does not change the mark' says 0 '^Challenge 3a passed, but a further test' in_python 3a twice 1000
 check 'and keeps its failure' test -s eddy-results/glomers/3a-search/latest/messages.jsonl
 check 'a wrong echo fails' says 1 '^Challenge 1 \(echo\): FAILED$' glomers --stage 1 --bin "$nodes/../broken/echo-wrong" --junit junit.xml
 check 'also for JUnit' grep -q '<failure' junit.xml
@@ -140,7 +140,7 @@ check 'a failure is still explained' says 1 'c. -> n. +echo' "$eddy" sim -w echo
 
 printf '#!/bin/sh\nif [ -d "%s" ]; then while :; do :; done; fi\nexec "%s"\n' "$PWD/stuck/1-search" "$nodes/echo" >stalls
 chmod +x stalls
-check 'a further test that finishes no run says so' says 0 'a swarm: no run has finished in time' \
+check 'a further test that finishes no run says so' says 0 'a swarm: no run finished in time' \
 	"$eddy" glomers 1 ./stalls --search 1 --jobs 1 --out stuck
 
 # ---- what Maelstrom overlooks -------------------------------------------------
@@ -198,7 +198,7 @@ check 'and are named if that is only a warning' says 0 'n0 and n1 stopped answer
 
 check 'the workload is found' says 0 '^Challenge 4 .*: PASSED$' glomers --bin "$nodes/g-counter"
 check 'a test that fails ends its workload' says 1 '^3d .* not tried, since 3c fails' glomers --bin "$nodes/../broken/broadcast-once"
-check 'a program that knows none' says 1 'requests of no challenge' glomers --bin false
+check 'a program that knows none' says 1 'not answer the requests of any challenge' glomers --bin false
 
 # ---- all challenges -----------------------------------------------------------
 
@@ -237,6 +237,6 @@ done <<EOF
 6b txn-rw-register waits
 6c txn-rw-register each-write
 EOF
-check 'a stale read is found behind the mark' says 0 '^Challenge 4 is passed, but a further test' \
+check 'a stale read is found behind the mark' says 0 '^Challenge 4 passed, but a further test' \
 	glomers --stage 4 --search 1000 --bin ./go -- g-counter stale
 finish

@@ -51,7 +51,7 @@ check 'which eddy says' has_line '^This build hides what is behind votes\. The c
 check 'and it is not quiet about the link' has_line 'no change seen, but eddy cannot read all of votes'
 
 sed 's/sizeof(int)/4/; s/int \*count = node_state(n);/int *count; count = (void *)(node_state)(n);/' third.c >untyped.c
-check 'a state of an unknown type' says 1 '^eddy shows nothing of node_state' \
+check 'a state of an unknown type' says 1 '^eddy cannot show node_state' \
 	"$eddy" sim echo untyped.c --node-count 1 --rate 10 --time-limit 1
 check 'still changes' has_line 'n0: node_state\(\) changed'
 

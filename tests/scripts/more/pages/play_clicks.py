@@ -193,7 +193,7 @@ def test_a_malformed_value_changes_nothing(page: Page) -> None:
             ('"one', "unfinished string"),
             ("[0 1", "needs one value"),
             ("7 8", "needs one value"),
-            ("hello", "words in double quotes, not hello"),
+            ("hello", "need double quotes), not hello"),
         ):
             page.ask("n0", "write", value)
             equal((page.now(), page.events(), page.each("#undo", "disabled")), (0, [], [True]))

@@ -167,10 +167,10 @@ def notes_a_click_that_misses(page: Page) -> None:
         page.ask("n0", "broadcast")
         contains(page.verdict(), "✓ No violation")
         reloads_to(page, lambda: edit("typo.py", "in peers:", "in peers * (len(values) > 1):"), "#message", "changed")
-        contains(page.verdict(), "has hit nothing: there is no message 0 from n0 to n1 to drop")
+        contains(page.verdict(), "hit nothing: there is no message 0 from n0 to n1 to drop")
         equal((page.text("#headline"), page.each("#verdict", "className")), ("? No verdict", ["unknown"]))
         with page.diagram():
-            contains(page.text(".verdict.unknown"), "has hit nothing")
+            contains(page.text(".verdict.unknown"), "hit nothing")
 
 
 def test_a_click_that_finds_no_message_is_no_pass(page: Page) -> None:

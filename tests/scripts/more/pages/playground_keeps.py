@@ -108,7 +108,7 @@ def test_a_typed_value_is_not_sent_again(page: Page) -> None:
 
     open_at(page, "node=broadcast-plain", 3)
     before = lines(page)
-    for typed, reason in ((found(r"broadcast (\d+)", "\n".join(before)), "already"), ('"hello"', "of one kind")):
+    for typed, reason in ((found(r"broadcast (\d+)", "\n".join(before)), "already"), ('"hello"', "of different types")):
         page.ask("n0", "broadcast", typed)
         contains(page.text("#message"), reason)
         equal(lines(page), before)

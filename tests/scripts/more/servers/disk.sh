@@ -106,7 +106,7 @@ check 'also if no call has changed a file' says 1 'n0 loses power: set loses wri
 	unwrapped crash keeper.py --node-files "$scratch/installed" --seeds 1..50 --transcript -- mapped-installed
 check 'and a failure without a loss' says 0 'n0 loses power before it writes set: nothing is lost' \
 	aimed 1 --nemesis kill,disk -- journal
-check 'an exempt file is named' says 0 'power failures take nothing back: .*/outside/set' \
+check 'an exempt file is named' says 0 'power failures cannot undo writes: .*/outside/set' \
 	crash keeper.py -q --seeds 1..1 -- journal-unsynced "$scratch/outside/set"
 
 old="$eddy sim --replay tests/programs/files/old-journal.scenario --minimise-budget 0"

@@ -37,7 +37,7 @@ if has python3; then
 	check 'its scenario shows the loss' says 1 'the power fails: set loses writes' "$eddy" sim --replay "$scratch/scenario" --trace
 
 	old="$eddy sim -q --replay tests/programs/files/old-write.scenario"
-	check 'a scenario of an earlier disk gets a seed that still fails' says 1 'now takes --seed 3$' $old
+	check 'a scenario of an earlier disk gets a seed that still fails' says 1 'now, use --seed 3$' $old
 	check 'a seed that is given stays' says 0 'was recorded as' $old --seed 1
 	check 'writeback saves its write' says 0 'nor the next 20 show its failure' $old --writeback 30
 	check 'unless it comes too late' expect 1 $old --writeback 120

@@ -77,7 +77,7 @@ check 'which helps' says 1 G2-item skew slow --init-timeout 30
 
 # Without its first transaction, this run has a hundred million events.
 last=100000
-check 'an endless experiment is cut short' says 1 'It needs: row 2 .*The time ran out' unwrapped skew restless
+check 'an endless experiment is cut short' says 1 'It needs: row 2 .*Time ran out' unwrapped skew restless
 check 'so is an endless attempt' says 1 ' 2 of 4 operations' skew restless --minimise --scenario "$scratch/small"
 # shellcheck disable=SC2086 # flags
 check 'a server shrinks to its witnesses in a few runs' says 1 'minimised in .* [23] of [0-9]{3} operations' \

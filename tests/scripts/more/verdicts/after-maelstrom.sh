@@ -50,7 +50,7 @@ mv changed own/latest/messages.jsonl
 check 'an offset that only the journal has' says 0 '<<kafka-listed node=n[01] offset=999>>' unwrapped "$eddy" why invented
 for stripe in run/net-journal/*; do
 	mv "$stripe" aside
-	check "no commit is invented without $stripe" says 0 'cut or damaged' "$eddy" check --strict run
+	check "no commit is invented without $stripe" says 0 'truncated or damaged' "$eddy" check --strict run
 	mv aside "$stripe"
 done
 
@@ -143,8 +143,8 @@ check 'the verdicts agree, but not the checkers' says 1 'DIFFER .checkers.* :wor
 # ---- eddy sim RUN ---------------------------------------------------------------------------
 
 sim() { unwrapped "$eddy" sim "$@"; }
-check 'a program that is gone' says 254 'has tested ./broadcast-plain, which is not there' sim "$runs/broadcast-lost"
-check 'a stored simulation' says 254 'is no run of .eddy test. or of Maelstrom' sim own/latest
+check 'a program that is gone' says 254 'tested ./broadcast-plain, which does not exist here' sim "$runs/broadcast-lost"
+check 'a stored simulation' says 254 'is not a run of .eddy test. or Maelstrom' sim own/latest
 check 'a right program' says 0 'No simulation failed as .* seeds 1 to 3. 3 of them passed.* --nemesis partition' \
 	sim "$runs/broadcast-lost" --node broadcast-plain --seeds 3
 check 'another failure' says 1 'seed 1 fails in another way .* None of 2 seeds failed as .* was shrunk' \

@@ -196,7 +196,7 @@ def point_of_no_return(second):
     flags = ["--bin", f"{ROOT}/tests/programs/causes/node.py", "--turn-limit", "600"]
     _, output = eddy("sim", "--replay", "long", "--store", "store", *flags, *UNHURRIED)
     check_explanation(output, "store/latest", Scenario("long", flags),
-                      ["+ ^no return: n0 is killed", "+ 8 fail if they begin after it, and [0-6] if", "+ 7 other faults"])
+                      ["+ ^no return: n0 is killed", "+ 8 fail if they branch off after it, and [0-6] if", "+ 7 other faults"])
 
 
 def broken_nodes():

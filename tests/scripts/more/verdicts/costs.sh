@@ -84,7 +84,7 @@ fi
 
 habit=packed
 teller sim -w broadcast --node-count 3 --time-limit 2 --rate 20 --latency 50 --store packed >packed.txt
-check 'a value in another form is not guessed' says 0 'Its way to 2 nodes is unknown' why packed
+check 'a value in another form is not guessed' says 0 'Its path to 2 nodes is unknown' why packed
 check 'but the messages are' has_line ' [0-9]+ broadcast [0-9]+ [0-9]+ % .* [0-9]+ tell .* teller\.py:[0-9]+'
 
 check 'nor counted' lacks 'already had'
@@ -121,7 +121,7 @@ check 'so nothing was needless' lacks 'already had|Repeats'
 
 habit=late
 teller sim -w broadcast --node-count 2 --time-limit 4 --rate 20 --latency 50 --store late >late.txt
-check 'a later read casts doubt on a way' says 0 'But n. still lacked it .* after a message with it had come' why late
+check 'a later read casts doubt on a way' says 0 'But n. still lacked it .* after a message containing it had arrived' why late
 
 habit=markup
 teller sim -w broadcast --node-count 2 --time-limit 2 --rate 20 --latency 50 --store markup >markup.txt
@@ -136,7 +136,7 @@ assert any("<img id=evil" in span["name"] for span in json.load(open(sys.argv[1]
 # ---- challenges
 
 habit=deaf
-check 'endless repeats get a note' says 0 'PASSED Note: .* repeated messages that had been answered: [0-9]+ tell\.' \
+check 'endless repeats get a note' says 0 'PASSED Note: .* resending messages that had been answered: [0-9]+ tell\.' \
 	unwrapped teller glomers --stage 3c --search 0
 habit=plain
 check 'the right node passes' says 0 'PASSED' teller glomers --stage 3c --search 0

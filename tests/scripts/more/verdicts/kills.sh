@@ -78,7 +78,7 @@ check "it does not fail eddy's way, with that queue" says 0 'replies to clients 
 	'op 0.3 0 echo "b"' 'op 6 0 echo "c"' 'fault 7 restart n0' 'end 12'
 edit scenario 's/--maelstrom-queue/--as-maelstrom/'
 check "Maelstrom's way ignores the node" says 0 'its messages are ignored' "$eddy" sim scenario --store own
-check "and does not claim that eddy's fails it" lacks 'own way of judging'
+check "and does not claim that eddy's fails it" lacks 'own rules'
 
 disguise -w echo --node-count 1 --rate 1 --time-limit 30 --nemesis kill --nemesis-interval 9 --bin "$echo"
 cp run/jepsen.log quiet.log

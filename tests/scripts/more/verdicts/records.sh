@@ -48,7 +48,7 @@ for command in 'sim' 'sim --swarm --seeds 2' 'test'; do
 	check 'has them in no page, log or report' has_no_secret kept kept.xml
 	check 'which name them' has_line ' --env A --env B --env C' kept/latest/jepsen.log
 	check 'and the run can be checked again' says 1 . eddy check kept/latest
-	check 'with its flags' lacks 'flags of the run'
+	check 'with its flags' lacks "flags of the run|run's flags"
 done
 
 # ---- the seeds of a challenge ----------------------------------------------------------
@@ -67,7 +67,7 @@ counts_seeds() {
 }
 export EDDY_CHECKED=off
 check 'a challenge counts the seeds that eddy sim passes' counts_seeds
-check 'and explains one of the others' has_line '^Challenge 4 is passed, but a further test'
+check 'and explains one of the others' has_line '^Challenge 4 passed, but a further test'
 unset EDDY_CHECKED
 
 # Two seconds are too short for a cas to find its value.
