@@ -6,20 +6,20 @@
 set -u
 # shellcheck disable=SC2016 # backquotes that are text
 usage='usage: eddy-sweep [option]... [--] flag...
-Sweeps seeds of `eddy sim flag...` over machines. In DIR are then:
-  failing     one line a seed that failed: the seed, and the command that runs it again
+Spreads the seeds of `eddy sim flag...` over several machines, and writes these files to DIR:
+  failing     one line per failing seed: the seed, and the command that repeats it
   chunks/     what eddy printed for each chunk of seeds, and its part for `eddy merge`
   date        the default of --date, which is the same for all chunks
   joblog      which machine ran which chunk
 Run the same command again to continue with the missing seeds.
-  --seeds A..B     which (default 1..10000)
-  --chunk N        seeds at a time (default 100)
-  --sshlogin LIST  machines, as GNU parallel has them: "8/one,4/user@two,:" (default $SSHLOGIN, or this one)
+  --seeds A..B     the seeds to run (default 1..10000)
+  --chunk N        seeds per chunk (default 100)
+  --sshlogin LIST  machines, in GNU parallel syntax: "8/one,4/user@two,:" (default $SSHLOGIN, or this one)
   --remote DIR     where eddy runs on each of them (default: where it runs here). That is the top of its
                    checkout; an installed eddy runs in the current directory, and needs the same path everywhere
   --dir DIR        where the results go (default: sweep)
   --junit FILE, --summary FILE   as for eddy sim, over all chunks
-  --help           this
+  --help           print this help
 Exit status: 0 all valid, 1 some seeds are not, 2 some are missing or the verdict is unknown,
 254 bad arguments, or DIR has results of another sweep or program.'
 
