@@ -106,7 +106,7 @@ def is_part_of_another(match, sentence):
 
 def reworded_paragraph(text):
     def replace(match):
-        if is_part_of_another(match, old):
+        if sum(match.string[i].isalpha() for i in own_words(match)) < LETTERS_MIN or is_part_of_another(match, old):
             return match[0]
         words = new.with_facts(dict(zip(old.facts, match.groups())))
         if old.parts[0][:1].isalpha() and match[0][0] != old.parts[0][0]:

@@ -61,4 +61,9 @@ is_left_alone() {
 }
 check 'new names of facts change no page' is_left_alone 's/lost node value/lost place item/'
 check 'nor does a new fact' is_left_alone 's/lost place item", "Node/lost time place item", "At %s, node/'
+
+echo 'seen = "%s is %s at the far end.";' >harness/finding.c
+tests/tools/sentences/sentences.sh list >tests/tools/sentences/pinned
+page 'The key is 5 at ...' | tee expected >README.md
+check 'a few short words in a cut line are not a quotation' is_left_alone 's/%s is/%s was/'
 finish
