@@ -30,7 +30,7 @@ static const char usage[] = "usage: eddy play NODE [flags]              a built-
 			    "inject faults. It takes the flags of `eddy sim`. Words after -- go to the node.\n"
 			    "Example: eddy play lin-kv-plain\n"
 			    "\n"
-			    "      --port N                     the port on 127.0.0.1; 0 picks a free one [8080]\n";
+			    "      --port N                     port on 127.0.0.1; 0 picks a free one [8080]\n";
 
 struct arguments {
 	struct arena arena;
