@@ -74,9 +74,8 @@ machine_stalls_words(struct arena *arena, struct machine_stalls stalls)
 		extent = arena_printf(arena, "%lld times, %s in all and %.1f s at most", (long long)stalls.count,
 		    extent, (double)stalls.longest_ms / 1000);
 	return arena_printf(arena,
-	    "The machine stalled %s: eddy's own timers were that late. This can make a correct node too slow, so "
-	    "repeat "
-	    "the test when the machine is less busy.",
+	    "The machine stalled %s: eddy's own timers fired that much too late. This can make a correct node too "
+	    "slow, so repeat the test when the machine is less busy.",
 	    extent);
 }
 

@@ -59,7 +59,7 @@ node_data_begin(struct run *run, const struct cluster_options *o)
 		warn(run, arena_printf(arena,
 			      SENTENCE("old-data directory",
 				  "The nodes began with old data: %s held their files before this run. The checkers "
-				  "assume an empty start, so give each run a new or a relative --data-dir."),
+				  "assume an empty start, so give each run a new --data-dir, or a relative one."),
 			      data));
 	free(made);
 	buffer_free(&error);

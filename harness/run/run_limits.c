@@ -111,7 +111,7 @@ cut_short(struct test *test, enum run_cut cut)
 	if (cut == CUT_MESSAGES && test->run->flood == NULL)
 		buffer_append_string(&text, ". `eddy test` has no such limit");
 	else if (cut == CUT_MESSAGES && loop_is_virtual(test->loop))
-		buffer_append_string(&text, ". A higher --message-limit gives it more room");
+		buffer_append_string(&text, ". A higher --message-limit lets it run longer");
 	test->why_cut = arena_copy(&test->run->history.arena, text.bytes, text.length);
 	test->run->cut = cut;
 	buffer_free(&text);

@@ -24,7 +24,7 @@ note_leak(struct run *run)
 {
 	if (run->leak == NULL || run->signal != 0 || run->cut != CUT_NONE || run_exit_status(run) == 0)
 		return;
-	buffer_printf(&run->report, "%s\nthe run has failed, but that may be the only reason\n", run->leak);
+	buffer_printf(&run->report, "%s\nthe run failed, but that may be the only reason\n", run->leak);
 	run->crashed = true;
 	run->results = NULL;
 }

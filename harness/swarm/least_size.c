@@ -77,7 +77,7 @@ least_size_advise(const struct options *o, struct buffer *text)
 
 	if (!options_has_own_program(o) || has_one_size(o))
 		return;
-	status_set(STATUS_STEP, "finding out which sizes of cluster start");
+	status_set(STATUS_STEP, "finding out which cluster sizes start");
 	size = find_least(o, least, tried);
 	status_clear(STATUS_STEP);
 	if (size == 0)
@@ -86,6 +86,6 @@ least_size_advise(const struct options *o, struct buffer *text)
 	if (size == tried)
 		buffer_printf(text, "one of %d starts.", size);
 	else
-		buffer_printf(text, "those of %d to %d start.", size, tried);
-	buffer_printf(text, " To leave out the small ones: --node-count %d..%d\n", size, most);
+		buffer_printf(text, "clusters of %d to %d start.", size, tried);
+	buffer_printf(text, " To skip the small ones: --node-count %d..%d\n", size, most);
 }

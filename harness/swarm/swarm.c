@@ -713,8 +713,8 @@ swarm_explain(const struct options *o)
 		    !promise_includes(&promise_unlisted, faults[i].name))
 			append_name(&others, faults[i].name);
 	fprintf(stderr,
-	    "eddy: %s does not say which faults it tolerates, so only partitions are drawn. "
-	    "To draw others, too: --nemesis partition,%s\n",
+	    "eddy: %s does not say which faults it tolerates, so the swarm injects only partitions. To add other "
+	    "faults: --nemesis partition,%s\n",
 	    o->test.program_name, buffer_string(&others));
 	buffer_free(&others);
 }

@@ -120,7 +120,7 @@ apply_to_message(const struct fault_world *world, const struct fault_event *even
 		return no_effect(value_printf(
 		    arena, "there is no message %zu from %s to %s to %s", s->number, s->src, s->dest, s->verb->name));
 	if (id == NET_NO_COPY)
-		return no_effect(value_printf(arena, "the link from %s to %s can carry no copy", s->src, s->dest));
+		return no_effect(value_printf(arena, "the link from %s to %s cannot carry a copy", s->src, s->dest));
 	message = value_collection(arena, VALUE_VECTOR);
 	value_push(arena, message, value_string(arena, s->src));
 	value_push(arena, message, value_string(arena, s->dest));
