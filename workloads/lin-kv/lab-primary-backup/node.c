@@ -5,7 +5,7 @@
 
 #include "node.h"
 
-/* Called first, and again after a kill. Servers begin to ping the view service, n0, here. */
+/* Called first, and again after a kill. Servers start their heartbeats to the view service, n0, here. */
 static void
 start(struct node *)
 {

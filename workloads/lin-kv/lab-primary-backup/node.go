@@ -16,7 +16,7 @@ type operation struct {
 	Key, Value, From, To int
 }
 
-// Called first, and again after a kill. Servers begin to ping the view service, n0, here.
+// Called first, and again after a kill. Servers start their heartbeats to the view service, n0, here.
 func start(records []json.RawMessage) {
 }
 

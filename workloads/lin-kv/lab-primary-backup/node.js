@@ -2,7 +2,7 @@
 const helper = require("./helper.js");
 
 /**
- * Called first, and again after a kill. Servers begin to ping the view service, n0, here.
+ * Called first, and again after a kill. Servers start their heartbeats to the view service, n0, here.
  * @type {(records: any[]) => void}
  */
 function start(records) {

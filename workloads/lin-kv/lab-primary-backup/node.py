@@ -6,7 +6,7 @@ from helper import Body
 
 
 def start(records: list[Any]) -> None:
-    """Called first, and again after a kill. Servers begin to ping the view service, n0, here."""
+    """Called first, and again after a kill. Servers start their heartbeats to the view service, n0, here."""
 
 
 def on_operation(src: str, body: Body) -> None:

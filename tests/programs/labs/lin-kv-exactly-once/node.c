@@ -45,8 +45,7 @@ handle_operation(struct node *n, const struct message *m)
 	if (bug(n, BUG_FORGETS_ERRORS) && member(reply, "code") != 0)
 		json_object_set_new(
 		    json_object_get(s->store, "last"), m->src, last != NULL ? json_incref(last) : json_pack("[i]", 0));
-	if (!mistake("stores-only-changes") || (member(reply, "code") == 0 && strcmp(m->type, "read") != 0))
-		save(n);
+	save(n);
 	node_reply(n, m, reply);
 }
 

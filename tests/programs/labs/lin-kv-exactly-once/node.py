@@ -1,6 +1,6 @@
 """A solution of the lab lin-kv-exactly-once. MISTAKE names a mistake to plant.
 
-Unlike the reference node.c it logs each request and performs the log again after a kill. A snapshot keeps the log short.
+Unlike the reference node.c it logs each request, and performs the log again after a kill. Snapshots keep it short.
 """
 from typing import Any, Optional
 
@@ -79,9 +79,9 @@ def answer_again(src: str, body: Body, reply: Body) -> None:
         helper.reply(src, body, reply)
 
 
-def save(client: str, request: Body, reply: Body) -> None:
+def save(client: str, request: Body) -> None:
     global logged
-    if MISTAKE == "nothing-stored" or (MISTAKE == "logs-only-successes" and reply["type"] == "error"):
+    if MISTAKE == "nothing-stored":
         return
     logged += 1
     if logged > LOG_MAX and MISTAKE != "keeps-every-record":
@@ -115,9 +115,9 @@ def on_operation(src: str, body: Body) -> None:
     reply = execute(body)
     remember(src, body, reply)
     if MISTAKE == "answers-before-storing":
-        helper.after(20, lambda: save(src, body, reply))
+        helper.after(20, lambda: save(src, body))
     else:
-        save(src, body, reply)
+        save(src, body)
     helper.reply(src, body, reply)
 
 

@@ -7,7 +7,7 @@
 
 #define MISTAKE "" /* the name of one to plant, besides that of --bug */
 
-constexpr int PING_MS = 100;
+constexpr int HEARTBEAT_MS = 100;
 constexpr int DEAD_MS = 500;
 
 enum {
@@ -33,7 +33,7 @@ struct server {
 	struct view view;
 
 	/* The view service. */
-	json_t *heard; /* by name: the time of the last ping */
+	json_t *heard; /* by name: the time of the last heartbeat */
 	bool is_acknowledged;
 
 	/* A server. */
@@ -113,7 +113,7 @@ change_view(struct server *s, struct name primary, struct name backup)
 }
 
 static void
-handle_ping(struct node *n, const struct message *m)
+handle_heartbeat(struct node *n, const struct message *m)
 {
 	struct server *s = node_state(n);
 	const struct name sender = name_of(text_in(m->body, "name"));
@@ -276,7 +276,8 @@ tick(struct node *n, void *)
 	const bool is_ready = s->batch > 0 || s->view.backup.text[0] == '\0';
 
 	node_send(n, node_peer(n, 0),
-	    json_pack("{s:s, s:s, s:I}", "type", "ping", "name", s->name.text, "ready", is_ready ? s->view.number : 0));
+	    json_pack(
+		"{s:s, s:s, s:I}", "type", "heartbeat", "name", s->name.text, "ready", is_ready ? s->view.number : 0));
 	if (json_object_size(s->message) > 0)
 		node_send(n, node_of(s->view.backup).text, json_copy(s->message));
 }
@@ -313,11 +314,11 @@ start(struct node *n)
 	s->waiting = node_keep(n, json_array());
 	s->message = node_keep(n, json_object());
 	if (node_index(n) > 0)
-		node_every(n, PING_MS, tick, NULL, NULL);
+		node_every(n, HEARTBEAT_MS, tick, NULL, NULL);
 }
 
 static const struct route routes[] = {{"read", handle_operation}, {"write", handle_operation},
-    {"cas", handle_operation}, {"ping", handle_ping}, {"view", handle_view}, {"relay", handle_relay},
+    {"cas", handle_operation}, {"heartbeat", handle_heartbeat}, {"view", handle_view}, {"relay", handle_relay},
     {"batch", handle_batch}, {"confirm", handle_confirm}, {}};
 
 const struct program node_program = {REFERENCE(struct server), .start = start};

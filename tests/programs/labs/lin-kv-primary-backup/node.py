@@ -1,7 +1,7 @@
 """A solution of the lab lin-kv-primary-backup. MISTAKE names a mistake to plant.
 
-Unlike the reference node.c it reports a restart by a ping with the view number 0, and changes no view before the primary
-has acknowledged it. The primary forwards one request at a time, and performs it when the backup has done so.
+Unlike the reference node.c it reports a restart by a heartbeat with the view number 0, and changes no view before the
+primary has acknowledged it. The primary forwards one request at a time, and performs it when the backup has done so.
 """
 from typing import Any, Optional
 
@@ -10,7 +10,7 @@ from helper import Body
 
 MISTAKE = ""
 
-PING_MS, DEAD_MS, FORWARD_MS = (300, 1200, 400) if MISTAKE == "slow-timers" else (100, 500, 100)
+HEARTBEAT_MS, DEAD_MS, FORWARD_MS = (300, 1200, 400) if MISTAKE == "slow-timers" else (100, 500, 100)
 
 view: Body = {"number": 0, "primary": None, "backup": None}
 store: Body = {"values": {}, "last": {}}
@@ -44,7 +44,7 @@ def perform(call: Body) -> Body:
 
 # ---- the view service
 
-heard: dict[str, int] = {}  # by server: the time of its last ping
+heard: dict[str, int] = {}  # by server: the time of its last heartbeat
 acknowledged = False
 
 
@@ -80,7 +80,7 @@ def review(restarted: Optional[str]) -> None:
         change_view(primary)
 
 
-def on_ping(src: str, body: Body) -> None:
+def on_heartbeat(src: str, body: Body) -> None:
     global acknowledged
     heard[src] = helper.now
     if body["number"] == view["number"] and (src == view["primary"] or MISTAKE == "anybody-acknowledges"):
@@ -104,10 +104,10 @@ def is_primary() -> bool:
     return bool(view["primary"] == helper.me)
 
 
-def ping() -> None:
+def beat() -> None:
     number = view["number"] if not is_primary() or MISTAKE == "acknowledges-before-transfer" else max(ready, 1)
-    helper.send(helper.nodes[0], {"type": "ping", "number": number})
-    helper.after(PING_MS, ping)
+    helper.send(helper.nodes[0], {"type": "heartbeat", "number": number})
+    helper.after(HEARTBEAT_MS, beat)
 
 
 def on_view(_: str, body: Body) -> None:
@@ -137,13 +137,14 @@ def advance() -> None:
         finish(perform(queue[0][1]))
     if ready < view["number"]:
         sent = {**store, "last": {}} if MISTAKE == "transfer-without-table" else store
-        question = {"type": "transfer", "store": sent}
+        question: Body = {"type": "transfer", "store": sent}
     elif queue:
         question = {"type": "forward", "client": queue[0][1]["client"], "request": queue[0][1]["request"]}
     else:
         return
     number, is_asking = view["number"], True
-    helper.rpc(view["backup"], {**question, "view": number}, lambda reply: on_answer(number, question, reply), FORWARD_MS)
+    question["view"] = number
+    helper.rpc(view["backup"], question, lambda reply: on_answer(number, question, reply), FORWARD_MS)
 
 
 def on_answer(number: int, question: Body, reply: Body) -> None:
@@ -214,10 +215,10 @@ def on_operation(src: str, body: Body) -> None:
 
 def start(_: list[Any]) -> None:
     if helper.me != helper.nodes[0]:
-        ping()
+        beat()
 
 
 helper.run({
-    "ping": on_ping, "view": on_view, "relay": on_relay, "transfer": on_transfer, "forward": on_forward,
+    "heartbeat": on_heartbeat, "view": on_view, "relay": on_relay, "transfer": on_transfer, "forward": on_forward,
     **dict.fromkeys(("read", "write", "cas"), on_operation),
 }, start)

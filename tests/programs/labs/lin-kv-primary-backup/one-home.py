@@ -40,4 +40,12 @@ def on_operation(src: str, body: Body) -> None:
     helper.rpc(helper.nodes[HOME], call, lambda reply: helper.reply(src, body, reply), 900)
 
 
-helper.run({"relay": on_relay, **dict.fromkeys(("read", "write", "cas"), on_operation)})
+def beat() -> None:
+    """The stages count these."""
+    helper.send(helper.nodes[0], {"type": "heartbeat"})
+    helper.after(1000, beat)
+
+
+helper.run({
+    "heartbeat": lambda src, body: None, "relay": on_relay, **dict.fromkeys(("read", "write", "cas"), on_operation),
+}, lambda records: beat())
