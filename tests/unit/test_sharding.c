@@ -306,6 +306,23 @@ a_refusal_of_another_group_is_not_definite(void **)
 	world_free(&w);
 }
 
+/* Five nodes have every group. A round trip takes a second, and each group's answer takes one or two. */
+static void
+a_node_leaves_all_groups_on_a_slow_network(void **)
+{
+	struct kv_request removal;
+	struct world w;
+	int attempts = 0;
+
+	kv_begin(&w, "lin-kv-sharded", 5, at_rest);
+	w.latency_min_ms = w.latency_max_ms = 500;
+	world_run(&w, 30000);
+	removal = kv_changing(&w, "remove_member", 0);
+	while (kv_ask(&w, attempts % 5, removal) != KV_DONE)
+		assert_in_range(++attempts, 1, 10);
+	world_free(&w);
+}
+
 /* Returns the messages between servers for 1000 operations in 10 s, of which a third are reads. */
 static uint64_t
 count_messages(const char *program)
@@ -351,6 +368,7 @@ main(void)
 	    cmocka_unit_test(other_shards_are_served_during_a_move),
 	    cmocka_unit_test(each_group_may_lose_a_node),
 	    cmocka_unit_test(a_refusal_of_another_group_is_not_definite),
+	    cmocka_unit_test(a_node_leaves_all_groups_on_a_slow_network),
 	    cmocka_unit_test(an_operation_costs_at_most_half_the_messages_of_one_group),
 	};
 

@@ -459,14 +459,16 @@ begin_txn(struct case_run *t, struct client_state *c, int node)
 	const struct test_options options = {.max_txn_length = 4, .max_writes_per_key = 16, .key_count = 5};
 	struct op_template next = {0};
 	struct buffer text = {0};
+	char client[32]; /* each has one request in flight */
 
 	t->workload->generator.generate(t->generator, &t->random, &t->history.arena, &options, &next);
 	c->txn = next.value;
 	c->asked = t->w.now_ms;
 	note(t, c, OP_INVOKE, c->txn);
 	json_write(&text, c->txn);
-	c->id = world_ask(
-	    &t->w, node, json_pack("{s:s, s:o}", "type", "txn", "txn", json_loadb(text.bytes, text.length, 0, NULL)));
+	snprintf(client, sizeof(client), "c%lld", (long long)c->process + 1);
+	c->id = world_ask_from(&t->w, client, node,
+	    json_pack("{s:s, s:o}", "type", "txn", "txn", json_loadb(text.bytes, text.length, 0, NULL)));
 	buffer_free(&text);
 }
 
@@ -648,7 +650,7 @@ static void
 is_strict_serializable_through_restarts(void **state)
 {
 	(void)state;
-	try_seeds(11, 18, DISK, true);
+	try_seeds(11, 30, DISK, true);
 }
 
 int

@@ -16,17 +16,39 @@ is_error(const json_t *reply)
 	return reply == NULL || json_object_get(reply, "code") != NULL;
 }
 
-/* Each group has a session for the request, so a repetition skips the groups that are done. */
+/* One group's part in a change of voters. */
+struct part {
+	struct raft *raft;
+	const json_t *change;
+	json_t *reply;
+};
+
+static void
+change_part(struct node *, void *arg)
+{
+	struct part *part = arg;
+
+	part->reply = task_raft_change_member(part->raft, part->change);
+}
+
+/* All groups change at once. On a slow network they could not even confirm it in turn before the request's deadline. */
 static json_t *
 change_voters(struct sharding *s, const json_t *change)
 {
-	json_t *reply = task_raft_change_member(s->controller.raft, change);
+	struct part parts[GROUPS_MAX + 1] = {};
+	size_t count = 0;
+	size_t chosen = 0; /* the first error, if there is one */
 
-	for (int g = 0; g < s->controller.configuration.group_count && !is_error(reply); g++) {
-		json_decref(reply);
-		reply = task_raft_change_member(s->replicas[g].raft, change);
-	}
-	return reply;
+	for (int g = 0; g <= CONTROLLER; g++)
+		if (sharding_raft(s, g) != NULL)
+			parts[count++] = (struct part){.raft = sharding_raft(s, g), .change = change};
+	task_each(s->node, change_part, parts, count, sizeof(parts[0]));
+	while (chosen + 1 < count && !is_error(parts[chosen].reply))
+		chosen++;
+	for (size_t i = 0; i < count; i++)
+		if (i != chosen)
+			json_decref(parts[i].reply);
+	return parts[chosen].reply;
 }
 
 /* Returns the controller's reply (borrowed) with the group's "node_ids", as a new reference. */
