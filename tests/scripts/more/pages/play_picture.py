@@ -6,6 +6,7 @@ from __future__ import annotations
 import math
 import re
 import sys
+from pathlib import Path
 from unittest import SkipTest
 
 from play_clicks import ELECTION, ONCE, QUIET, card, values
@@ -168,6 +169,7 @@ def test_clients_retry_and_a_node_leaves(page: Page) -> None:
     with page.playing("lin-kv"):
         page.seek(3)
         page.on_node("n0", "Lose replies")
+        page.ask("n0", "write")
         page.seek(6)
         page.act("Stop all retries")
         page.act("Remove and wipe")
@@ -176,10 +178,10 @@ def test_clients_retry_and_a_node_leaves(page: Page) -> None:
         page.seek(15)
         contains(page.verdict(), "✓ No violation")
         saved = page.save()
-        replayed = eddy("sim", "--replay", saved, "--transcript")
-        equal(hash_in(replayed), hash_in(saved.read_text()))
-        for part in ("reply lost (retry)", "n0 has left the cluster", "add_member_ok"):
-            contains(" ".join(replayed.split()), part)
+        equal(hash_in(eddy("sim", "--replay", saved, "--store", "store")), hash_in(saved.read_text()))
+        messages = Path("store/latest/messages.jsonl").read_text()
+        for part in ('"why":"retry"', "initial_member_ids", "add_member_ok"):
+            contains(messages, part)
 
 
 if __name__ == "__main__":
