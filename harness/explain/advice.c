@@ -44,8 +44,6 @@ static const struct advice {
     {NEEDED_FAULT, .key = "start-duplicate", "Any message may arrive twice, and the second copy may come much later."},
     {NEEDED_FAULT, .key = "start-retry",
 	"A client may send a request again, with the same src and msg_id. A copy may reach any node, and much later."},
-    {NEEDED_FAULT, .key = "start-membership",
-	"Once the removal of a node is acknowledged, the cluster must work without that node and its disk."},
 
     {NEEDED_CONDITION, CAUSE_STALE_READS,
 	.text = "Only lin-kv always reads the newest value. seq-kv may show a node any state at least as new as the "

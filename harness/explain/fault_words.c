@@ -150,6 +150,8 @@ group_words(struct arena *arena, const struct value *nodes, const struct value *
 		return arena_printf(arena, "from %s to %s", words_names(arena, value), words_names(arena, nodes));
 	if (value->type != VALUE_MAP)
 		return arena_printf(arena, "%s %s ", words_names(arena, nodes), nodes->count > 1 ? "are" : "is");
+	if (value->count == 0)
+		return words_names(arena, nodes);
 	for (size_t i = 0; i < value->count && value->items[i]->type == VALUE_KEYWORD; i += 2)
 		parameters = words_join(arena, parameters, ", ",
 		    arena_printf(arena, "%s %s", value->items[i]->text, words_value(arena, value->items[i + 1])));

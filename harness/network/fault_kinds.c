@@ -249,6 +249,7 @@ const struct fault faults[FAULT_ROWS] = {
 	    .healing = "the administrator decides to add all nodes back"},
 	.values = {"wipe"},
 	.ranges = {{0, 1}},
+	.optional = 1,
 	.stalls = true,
 	.draw = draw_membership},
     [FAULT_HOLD] = {.name = "hold",

@@ -281,7 +281,7 @@ read_back(struct arena *arena, const struct op *op, struct op_template *next)
 /*
  * In each group Jepsen reserves the first half of the workers for reads. But
  * it counts from the first worker of all, so that only the first group has
- * readers; in the others everybody writes.
+ * readers; in the others everybody writes. In a large cluster every worker does both.
  */
 static bool
 generate(
@@ -307,9 +307,14 @@ generate(
 	first = group * size;
 	size = size_of(workers, group, size);
 	count_processes(&state->groups[group], workers->processes + first, size);
-	readers = group == 0 || is_large(options) ? size / 2 : 0;
-	reads = any_free(workers, first, readers) &&
-		(!any_free(workers, first + readers, size - readers) || random_below(random, 2) == 0);
+	if (is_large(options)) {
+		reads = random_below(random, 2) == 0;
+		readers = reads ? size : 0;
+	} else {
+		readers = group == 0 ? size / 2 : 0;
+		reads = any_free(workers, first, readers) &&
+			(!any_free(workers, first + readers, size - readers) || random_below(random, 2) == 0);
+	}
 	draw(random, arena, value_int(arena, draw_key(random, &state->groups[group], options->live_keys)), reads, next);
 	next->first = reads ? first : first + readers;
 	next->count = reads ? readers : size - readers;

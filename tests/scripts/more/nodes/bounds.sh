@@ -36,7 +36,9 @@ check 'a kill does not come early' says 2 'time of --down-gap' replay '--max-dow
 check 'a misspelt name is refused' says 254 "no node 'n7'" "$eddy" sim echo --node-count 3 --spare n7
 check 'lin-kv runs with twelve nodes' "$eddy" sim lin-kv --node-count 12 --rate 50 --time-limit 10 --nemesis partition \
 	--nemesis-interval 1
-check 'and still catches a wrong one there' expect 1 "$eddy" sim lin-kv-plain --node-count 12 --rate 100 --time-limit 10 \
+check 'every one of eleven nodes reads and writes' "$eddy" sim lin-kv --node-count 11 --concurrency 2n --liveness 10 \
+	--time-limit 10 --rate 20
+check 'a wrong node is still caught in a large cluster' expect 1 "$eddy" sim lin-kv-plain --node-count 12 --rate 100 --time-limit 10 \
 	--nemesis retry --minimise-budget 0
 check "but not in Maelstrom's way" says 254 'at most 10 nodes' unwrapped "$eddy" sim lin-kv --node-count 12 --concurrency 2n --as-maelstrom
 
