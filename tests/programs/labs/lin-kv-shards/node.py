@@ -22,6 +22,11 @@ HEARTBEAT_MS = 100
 ELECTION_MS = 400  # to twice as much
 SNAPSHOT_EVERY = 10  # commands
 
+# Mistakes that concern one type of command.
+OBEYED_WHEN_OLD = {"obeys-old-freeze": "freeze", "obeys-old-install": "install", "obeys-old-drop": "drop"}
+NOT_STORED = {"requests-not-stored": "operate", "freeze-not-stored": "freeze", "install-not-stored": "install"}
+OUTSIDE_LOG = {"reads-outside-log": "read", "freeze-outside-log": "freeze", "install-outside-log": "install"}
+
 Done = Callable[[Body], object]
 OK = {"type": "ok"}
 
@@ -81,7 +86,7 @@ class Shards:
                 shard.pop("frozen", None)
             if MISTAKE == "snapshot-lacks-sessions":
                 shard["sessions"] = {}
-        return {"numbers": [0] * SHARDS if MISTAKE == "snapshot-lacks-numbers" else list(self.numbers), "held": held}
+        return {"numbers": list(self.numbers), "held": held}
 
     def restore(self, snapshot: Body) -> None:
         self.numbers, self.held = list(snapshot["numbers"]), copy.deepcopy(snapshot["held"])
@@ -90,10 +95,10 @@ class Shards:
         if command["type"] == "operate":
             return self.operate(command["client"], command["request"])
         shard, number = command["shard"], command["number"]
-        if number < self.numbers[shard] and MISTAKE != f"obeys-old-{command['type']}":
+        if number < self.numbers[shard] and OBEYED_WHEN_OLD.get(MISTAKE) != command["type"]:
             return error(11)
         reply: Body = getattr(self, command["type"])(str(shard), command, number != self.numbers[shard])
-        self.numbers[shard] = 0 if MISTAKE == "drop-forgets-number" and command["type"] == "drop" else number
+        self.numbers[shard] = number
         return reply
 
     def freeze(self, shard: str, command: Body, is_new: bool) -> Body:
@@ -174,7 +179,7 @@ class Alone:
     def propose(self, command: Body, done: Done) -> None:
         reply = self.machine.apply(command)
         self.count += 1
-        if MISTAKE == f"{command['type']}-not-stored":
+        if NOT_STORED.get(MISTAKE) == command["type"]:
             pass
         elif (self.count >= SNAPSHOT_EVERY or command["type"] != "operate") and MISTAKE != "never-compacts":
             self.compact()
@@ -272,10 +277,9 @@ class Raft:
             self.append(None)
 
     def propose(self, command: Body, done: Done) -> None:
-        is_read = command["type"] == "operate" and command["request"]["type"] == "read"
         if self.role != "leader":
             done({**error(11), "leader": self.leader})
-        elif MISTAKE == ("reads-outside-log" if is_read else f"{command['type']}-outside-log"):
+        elif OUTSIDE_LOG.get(MISTAKE) == command.get("request", command)["type"]:
             done(self.machine.apply(command))
         else:
             self.waiting[self.last + 1] = done
@@ -500,7 +504,7 @@ class Node:
         self.log.propose(command, lambda reply: helper.reply(src, body, reply))
 
     def on_raft_message(self, src: str, body: Body) -> None:
-        if body["epoch"] == self.epoch or (MISTAKE == "raft-ignores-epochs" and self.log is not None):
+        if body["epoch"] == self.epoch:
             self.log.receive(src, body)
 
     # ---- requests from clients
