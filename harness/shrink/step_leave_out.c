@@ -200,18 +200,24 @@ can_renumber(const struct parts *parts)
 	       parts->choices.count == 0;
 }
 
-/* With a third of liars a right node fails, too. So no node is removed if that leaves so many. A spared node stays,
- * since the program depends on it. */
+/*
+ * With a third of liars a right node fails, too. So no node is removed if that leaves so many. A spared node stays,
+ * since the program depends on it. And --max-down promises that some other node stays up.
+ */
 bool
 shrinker_can_remove(const struct parts *parts, int node)
 {
+	const struct fault_limits *limits = &parts->options.test.nemesis.limits;
 	int left = parts->options.test.cluster.node_count - 1, liars = 0;
+	int spared = 0;
 
 	for (int i = 0; i <= left; i++)
 		liars += i != node && fault_list_lies(&parts->faults, i);
-	for (const char *const *name = parts->options.test.nemesis.limits.spared; name != NULL && *name != NULL; name++)
-		if (strcmp(*name, parts->options.test.cluster.nodes[node]) == 0)
+	for (; limits->spared != NULL && limits->spared[spared] != NULL; spared++)
+		if (strcmp(limits->spared[spared], parts->options.test.cluster.nodes[node]) == 0)
 			return false;
+	if (limits->max_down > 0 && left - spared <= limits->max_down)
+		return false;
 	return left > 3 * liars && left > parts->options.test.nemesis.liars && can_renumber(parts);
 }
 

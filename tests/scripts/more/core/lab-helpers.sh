@@ -45,7 +45,8 @@ start_wiped() {
 		'"node_id":"n0","node_ids":["n0","n1","n2"],"initial_member_ids":["n1","n2"]' | env "$@" "$program"
 }
 
-tell_restarted() (export EDDY_RESTARTED=1 && tell)
+# restarted COMMAND...: runs it as eddy runs a node after a kill.
+restarted() (export EDDY_RESTARTED=1 && "$@")
 
 ordinary() {
 	check 'a wiped node learns the members' says 0 'joins n1 n2$' start_wiped
@@ -58,7 +59,7 @@ ordinary() {
 	check 'and finds the rest again' says 0 '"messages": *\[([179],? *){3}\]' tell '"type":"read"'
 	check 'holds its first messages back' says 0 init_ok tell
 	check 'from its peers' lacks '"news"'
-	check 'unless eddy has restarted it' says 0 '"news"' tell_restarted
+	check 'unless eddy has restarted it' says 0 '"news"' restarted tell
 	printf '[8\n[9]\n' >>"$me/data/n0.jsonl"
 	check 'refuses a damaged file' says 1 'n0.jsonl: line 4 is damaged' tell
 	check 'refuses --data-dir alone' says 1 'needs the name of a folder' "$program" --data-dir

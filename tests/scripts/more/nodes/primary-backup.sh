@@ -18,4 +18,11 @@ check 'with three nodes, one server works alone' serves --node-count 3 --nemesis
 check 'with two nodes, the first one is a server' "$build/bin/eddy" sim -w lin-kv --node lin-kv-primary-backup \
 	--node-count 2 --concurrency 2n --rate 20 --time-limit 30 --nemesis kill --nemesis-interval 2 --spare n0 --max-down 1 \
 	--liveness 10 --seeds 1..3
+
+# With fewer than two servers, even a correct program would lose its data in a kill.
+check 'a missed restart is shrunk to a run with two servers' says 1 'shrunk to 3 nodes' \
+	"$build/bin/eddy" sim -w lin-kv --node lab:lin-kv-primary-backup --node-count 4 --concurrency 2n --time-limit 10 \
+	--nemesis kill --nemesis-interval 0.1 --spare n0 --max-down 1 --seeds 1..20 --minimise-work 3 \
+	--scenario "$scratch/restart" -- --bug 5
+check 'which the correct program passes' "$build/bin/eddy" sim "$scratch/restart" -- --bug 20
 finish
