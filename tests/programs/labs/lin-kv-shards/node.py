@@ -25,7 +25,7 @@ SNAPSHOT_EVERY = 10  # commands
 # Mistakes that concern one type of command.
 OBEYED_WHEN_OLD = {"obeys-old-freeze": "freeze", "obeys-old-install": "install", "obeys-old-drop": "drop"}
 NOT_STORED = {"requests-not-stored": "operate", "freeze-not-stored": "freeze", "install-not-stored": "install"}
-OUTSIDE_LOG = {"reads-outside-log": "read", "freeze-outside-log": "freeze", "install-outside-log": "install"}
+OUTSIDE_LOG = {"reads-outside-log": "read", "install-outside-log": "install"}
 
 Done = Callable[[Body], object]
 OK = {"type": "ok"}
@@ -457,7 +457,7 @@ class Node:
             return
         if records:
             self.begin_epoch(records[0]["epoch"], records)
-        elif helper.initial_members is None or MISTAKE == "wiped-node-starts-as-new":
+        elif helper.initial_members is None:
             self.begin_epoch(0, [])
         self.poll()
 
