@@ -211,7 +211,7 @@ effect_of_retry(const struct transcript *t, const struct transcript_row *fault, 
 	const struct trace_message *request =
 	    transcript_entry(t, m)->request != NULL ? transcript_entry(t, m)->request : m;
 
-	if (!transcript_entry(t, request)->is_retried || request->is_repeated || !lasts_at(fault, request->sent_ns) ||
+	if (transcript_entry(t, request)->next == NULL || request->is_repeated || !lasts_at(fault, request->sent_ns) ||
 	    !fault_hits(t->trace, fault, request->dest))
 		return NEED_FAULT;
 	if (m->dropped != NULL)

@@ -116,6 +116,15 @@ note_cause(struct wording *w)
 		note(w, "caused by row %zu", row);
 }
 
+static void
+note_attempt(struct wording *w, size_t previous_row)
+{
+	if (w->e->slice.shown_as[previous_row] == previous_row)
+		note(w, "repeats row %zu", previous_row);
+	else
+		note(w, "sent again");
+}
+
 /* ---- repetitions -------------------------------------------------------------------------- */
 
 /* Appends "seq (last: 57)" to a list for each field. */
@@ -249,7 +258,7 @@ word_message(struct wording *w, struct explanation_row *words)
 	if (m->untrue)
 		note(w, "forged");
 	else if (transcript_entry(w->t, m)->previous != NULL)
-		note(w, "repeats row %zu", transcript_entry(w->t, transcript_entry(w->t, m)->previous)->row);
+		note_attempt(w, transcript_entry(w->t, transcript_entry(w->t, m)->previous)->row);
 	else
 		note_cause(w);
 	note_arrival(w, false);

@@ -44,14 +44,22 @@ is_hidden(const struct choosing *c, size_t row)
 	return c->hides_background && transcript_is_background(c->t, row);
 }
 
+/* An operation comes with all attempts of its request. */
 static void
 show(struct choosing *c, size_t row)
 {
+	const struct transcript_entry *entry;
+
 	if (row == 0 || row > c->t->count || c->is_shown[row] || is_hidden(c, row))
 		return;
 	c->is_shown[row] = true;
 	c->count++;
 	++*number_map_add(&c->kinds, c->folds[row].kind, 0);
+	if (c->t->rows[row].op == NULL || c->t->rows[row].message == NULL)
+		return;
+	entry = transcript_entry(c->t, c->t->rows[row].message);
+	show(c, entry->previous != NULL ? transcript_entry(c->t, entry->previous)->row : 0);
+	show(c, entry->next != NULL ? transcript_entry(c->t, entry->next)->row : 0);
 }
 
 /*

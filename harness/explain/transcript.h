@@ -32,10 +32,10 @@ struct transcript_entry {
 	size_t row; /* 0: it is the first init of a node, or the reply to that */
 	/* A reply names the request's msg_id, or else goes back to the sender of its recorded cause. */
 	const struct trace_message *request, *reply;
-	const struct trace_message *previous; /* of a request that a client repeats: its attempt before this one */
+	/* Of a request that a client repeats: the attempts before and after this one, or NULL. */
+	const struct trace_message *previous, *next;
 	/* Of a write to a service: the write or cas of another node whose value it has replaced by a different one. */
 	const struct trace_message *replaced;
-	bool is_retried;      /* of a client's request: the client has sent it again */
 	bool changes_nothing; /* of a write or cas to lin-kv or seq-kv: the key already had that value */
 	bool is_asking;       /* some message of its type has got a reply */
 	bool shares_id;       /* with another open request on its link, so that only a cause tells whose a reply is */

@@ -70,7 +70,7 @@ note_attempt(struct pairing *p, const struct trace_message *m, const struct valu
 		return; /* a node has passed it on */
 	if (*last != NONE) {
 		transcript_entry(p->t, m)->previous = &p->t->trace->messages[*last];
-		p->t->entries[*last].is_retried = true;
+		p->t->entries[*last].next = m;
 	}
 	*last = m - p->t->trace->messages;
 }

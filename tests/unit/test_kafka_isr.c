@@ -889,7 +889,7 @@ an_answer_to_a_dead_process_verifies_no_log(void **state)
 	}
 	world_kill(&w, 0);
 	restart(&w, 1, one_partition_on_disk);
-	world_run(&w, SETTLE_MS);
+	world_run(&w, FAILOVER_MS / 3); /* n1 still follows n0 */
 	json_object_set_new(answer, "verified", json_integer(1));
 	answer_n1(&w, 0, 0, answer);
 	world_run(&w, FAILOVER_MS);

@@ -52,8 +52,9 @@ const bool *lasting_survivors(const struct fault_list *, const struct outage *, 
 /* What a run draws its lasting faults from. */
 struct lasting_draw {
 	struct core_promise promise;
-	unsigned allowed; /* the kinds of --nemesis (FAULT_BIT) */
-	int64_t onset_ns; /* the time for which a node may lose messages before it dies */
+	unsigned allowed;   /* the kinds of --nemesis (FAULT_BIT) */
+	const bool *spared; /* by node: it is the victim only if all running nodes are spared. May be NULL */
+	int64_t onset_ns;   /* the time for which a node may lose messages before it dies */
 	struct random *random;
 	struct arena *arena; /* for what the events point to */
 };

@@ -43,6 +43,12 @@ lasting_draw_kind(unsigned kinds, struct random *random)
 	return kind;
 }
 
+static bool
+may_suffer(const struct lasting_draw *d, const struct outage *now, int node, int except)
+{
+	return node != except && outage_runs(now, node) && !(node == 0 && d->promise.spares_first);
+}
+
 /* Draws a running node other than `except`. */
 static int
 draw_victim(const struct lasting_draw *d, const struct outage *now, int except)
@@ -50,7 +56,13 @@ draw_victim(const struct lasting_draw *d, const struct outage *now, int except)
 	int node =
 	    random_below(d->random, FIRST_EVERY) == 0 ? 0 : (int)random_below(d->random, (uint64_t)now->node_count);
 
-	while (node == except || !outage_runs(now, node) || (node == 0 && d->promise.spares_first))
+	for (int i = 0; d->spared != NULL && i < now->node_count; i++) {
+		const int other = (node + i) % now->node_count;
+
+		if (may_suffer(d, now, other, except) && !d->spared[other])
+			return other;
+	}
+	while (!may_suffer(d, now, node, except))
 		node = (node + 1) % now->node_count;
 	return node;
 }

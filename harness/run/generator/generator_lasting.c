@@ -76,6 +76,7 @@ order_fault(struct generator *g, const struct lasting_pace *pace)
 {
 	const struct lasting_draw draw = {.promise = g->options->nemesis.core,
 	    .allowed = g->options->nemesis.faults,
+	    .spared = g->nemesis.bounds.spared,
 	    .onset_ns = pace->onset_ns,
 	    .random = &g->lasting.random,
 	    .arena = &g->history->arena};

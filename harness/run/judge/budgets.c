@@ -53,6 +53,8 @@ static const struct known_figure {
 	TREND_ANY, MISSES_NO_COST},
     [MEASURE_CHANGES] = {"membership-changes", "changes of members were acknowledged", TREND_FALLS, MISSES_NO_COST},
     [MEASURE_WIPED] = {"wiped-nodes", "different nodes were removed and wiped", TREND_FALLS, MISSES_NO_COST},
+    [MEASURE_UNKNOWN] = {"unknown-outcomes", "operations left their clients unsure whether they had happened",
+	TREND_FALLS, MISSES_NO_COST},
     {"servers.msgs-per-op", SENTENCE("budget-messages-per-op", "messages between nodes per operation"), TREND_ANY,
 	MISSES_MESSAGES},
     {"servers.send-count", "messages between nodes", TREND_FALLS, MISSES_MESSAGES},

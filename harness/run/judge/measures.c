@@ -254,6 +254,17 @@ measure_exchanges(
 	    .number = share((uint64_t)most, (uint64_t)operations), .absence = operations == 0 ? NO_SUCCESS : NULL};
 }
 
+static struct measured
+unknown_outcomes(const struct history *history)
+{
+	struct measured count = {};
+
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (op_is_client(op) && op->type == OP_INFO && count.number++ == 0)
+			count.op = op;
+	return count;
+}
+
 void
 measures_take(struct measured measured[MEASURES], struct arena *arena, const struct test_options *test,
     const struct run *run, const struct trace *trace)
@@ -267,6 +278,7 @@ measures_take(struct measured measured[MEASURES], struct arena *arena, const str
 	    .number = share(run->disks.most_stored, run->disks.stored), .absence = run->disks.why_no_stored};
 	measured[MEASURE_CHANGES].number = (int64_t)run->administration.changes;
 	measured[MEASURE_WIPED].number = run->administration.wiped;
+	measured[MEASURE_UNKNOWN] = unknown_outcomes(&run->history);
 	measure_answers(measured, &run->history);
 	measure_messages(measured, arena, trace);
 	measure_exchanges(measured, arena, &run->history, trace);

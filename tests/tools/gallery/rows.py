@@ -214,6 +214,8 @@ class Explanation:
 
     def is_true_note(self, note, group, end):
         m = group[0]
+        if note == "sent again":
+            return m.why == "retry"
         if said := re.fullmatch(r"repeats row (\d+)", note):
             return m.why == "retry" and m.attempts[m.attempts.index(m) - 1] in self.requests(said[1])
         if said := re.fullmatch(r"caused by row (\d+)", note):
