@@ -17,7 +17,7 @@ function owner(key) {
 }
 
 /** @type {(src: string, body: Body) => void} */
-function onMembers(src, body) {
+function onMembers(_, body) {
   members = body.members;
   for (const [key, value] of values) {
     if (owner(key) === helper.me) continue;
@@ -59,7 +59,7 @@ async function onOperation(src, body) {
 
 helper.run({
   members: onMembers,
-  take(src, body) { values.set(body.key, body.value); },
+  take(_, body) { values.set(body.key, body.value); },
   add_member: onChange,
   remove_member: onChange,
   read: onOperation,
