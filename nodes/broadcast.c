@@ -22,8 +22,8 @@
  * because broadcast-direct.c shares it.
  *
  * Promises: a broadcast is acknowledged at once. As long as some running node has
- * an acknowledged value, that value reaches every node, within about four seconds
- * once the network lets it through. While the hub is dead or cut off, the value
+ * an acknowledged value, that value reaches every node. Once the network lets it through,
+ * that takes about four seconds at most. While the hub is dead or cut off, the value
  * still spreads to the nodes that can be reached. They take up to four seconds to
  * notice that the hub is gone, and about three more to ask all the others (0.1 s
  * per node if there are more than 32). Without faults, a value is everywhere after
@@ -52,8 +52,8 @@
 #include "broadcast_star.h"
 
 /*
- * Handles a value from a client, a linked node or the disk. A new value goes into this node's log, and from there
- * to every linked node except the one that sent it. A known value goes no further.
+ * Handles a value from a client, another node or the disk. A new value goes into this node's log, and from there to
+ * every node that this one exchanges logs with, except the one that sent it. A known value goes no further.
  */
 static enum replication_outcome
 learn(struct node *n, const struct replication_entry *entry)

@@ -13,11 +13,11 @@
  *	read	from a client: the sum of the counts that this node knows
  *	log	between nodes: the counts that have changed, and acknowledgements
  *
- * Promises: total availability. Every node reads the exact sum of the acknowledged
- * adds within a few seconds once the network lets them through. The plain node
- * divides the 64-bit range among the nodes. Here any node may use the whole range, so
- * concurrent adds can overflow it together. Reads then return the full sum, with all
- * its digits, and further adds get error 22.
+ * Promises: total availability. Once the network works, every node reads the exact sum
+ * of the acknowledged adds within a few seconds. The plain node limits each count, so that
+ * the sum fits into 64 bits. Here any node may use the whole 64-bit range, so concurrent
+ * adds at different nodes can push the sum beyond it. Reads then return the full sum, with
+ * all its digits, and further adds get error 22.
  *
  * Kills: with --data-dir, the promises hold whichever nodes are killed. Without it, a
  * killed node forgets its counts. If it simply counted up from zero again, the old
@@ -63,7 +63,7 @@ static bool count_unpack(struct node *, json_t *, struct count *);
 
 /* ---- the counts and their merge ---------------------------------------------------- */
 
-/* The paper's merge, for one count from a peer, the disk or an add: the greater version wins. */
+/* The paper's merge, for one count, which comes from a peer, the disk or an add. The greater of the two counts wins. */
 static enum replication_outcome
 merge(struct node *n, const struct replication_entry *entry)
 {
@@ -149,7 +149,7 @@ load_old_record(struct node *, json_t *record)
 
 /* ---- the program ------------------------------------------------------------------- */
 
-/* A count replaces older ones with the same first two elements, the node and its incarnation. */
+/* .key = 2: in the log, a count replaces older ones with the same first two elements (node and incarnation). */
 static const struct replication_program replicated = {.apply = merge, .load = load_old_record, .key = 2};
 
 /* The nodes form a star, as in broadcast.c: each sends new counts to the hub, which passes them on. */

@@ -7,9 +7,9 @@
  * Read kafka-plain.c first: it has owners and copies and nothing else.
  *
  * Clients make the requests send, poll, commit_offsets and list_committed_offsets.
- * Between nodes there is only one type of message, log (replication.h). With it,
- * every node sends its own replicated log to all the others, in order. A replicated
- * log has three kinds of entries:
+ * Besides the keys' logs (the partition logs), each node has a replicated log of its own. It
+ * sends that log to all other nodes, in order, in messages of type log (replication.h). Nodes
+ * exchange no other type of message. A replicated log has three kinds of entries:
  *
  *	append	the owner has put a message at the end of a key's partition log
  *	forward	another node asks the owner to append a message
@@ -35,8 +35,8 @@
  * node that can talk to that node shows it within about ten seconds.
  *
  * Costs: a message stays in its partition log, but the replicated logs drop an entry
- * once all nodes have it. While a node is gone, every other node keeps the entries
- * that it is missing, except for commits that were replaced. In kafka-plain.c only
+ * once all nodes have it. While a node is gone, every other node keeps the entries that
+ * the absent node lacks, except for outdated commits. In kafka-plain.c only
  * the owner keeps them. That takes half the processor time, but no other node can
  * pass them on. The disk keeps all entries.
  *
@@ -103,7 +103,7 @@ struct kafka {
 	struct waiting *waiting; /* by owner */
 	json_int_t incarnation;  /* random, and new at each start, even with --data-dir; 0 while the disk is read */
 	json_int_t last_number;  /* the number of this incarnation's latest send */
-	json_t *held;            /* entries that wait until this node has caught up (replication.h) */
+	json_t *held;            /* entries held back until this node has caught up with its peers (replication.h) */
 };
 
 /* ---- entries ------------------------------------------------------------------------ */
@@ -165,7 +165,7 @@ log_held_entries(struct node *n)
 	replication_append(n, entries);
 }
 
-/* Adds an entry (stolen) to this node's replicated log, which hands it to apply(). */
+/* Adds an entry to this node's replicated log, which hands it to apply(). Takes over the caller's reference. */
 static void
 log_entry(struct node *n, json_t *entry)
 {
@@ -190,7 +190,7 @@ log_forward(struct node *n, const char *key, json_t *message, json_t *origin, in
 	log_entry(n, json_pack("[s, O, O, s]", key, message, origin, node_peer(n, owner)));
 }
 
-/* Logs only the offsets that have grown. So our log has at most one commit per key that is not outdated. */
+/* Logs only the offsets that have grown. So for each key, at most one commit in our log is still current. */
 static void
 log_commit(struct node *n, json_t *offsets)
 {
@@ -247,7 +247,7 @@ apply_forward(struct node *n, const struct entry *forward)
 {
 	const struct kafka *k = node_state(n);
 	int owner = rendezvous(n, forward->key);
-	bool from_disk = k->incarnation == 0; /* then its append is on disk too, unless it was held and got lost */
+	bool from_disk = k->incarnation == 0; /* if so, its append is on disk too, or was held and then lost */
 
 	if (node_find(n, forward->owner) != owner)
 		return REPLICATION_INVALID;

@@ -26,10 +26,10 @@
  * it, a killed node forgets its versions. If a node starts empty, or has had to
  * truncate its file, it delays its first transactions for up to two seconds while
  * it fetches the other nodes' versions. If it cannot reach them, its clients may
- * read older values, but it is still read committed and read atomic. Only its wall
- * clock then makes its writes win against older ones. That fails if a clock is
- * wrong or has been ahead, because after a jump forward the other nodes' hybrid
- * clocks stay ahead until real time catches up.
+ * read older values, but its transactions are still read committed and read atomic. Its new
+ * writes then win against older ones only if its wall clock is later than their times. That
+ * may not hold if some clock is wrong or once ran ahead: after a clock has jumped forward,
+ * the other nodes' hybrid clocks stay ahead until real time catches up.
  *
  * Costs: a transaction takes about 50 % more processor time than in the plain
  * node. That pays for the log of versions, whose order makes causes arrive before
@@ -155,7 +155,7 @@ handle_txn(struct node *n, const struct message *m)
 
 /* ---- the program -------------------------------------------------------------------- */
 
-/* An entry replaces older ones with the same first element, the key. */
+/* In the log, an entry replaces older ones with the same first element, which is the register's key. */
 static const struct replication_program replicated = {.apply = apply, .key = 1};
 
 static void

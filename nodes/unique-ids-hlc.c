@@ -12,10 +12,10 @@
  * may use the same time, for instance if a node is killed and its clock is set
  * back. Their random bits still differ, except with a chance of 2^-64 per pair.
  *
- * Order: a later id is greater than an earlier one under two conditions. The wall
- * clocks were right, to the millisecond, when each id was given out; and real
- * time has passed every wrong time that a clock showed before. Otherwise, a
- * node's ids are greater once it has heard the time of the earlier id. A node
+ * Order: a later id is greater than an earlier one if two conditions hold. First, the wall
+ * clocks were right, to the millisecond, when each id was given out. Second, if a clock ever
+ * ran ahead, real time has since passed the time that it showed. Without these conditions, a
+ * node's ids still exceed an earlier id once the node has heard that id's time. A node
  * tells the others its time within --gossip-ms after each id. So one wrong clock
  * drags the others along, even after it has been corrected. A node that is killed
  * forgets the times that it has heard.
