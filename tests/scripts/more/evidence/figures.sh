@@ -33,6 +33,10 @@ scenario spreads '-w g-set' 'op 1 0 add 1' 'op 1.2 1 read nil' 'op 1.3 1 read ni
 scenario misses '-w g-set --as-maelstrom' 'op 1 0 add -1' 'op 2 0 add -2' 'final 20 1 read nil' 'final 21 0 read nil'
 scenario claims '-w lock' 'op 5 0 acquire 100' 'op 7 1 acquire 100'
 scenario terms '-w election' 'op 5 0 leader nil' 'op 6 1 leader nil' 'end 30'
+scenario unsure '-w lin-kv --concurrency 6' 'op 1 0 write [0 1]' 'fault 2 kill n1' 'op 3 1 write [1 1]' 'op 5 0 write [0 2]'
+# Two nodes leave and come back, and one of them is wiped.
+scenario changes '-w lin-kv --concurrency 6' 'op 3 0 write [0 1]' 'fault 5 start membership - {"n1" [1], "n2" []}' \
+	'fault 10 stop membership' 'op 15 0 read [0 nil]'
 scenario idle '-w lin-kv --concurrency 6' 'end 1'
 
 # play SCENARIO NODE BUDGETS: runs it with a node of the present $kind.
@@ -83,6 +87,9 @@ for kind in linked cooperative $(can_trace >&2 && echo traced); do
 	is vanishes vanished-keys 2
 	is spreads stable.max 200
 	is misses missing-values 2
+	is unsure unknown-outcomes 1
+	is changes membership-changes 4 lin-kv
+	is changes wiped-nodes 1 lin-kv
 	is claims claim-count 2 lock-lease
 	is terms term-count 1 election-raft
 	# The runtime's line for a record has 13 more bytes: a checksum, two spaces, quotes and a newline.
