@@ -244,8 +244,10 @@ replicate(struct node *n)
 	if (s->batch_rpc != 0 || (s->batch > 0 && STAILQ_EMPTY(&s->waiting)))
 		return;
 	if (s->batch == 0) {
-		packet.values = values = json_copy(s->map.values);
-		packet.sessions = sessions = client_sessions_snapshot(s->sessions);
+		values = json_copy(s->map.values);
+		sessions = client_sessions_snapshot(s->sessions);
+		packet.values = values;
+		packet.sessions = sessions;
 	} else {
 		packet.calls = s->calls;
 	}

@@ -124,9 +124,8 @@ handle_heartbeat(struct node *n, const struct message *m)
 		s->is_acknowledged = true;
 	if (s->view.number == 0)
 		change_view(s, sender, name_of(""));
-	else if (is_same(sender, s->view.backup) && s->is_acknowledged && !is_alive(n, s->view.primary))
-		change_view(s, sender, idle_server(n));
-	else if (is_primary && !is_alive(n, s->view.backup) && !is_same(idle_server(n), s->view.backup))
+	else if ((is_same(sender, s->view.backup) && s->is_acknowledged && !is_alive(n, s->view.primary)) ||
+		 (is_primary && !is_alive(n, s->view.backup) && !is_same(idle_server(n), s->view.backup)))
 		change_view(s, sender, idle_server(n));
 	node_send(n, m->src,
 	    json_pack("{s:s, s:I, s:s, s:s}", "type", "view", "number", s->view.number, "primary", s->view.primary.text,
