@@ -40,7 +40,7 @@ struct server {
 	 */
 	json_t *configuration;
 
-	json_int_t epoch; /* -1: not known yet */
+	json_int_t epoch; /* odd while the group is not a member; -1: not known yet */
 	json_t *shards;   /* each is {"number"}, with "data" if the group has it, and perhaps "frozen" */
 	json_t *stored;   /* in a group of one: [epoch, shards] from the disk, or NULL */
 	struct raft_groups *rafts;
@@ -189,8 +189,6 @@ begin_raft(struct server *s)
 	const struct raft_options options = {.patience_ms = CALL_MS};
 	char name[48];
 
-	if (s->raft != NULL)
-		raft_groups_remove(s->raft);
 	snprintf(name, sizeof(name), "%d.%" JSON_INTEGER_FORMAT, s->group, s->epoch);
 	s->raft = raft_groups_add_among(s->rafts, name, nodes, 3, &machine, s, &options);
 }
@@ -198,13 +196,16 @@ begin_raft(struct server *s)
 static void
 begin_epoch(struct server *s, json_int_t epoch)
 {
+	if (s->raft != NULL)
+		raft_groups_remove(s->raft);
+	s->raft = NULL;
 	s->epoch = epoch;
 	json_array_clear(s->shards);
 	for (int shard = 0; shard < SHARDS; shard++)
 		json_array_append_new(s->shards, epoch == 0 && first_owner(s, shard) == s->group
 						     ? json_pack("{s:{s:{}, s:{}}}", "data", "values", "sessions")
 						     : json_object());
-	if (s->group_size > 1)
+	if (s->group_size > 1 && epoch % 2 == 0)
 		begin_raft(s);
 	else if (s->stored != NULL && item(s->stored, 0) == epoch)
 		restore(s, json_array_get(s->stored, 1));
@@ -235,7 +236,7 @@ handle_command(struct node *n, const struct message *m)
 {
 	struct server *s = node_state(n);
 
-	if (s->epoch == -1 || (!has_type(m->body, "operate") && member(m->body, "epoch") != s->epoch)) {
+	if (s->epoch % 2 != 0 || (!has_type(m->body, "operate") && member(m->body, "epoch") != s->epoch)) {
 		node_reply(n, m, error_body(ERROR_TEMPORARILY_UNAVAILABLE));
 	} else if (s->raft == NULL) {
 		node_reply(n, m, apply(s, m->body));
@@ -315,6 +316,12 @@ save(struct node *n, const struct server *s)
 	node_rewrite(n, json_pack("[O]", s->configuration));
 }
 
+static void
+advance_epoch(struct server *s, size_t group)
+{
+	json_array_set_new(part(s, "epochs"), group, json_integer(item(part(s, "epochs"), group) + 1));
+}
+
 static bool
 is_moving(const struct server *s)
 {
@@ -338,6 +345,15 @@ step(struct node *n, const struct move *move, const char *type, json_int_t group
 	return result;
 }
 
+/* Like step(), but only returns whether the node is still running. */
+static bool
+confirm(struct node *n, const struct move *move, const char *type, json_int_t group, json_t *data)
+{
+	json_auto_t *result = step(n, move, type, group, data);
+
+	return result != NULL;
+}
+
 static void
 move_shard(struct node *n, void *arg)
 {
@@ -345,22 +361,20 @@ move_shard(struct node *n, void *arg)
 	struct server *s = move.server;
 	const json_int_t old = item(json_array_get(part(s, "moves"), move.shard), 0);
 	const json_int_t new = item(json_array_get(part(s, "moves"), move.shard), 1);
-	json_auto_t *data = NULL;
-	json_auto_t *installed = NULL;
-	json_auto_t *dropped = NULL;
 
 	if (item(part(s, "owners"), move.shard) == old) {
-		if ((data = step(n, &move, "freeze", old, NULL)) == NULL ||
-		    (installed = step(n, &move, "install", new, data)) == NULL)
+		json_auto_t *data = step(n, &move, "freeze", old, NULL);
+
+		if (data == NULL || !confirm(n, &move, "install", new, data))
 			return;
 		json_array_set_new(part(s, "owners"), move.shard, json_integer(new));
 		save(n, s);
 	}
-	if ((dropped = step(n, &move, "drop", old, NULL)) == NULL)
+	if (!confirm(n, &move, "drop", old, NULL))
 		return;
 	json_array_set_new(part(s, "moves"), move.shard, json_null());
 	if (!is_moving(s) && json_is_integer(part(s, "leaving")))
-		json_array_set(part(s, "epochs"), (size_t)json_integer_value(part(s, "leaving")), part(s, "number"));
+		advance_epoch(s, (size_t)json_integer_value(part(s, "leaving")));
 	save(n, s);
 }
 
@@ -439,6 +453,8 @@ change(struct node *n, struct server *s, const char *client, const json_t *reque
 	if (leaves == (count_shards(s, group) > 0)) {
 		json_object_set_new(s->configuration, "number", json_integer(member(s->configuration, "number") + 1));
 		json_object_set_new(s->configuration, "leaving", leaves ? json_integer(group) : json_null());
+		if (!leaves)
+			advance_epoch(s, (size_t)group);
 		plan(s, group, leaves);
 	}
 	save(n, s);

@@ -366,7 +366,10 @@ class Controller:
             state["members"] = sorted(set(state["members"]) ^ {group})
             state["number"] += 1
             state["leaving"] = group if leaves else None
+            if not leaves:
+                state["epochs"][group] += 1
             self.plan()
+            self.end_removal()
             self.begin_moves()
         state["sessions"][client] = request["msg_id"]
         self.save()
@@ -390,6 +393,10 @@ class Controller:
             load[to] += 1
             if to != owners[shard]:
                 self.state["moves"][str(shard)] = [owners[shard], to]
+
+    def end_removal(self) -> None:
+        if not self.state["moves"] and self.state["leaving"] is not None:
+            self.state["epochs"][self.state["leaving"]] += 1
 
     def begin_moves(self) -> None:
         for shard in list(self.state["moves"]):
@@ -429,8 +436,7 @@ class Controller:
 
         def finish(reply: Body) -> None:
             del state["moves"][str(shard)]
-            if not state["moves"] and state["leaving"] is not None:
-                state["epochs"][state["leaving"]] += 1
+            self.end_removal()
             if MISTAKE != "new-owner-not-stored" or not state["moves"]:
                 self.save()
 
@@ -463,13 +469,17 @@ class Node:
 
     def begin_epoch(self, epoch: int, records: list[Any]) -> None:
         assert self.group is not None
-        is_first = epoch == 0 or MISTAKE == "wiped-node-takes-first-shards" and self.log is None
+        is_first = epoch == 0 or (MISTAKE == "wiped-node-takes-first-shards" and helper.initial_members is not None)
         machine = Shards([shard for shard, owner in enumerate(first_owners()) if owner == self.group and is_first])
         if self.log is not None:
             self.log.end()
         nodes = replicas(self.group)
         self.epoch = epoch
-        self.log = Alone(machine, epoch, records) if len(nodes) == 1 else Raft(machine, epoch, records, nodes)
+        if epoch % 2 == 1 and not is_first:  # the group is not a member
+            self.log = None
+            helper.replace([{"epoch": epoch}])
+        else:
+            self.log = Alone(machine, epoch, records) if len(nodes) == 1 else Raft(machine, epoch, records, nodes)
 
     def poll(self) -> None:
         helper.rpc(helper.nodes[0], {"type": "query"}, self.on_configuration)
@@ -504,7 +514,7 @@ class Node:
         self.log.propose(command, lambda reply: helper.reply(src, body, reply))
 
     def on_raft_message(self, src: str, body: Body) -> None:
-        if body["epoch"] == self.epoch:
+        if body["epoch"] == self.epoch and self.log is not None:
             self.log.receive(src, body)
 
     # ---- requests from clients
