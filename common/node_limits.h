@@ -36,6 +36,9 @@ size_t node_limit(const struct node *, const char *name, size_t usual, size_t le
 #define NODE_TASKS_MAX         4096               /* tasks that run at once (task.h) */
 #define NODE_RECORD_MAX        ((size_t)1 << 30)  /* bytes of one record's JSON */
 
+/* eddy sets this variable for a node that it restarts, whose messages need not wait in the startup queue. */
+#define NODE_RESTARTED_VARIABLE "EDDY_RESTARTED"
+
 #define NODE_STARTUP_MS  2000 /* after init, messages wait in the startup queue for at most this long */
 #define NODE_DEADLINE_MS 4000 /* a client's request is answered with error 0 this long after it was read ... */
 #define NODE_LATEST_MS   4250 /* ... or this long after it may have been sent, whichever is earlier */

@@ -51,10 +51,9 @@ struct node *node_new(const struct program *, const struct host *, void *arg);
 void node_watch_queue(struct node *, void (*watcher)(void *arg, const char *line, size_t length));
 /*
  * Says that all nodes and services exist, so that no message need wait in the startup queue. eddy knows this whenever
- * it restarts a node. It then gives a process the variable below, or "restarted" in its first turn.
+ * it restarts a node. It then gives a process NODE_RESTARTED_VARIABLE, or "restarted" in its first turn.
  */
 void node_skip_startup(struct node *);
-#define NODE_RESTARTED_VARIABLE "EDDY_RESTARTED"
 
 enum configure { CONFIGURE_OK, CONFIGURE_HELP, CONFIGURE_BAD };
 

@@ -12,7 +12,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "common/runtime/host.h"
 #include "harness/cluster/server.h"
 #include "harness/os/affinity.h"
 #include "harness/os/confine.h"
@@ -21,6 +20,7 @@
 #include "harness/os/trouble.h"
 #include "harness/os/workdir.h"
 #include "memory.h"
+#include "node_limits.h"
 #include "program_file.h"
 
 #define PROCESSES_MAX 1024 /* that may run at a time; starting more is refused */

@@ -4,10 +4,10 @@
  */
 #include "processes.h"
 
-#include "common/runtime/host.h"
 #include "harness/shell/shell_words.h"
 #include "harness/vtime/tracer/files/paths.h"
 #include "harness/vtime/vtime.h"
+#include "node_limits.h"
 
 static const char *const prefixes[] = {"PATH=", "HOME=", "LANG=", "LC_", "TZ=", "LD_", "PYTHON", "PYENV_",
     "VIRTUAL_ENV=", "RUBY", "RBENV_", "GEM_", "BUNDLE_", "NODE_",
