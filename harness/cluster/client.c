@@ -33,6 +33,7 @@ struct client {
 	bool is_repeated;
 	struct retry_plan plan;
 	const char *dest;
+	const char *asked[RETRY_ATTEMPTS]; /* by the attempts that were left then; NULL: there was no such attempt */
 	int64_t msg_id, sent, timeout_ms;
 	uint64_t timeout;
 	struct arena *arena;
@@ -330,6 +331,9 @@ receive(void *arg, const struct envelope *envelope)
 		report_stray(client, envelope->src, body);
 		return true;
 	}
+	for (int i = 0; i < RETRY_ATTEMPTS && client->is_repeated; i++)
+		if (client->asked[i] != NULL && strcmp(client->asked[i], envelope->src) == 0)
+			client->dest = client->asked[i];
 	client->answered_id = client->is_repeated ? 0 : client->msg_id;
 	client_answer(client, body);
 	return true;
@@ -396,6 +400,7 @@ send_attempt(struct client *client, enum net_request request)
 		client->timeout = loop_after(all->loop, client->plan.wait_ms * MS_NS, retry, client);
 	else
 		client->timeout = loop_after(all->loop, client->timeout_ms * MS_NS, timed_out, client);
+	client->asked[client->plan.attempts_left] = client->dest;
 	net_hit_next(client->endpoint, client->plan.way, client->plan.delay_ms);
 	net_mark_request(all->net, request);
 	net_send(all->net, client_id(client), client->dest, client->line.bytes, client->line.length);
@@ -410,6 +415,12 @@ client_repeat(struct client *client, const char *dest)
 	client->dest = dest;
 	client->sent = client_now(client);
 	send_attempt(client, REQUEST_REPEATED);
+}
+
+const char *
+client_last_node(const struct client *client)
+{
+	return client->dest;
 }
 
 static const char *
@@ -455,11 +466,12 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	buffer_append_string(&client->line, body->count > 0 ? ",\"msg_id\":" : "\"msg_id\":");
 	encode_integer(&client->line, client->msg_id);
 	buffer_append_char(&client->line, '}');
+	client->dest = dest;
 	if (client->endpoint == NULL)
 		return;
-	client->dest = dest;
 	client->timeout_ms = timeout_ms;
 	client->plan = (struct retry_plan){};
+	memset(client->asked, 0, sizeof(client->asked));
 	if (client->may_retry)
 		client->plan = retry_plan_draw(
 		    net_get_retry(client->all->net, dest), timeout_ms, client->all->node_count, &client->random);

@@ -410,6 +410,8 @@ answered(void *arg, enum answer answer, const struct value *body)
 {
 	struct call *call = arg;
 
+	if (client_last_node(call->client) != call->dest) /* the client has retried elsewhere */
+		call->op.node = call->dest = client_last_node(call->client);
 	if (answer != ANSWER_REPLY)
 		call->op.refused = call->request;
 	if (answer == ANSWER_REPLY)

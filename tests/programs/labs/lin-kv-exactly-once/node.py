@@ -116,7 +116,7 @@ def on_operation(src: str, body: Body) -> None:
     remember(src, body, reply)
     if MISTAKE == "answers-before-storing":
         helper.after(20, lambda: save(src, body))
-    else:
+    elif MISTAKE != "stores-only-changes" or reply["type"] in ("write_ok", "cas_ok"):
         save(src, body)
     helper.reply(src, body, reply)
 
