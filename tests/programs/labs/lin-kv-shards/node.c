@@ -240,8 +240,7 @@ handle_command(struct node *n, const struct message *m)
 		node_reply(n, m, error_body(ERROR_TEMPORARILY_UNAVAILABLE));
 	} else if (s->raft == NULL) {
 		node_reply(n, m, apply(s, m->body));
-		if (!mistake("freeze-not-stored") || !has_type(m->body, "freeze"))
-			node_rewrite(n, json_pack("[[I, O]]", s->epoch, s->shards));
+		node_rewrite(n, json_pack("[[I, O]]", s->epoch, s->shards));
 	} else if (s->bug == BUG_FREEZES_ALONE && has_type(m->body, "freeze")) {
 		node_reply(n, m, apply(s, m->body));
 	} else {

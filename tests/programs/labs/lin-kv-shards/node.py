@@ -24,7 +24,7 @@ SNAPSHOT_EVERY = 10  # commands
 
 # Mistakes that concern one type of command.
 OBEYED_WHEN_OLD = {"obeys-old-freeze": "freeze", "obeys-old-install": "install", "obeys-old-drop": "drop"}
-NOT_STORED = {"requests-not-stored": "operate", "freeze-not-stored": "freeze", "install-not-stored": "install"}
+NOT_STORED = {"requests-not-stored": "operate", "install-not-stored": "install"}
 OUTSIDE_LOG = {"reads-outside-log": "read", "install-outside-log": "install"}
 
 Done = Callable[[Body], object]
