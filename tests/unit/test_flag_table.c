@@ -39,6 +39,7 @@ static const struct {
     {&flag_node_count, "3"},
     {&flag_nodes, "a,b"},
     {&flag_nodes_file, names_file},
+    {&flag_spare, "n1"},
     {&flag_concurrency, "3n"},
     {&flag_core, "majority"},
     {&flag_core, "one,clean"},

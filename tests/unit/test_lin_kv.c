@@ -200,7 +200,7 @@ test_concurrency(void **state)
 		int nodes, workers;
 		bool runs;
 	} cases[] = {{1, 1, false}, {1, 2, true}, {2, 2, false}, {2, 4, true}, {2, 6, false}, {5, 10, true},
-	    {5, 50, true}, {5, 51, false}, {10, 20, true}, {11, 22, false}};
+	    {5, 50, true}, {5, 51, false}, {10, 20, true}, {11, 22, true}, {25, 30, true}};
 	const struct workload *workload = workload_find("lin-kv");
 	struct arena arena = {0};
 
@@ -210,6 +210,8 @@ test_concurrency(void **state)
 
 		assert_int_equal(workload->refuse(&arena, &o) == NULL, cases[i].runs);
 	}
+	assert_non_null(workload->refuse(
+	    &arena, &(struct test_options){.cluster.node_count = 11, .concurrency = 22, .as_maelstrom = true}));
 	arena_free(&arena);
 }
 

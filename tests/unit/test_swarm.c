@@ -92,7 +92,8 @@ test_everything_is_drawn(void **state)
 	}
 	assert_int_equal(partitions, (1u << PARTITION_KINDS) - 1);
 	for (int i = 0; i < FAULT_KINDS; i++)
-		assert_true(((with & FAULT_BIT(i)) != 0) == (strstr(NODE_ALL_FAULTS, faults[i].name) != NULL) &&
+		assert_true(((with & FAULT_BIT(i)) != 0) ==
+				(strstr(NODE_ALL_FAULTS ",retry,membership", faults[i].name) != NULL) &&
 			    (without & FAULT_BIT(i)) != 0);
 	assert_int_equal(dists, 7);
 	assert_int_equal(sizes, 0x7fe); /* 1 to 10 */
