@@ -31,7 +31,8 @@ struct inproc {
 	uint64_t syncing; /* the event that ends the sync it waits for; 0: none */
 	struct node_clocks clocks;
 	int64_t paused_ms;          /* when the last pause began, on these clocks */
-	char *state;                /* what the node last said of its state; NULL: nothing */
+	struct buffer state;        /* what the node last said of its state; empty: nothing */
+	struct buffer description;  /* what it says now */
 	int64_t described;          /* bytes of all that it said, less what its turns have earned */
 	struct invariants asserted; /* cross-node invariants of this turn, which hold once the turn is stored */
 };
@@ -259,7 +260,7 @@ static void
 tell_state(struct inproc *inproc)
 {
 	const struct server_events *events = &inproc->server.events;
-	struct buffer text = {0};
+	struct buffer text = inproc->description;
 	json_t *state;
 
 	inproc->described -= NODE_DESCRIBED_PER_TURN;
@@ -270,15 +271,17 @@ tell_state(struct inproc *inproc)
 	if (events->state == NULL || (events->skips_states != NULL && *events->skips_states) ||
 	    (state = node_describe(inproc->node)) == NULL)
 		return;
+	text.length = 0;
 	encode_value(&text, state);
 	inproc->described += (int64_t)text.length + node_omitted_bytes(state);
 	json_decref(state);
-	if (inproc->state == NULL || strcmp(buffer_string(&text), inproc->state) != 0) {
-		free(inproc->state);
-		inproc->state = memory_copy(text.bytes, text.length);
-		events->state(events->arg, &inproc->server, text.bytes, text.length);
+	if (text.length == inproc->state.length && memcmp(text.bytes, inproc->state.bytes, text.length) == 0) {
+		inproc->description = text;
+		return;
 	}
-	buffer_free(&text);
+	inproc->description = inproc->state;
+	inproc->state = text;
+	events->state(events->arg, &inproc->server, buffer_string(&inproc->state), text.length);
 }
 
 void
@@ -429,7 +432,8 @@ inproc_free(struct server *server)
 	node_free(inproc->node);
 	server_end(server);
 	buffer_free(&inproc->line);
-	free(inproc->state);
+	buffer_free(&inproc->state);
+	buffer_free(&inproc->description);
 	free(inproc);
 }
 
@@ -493,8 +497,7 @@ inproc_revive(struct server *server, struct buffer *error)
 
 	assert(inproc->killed && server->entered == 0);
 	node_free(inproc->node);
-	free(inproc->state);
-	inproc->state = NULL;
+	inproc->state.length = 0;
 	inproc->killed = server->died = false;
 	inproc->server.incarnation++;
 	if (!begin(inproc, error))

@@ -13,6 +13,7 @@
 #include "harness/value/digest.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/json_lines.h"
+#include "harness/value/text/json_read.h"
 
 #define TIME_MAX_NS (INT64_C(1) << 56) /* two years. A damaged log may have any time, and sums must not overflow */
 
@@ -145,13 +146,14 @@ add_event(struct trace *trace, size_t message, int what, int64_t time)
 	return trace->event_count++;
 }
 
-/* Ids ascend. */
+/* Ids ascend, and mostly by one. */
 static struct trace_message *
 find_message(const struct trace *trace, int64_t id)
 {
-	size_t i;
+	size_t i = trace->message_count > 0 ? (size_t)((uint64_t)id - (uint64_t)trace->messages[0].id) : 0;
 
-	BISECT(i, 0, trace->message_count, trace->messages[i].id >= id);
+	if (i >= trace->message_count || trace->messages[i].id != id)
+		BISECT(i, 0, trace->message_count, trace->messages[i].id >= id);
 	return i < trace->message_count && trace->messages[i].id == id ? &trace->messages[i] : NULL;
 }
 
@@ -176,20 +178,30 @@ share_body(struct trace *trace, const struct value *body)
 	return value_pool_collect(pool, VALUE_MAP, 0);
 }
 
+/* The members of a line of the type "send". Any may be NULL. */
+struct sending {
+	const struct value *src, *dest, *body, *why, *cause;
+	size_t bytes;     /* of the body's text; 0: unknown */
+	const char *text; /* only if json_write() would give the same */
+};
+
 static void
-keep_body(struct trace *trace, struct trace_message *message, const struct value *body, size_t bytes)
+keep_body(struct trace *trace, struct trace_message *message, const struct sending *sending)
 {
 	struct buffer text = {0};
 
 	if (trace->brief) {
-		excerpt_json(&text, body, TRACE_EXCERPT_MAX);
+		if (sending->text != NULL)
+			excerpt_text(&text, sending->text, sending->bytes, TRACE_EXCERPT_MAX);
+		else
+			excerpt_json(&text, sending->body, TRACE_EXCERPT_MAX);
 		message->excerpt = arena_copy(&trace->arena, text.bytes, text.length);
 	} else {
-		message->content = hash_content(&(struct trace_message){.body = body});
-		message->body = share_body(trace, body);
-		if (bytes == 0)
-			json_write(&text, body);
-		message->bytes = (uint32_t)(bytes + text.length);
+		message->content = hash_content(&(struct trace_message){.body = sending->body});
+		message->body = share_body(trace, sending->body);
+		if (sending->bytes == 0)
+			json_write(&text, sending->body);
+		message->bytes = (uint32_t)(sending->bytes + text.length);
 	}
 	buffer_free(&text);
 }
@@ -232,12 +244,6 @@ read_cause(const struct trace *trace, const struct value *cause)
 	return value_is_string(cause, "timer") ? TRACE_TIMER : TRACE_UNKNOWN;
 }
 
-/* The members of a line of the type "send". Any may be NULL. */
-struct sending {
-	const struct value *src, *dest, *body, *why, *cause;
-	size_t bytes; /* of the body's text; 0: unknown */
-};
-
 static struct sending
 sending_of(const struct value *line)
 {
@@ -276,7 +282,7 @@ add_sent(struct trace *trace, int64_t id, int64_t time, struct sending sending)
 	    .sent_ns = bounded(time),
 	    .ended_ns = bounded(time),
 	    .ended = TRACE_NEVER};
-	keep_body(trace, added, body, sending.bytes);
+	keep_body(trace, added, &sending);
 	added->sent = add_event(trace, trace->message_count++, TRACE_SEND, time);
 	if (strcmp(added->type, "init") == 0)
 		trace->endpoints[added->dest].kind = ENDPOINT_NODE;
@@ -352,13 +358,30 @@ add_line(struct trace *trace, const struct value *line)
 	return NULL;
 }
 
+/* The traces that have not reached their limits yet. The second one is brief. */
+struct reading {
+	struct trace *traces[2];
+	size_t count;
+};
+
+static void
+leave_out_full(struct reading *r)
+{
+	for (size_t i = r->count; i-- > 0;)
+		if (r->traces[i]->message_count >= r->traces[i]->limit)
+			r->traces[i] = r->traces[--r->count];
+}
+
 static const char *
 take_line(void *arg, const struct value *line, bool *stop)
 {
-	struct trace *trace = arg;
-	const char *why = add_line(trace, line);
+	struct reading *r = arg;
+	const char *why = NULL;
 
-	*stop = trace->message_count >= trace->limit;
+	for (size_t i = 0; i < r->count && why == NULL; i++)
+		why = add_line(r->traces[i], line);
+	leave_out_full(r);
+	*stop = r->count == 0;
 	return why;
 }
 
@@ -366,39 +389,48 @@ take_line(void *arg, const struct value *line, bool *stop)
 
 /* Reads the value behind a word, and moves `at` behind it. Returns NULL, and leaves `at`, if there is none. */
 static const struct value *
-read_after(struct arena *arena, const char **at, const char *end, const char *word)
+read_after(struct json_reader *reader, struct arena *arena, const char **at, const char *word)
 {
-	const char *next = plain_word(*at, end, word), *error;
-	const struct value *value = next != NULL ? json_read(arena, &next, end, &error) : NULL;
+	const char *next = plain_word(*at, reader->end, word);
+	const struct value *value = next != NULL ? json_make(reader, arena, &next) : NULL;
 
 	if (value != NULL)
 		*at = next;
 	return value;
 }
 
-/* The message that reaches the limit is left to take_line(), as are all errors. */
+/* The message that reaches the first trace's limit is left to take_line(), as are all errors. */
 static bool
-skim_sent(struct trace *trace, int64_t id, int64_t time, const char *at, const char *end)
+skim_sent(struct reading *r, int64_t id, int64_t time, const char *at, const char *end)
 {
+	struct trace *trace = r->traces[0];
 	struct arena *scratch = &trace->scratch;
+	struct json_reader reader = {.end = end};
 	struct sending sending = {0};
 	const char *body;
 
 	arena_clear(scratch);
-	sending.src = read_after(scratch, &at, end, ",\"message\":{\"src\":");
-	sending.dest = read_after(scratch, &at, end, ",\"dest\":");
+	sending.src = read_after(&reader, scratch, &at, ",\"message\":{\"src\":");
+	sending.dest = read_after(&reader, scratch, &at, ",\"dest\":");
 	body = plain_word(at, end, ",\"body\":");
-	sending.body = read_after(scratch, &at, end, ",\"body\":");
+	sending.body = read_after(&reader, scratch, &at, ",\"body\":");
 	sending.bytes = sending.body != NULL ? (size_t)(at - body) : 0;
-	sending.cause = read_after(scratch, &at, end, "},\"cause\":");
-	return plain_word(at, end, sending.cause != NULL ? "}\n" : "}}\n") != NULL &&
-	       trace->message_count + 1 < trace->limit && add_sent(trace, id, time, sending) == NULL;
+	sending.text = reader.is_unusual ? NULL : body;
+	sending.cause = read_after(&reader, scratch, &at, "},\"cause\":");
+	if (plain_word(at, end, sending.cause != NULL ? "}\n" : "}}\n") == NULL ||
+	    trace->message_count + 1 >= trace->limit || add_sent(trace, id, time, sending) != NULL)
+		return false;
+	if (r->count > 1)
+		add_sent(r->traces[1], id, time, sending);
+	leave_out_full(r);
+	return true;
 }
 
 /* A line that says that a message has arrived may repeat the message, but its beginning is enough. */
 static bool
-skim_line(void *trace, const char *line, const char *end)
+skim_line(void *arg, const char *line, const char *end)
 {
+	struct reading *r = arg;
 	const char *sent = plain_word(line, end, "{\"type\":\"send\",\"time\":");
 	const char *at = sent != NULL ? sent : plain_word(line, end, "{\"type\":\"recv\",\"time\":");
 	int64_t time, id, queued_ns = 0;
@@ -407,19 +439,29 @@ skim_line(void *trace, const char *line, const char *end)
 	    (at = plain_integer(at, end, &id)) == NULL || plain_word(end - 2, end, "}\n") == NULL)
 		return false;
 	if (sent != NULL)
-		return skim_sent(trace, id, time, at, end);
+		return skim_sent(r, id, time, at, end);
 	if ((at = plain_word(at, end, ",\"queued\":")) != NULL && plain_integer(at, end, &queued_ns) == NULL)
 		return false;
-	add_received(trace, id, time, queued_ns);
+	for (size_t i = 0; i < r->count; i++)
+		add_received(r->traces[i], id, time, queued_ns);
 	return true;
+}
+
+bool
+trace_read_both(struct trace *trace, struct trace *brief, FILE *file, struct buffer *error)
+{
+	struct reading reading = {.traces = {trace, brief}, .count = brief != NULL ? 2 : 1};
+
+	for (size_t i = 0; i < reading.count; i++)
+		if (reading.traces[i]->limit == 0)
+			reading.traces[i]->limit = TRACE_MESSAGES_MAX;
+	return json_lines_read(file, skim_line, take_line, &reading, error);
 }
 
 bool
 trace_read(struct trace *trace, FILE *file, struct buffer *error)
 {
-	if (trace->limit == 0)
-		trace->limit = TRACE_MESSAGES_MAX;
-	return json_lines_read(file, skim_line, take_line, trace, error);
+	return trace_read_both(trace, NULL, file, error);
 }
 
 bool

@@ -91,6 +91,8 @@ struct trace {
 /* Reads the file to its end, or until there are too many messages. On an error it returns false and appends one line
  * with the line's number to `error`. */
 bool trace_read(struct trace *, FILE *, struct buffer *error);
+/* The same, but it fills a brief trace in the same pass. Each of the two stops at its own limit. */
+bool trace_read_both(struct trace *, struct trace *brief, FILE *, struct buffer *error);
 /* For other logs than messages.jsonl: adds a copy of a message, and returns its id. `src` and `dest` are strings. */
 int64_t trace_add_message(
     struct trace *, int64_t time_ns, const struct value *src, const struct value *dest, const struct value *body);

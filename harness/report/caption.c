@@ -31,8 +31,10 @@ write_members(struct buffer *text, const struct value *body, const char *type, s
 		if (!is_worth_showing(body->items[i], body))
 			continue;
 		buffer_append_string(text, before > 0 ? ", " : "");
-		if ((count > 1 && !value_is_string(body->items[i], type)) || body->items[i + 1]->type == VALUE_BOOL)
-			buffer_printf(text, "%s ", body->items[i]->text);
+		if ((count > 1 && !value_is_string(body->items[i], type)) || body->items[i + 1]->type == VALUE_BOOL) {
+			buffer_append_string(text, body->items[i]->text);
+			buffer_append_char(text, ' ');
+		}
 		json_write(text, body->items[i + 1]);
 		if (before > 0 && text->length > max) {
 			text->length = before;
@@ -63,8 +65,11 @@ caption_write(struct buffer *to, const struct trace *trace, const struct trace_m
 	}
 	if (body != NULL && body->type == VALUE_MAP && strcmp(m->type, "init") != 0)
 		whole = write_members(&members, body, m->type, max);
-	if (of_client)
-		buffer_printf(to, client == m->src ? "%s: " : "to %s: ", trace_name(trace, client));
+	if (of_client) {
+		buffer_append_string(to, client == m->src ? "" : "to ");
+		buffer_append_string(to, trace_name(trace, client));
+		buffer_append_string(to, ": ");
+	}
 	excerpt_text(to, m->type, strlen(m->type), TYPE_MAX);
 	if (members.length > 0 &&
 	    (of_client || ((whole || room > CAPTION_BYTES) && strlen(m->type) + members.length < room))) {

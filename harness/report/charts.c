@@ -23,6 +23,7 @@ struct panel {
 	const struct history *history;
 	const char *kinds[PANELS_MAX]; /* of all panels */
 	int number, count;
+	unsigned char *of_op; /* by the index in the history: the number of its panel, or PANELS_MAX */
 };
 
 /* Names a pen, as the `index`th entry from the right. */
@@ -70,9 +71,9 @@ needs_panel(const struct history *history, const struct op *op)
 }
 
 static bool
-is_in_panel(const struct panel *panel, const struct op *op, enum op_type type)
+is_in_panel(const struct panel *panel, size_t index, enum op_type type)
 {
-	return op->type == type && needs_panel(panel->history, op) && panel_of(panel, op) == panel->number;
+	return panel->of_op[index] == panel->number && panel->history->ops[index].type == type;
 }
 
 /* All panels have the same scale. */
@@ -84,13 +85,15 @@ draw_panels(const struct history *history, const char *title, void (*draw)(struc
 	struct panel panel = {
 	    .chart = {.canvas = &canvas, .end = history_end(history), .low = 0.1, .high = 10, .log = true},
 	    .history = history,
+	    .of_op = memory_alloc(history->count + 1),
 	};
 
 	for (size_t i = 0; i < history->count; i++) {
 		const struct op *op = &history->ops[i];
 
 		chart_make_room(&panel.chart, latency_ms(history, op));
-		if (needs_panel(history, op) && panel_of(&panel, op) == panel.count)
+		panel.of_op[i] = (unsigned char)(needs_panel(history, op) ? panel_of(&panel, op) : PANELS_MAX);
+		if (panel.of_op[i] < PANELS_MAX && panel.of_op[i] == panel.count)
 			panel.kinds[panel.count++] = op->f;
 	}
 	if (panel.count == 0)
@@ -109,6 +112,7 @@ draw_panels(const struct history *history, const char *title, void (*draw)(struc
 		buffer_free(&heading);
 	}
 	canvas_end(&canvas);
+	free(panel.of_op);
 }
 
 /* Dots at the same place are drawn once, so the picture stays small, however many operations there are. */
@@ -124,7 +128,7 @@ draw_dots(struct panel *panel, enum op_type type)
 		const struct op *op = &history->ops[i];
 		int x, y;
 
-		if (!is_in_panel(panel, op, type))
+		if (!is_in_panel(panel, i, type))
 			continue;
 		x = (int)chart_x(chart, history->ops[op->pair].time);
 		y = (int)chart_y(chart, latency_ms(history, op));
@@ -198,32 +202,32 @@ draw_quantiles(struct panel *panel)
 		enum ink ink;
 	} quantiles[] = {
 	    {1, "longest", INK_FAIL}, {0.99, "99 %", INK_INFO}, {0.95, "95 %", INK_OTHER}, {0.5, "median", INK_OK}};
+	constexpr size_t count = sizeof(quantiles) / sizeof(quantiles[0]);
 	const struct history *history = panel->history;
 	struct chart *chart = &panel->chart;
-	double *sorted = memory_alloc((history->count + 1) * sizeof(*sorted));
+	double *sorted = memory_alloc((history->count + 1) * sizeof(*sorted)), values[count][WINDOWS];
 
-	for (size_t q = 0; q < sizeof(quantiles) / sizeof(quantiles[0]); q++) {
+	for (size_t q = 0; q < count; q++)
+		for (int w = 0; w < WINDOWS; w++)
+			values[q][w] = -1;
+	for (size_t i = 0, taken = 0; i < history->count; i++) {
+		const int window = window_of(chart, history->ops[i].time);
+
+		if (is_in_panel(panel, i, OP_OK))
+			sorted[taken++] = latency_ms(history, &history->ops[i]);
+		if (taken == 0 || (i + 1 < history->count && window_of(chart, history->ops[i + 1].time) == window))
+			continue;
+		qsort(sorted, taken, sizeof(*sorted), by_number);
+		for (size_t q = 0; q < count; q++)
+			values[q][window] = sorted[(size_t)ceil(quantiles[q].share * (double)taken) - 1];
+		taken = 0;
+	}
+	for (size_t q = 0; q < count; q++) {
 		const struct pen pen = {.ink = quantiles[q].ink};
-		double values[WINDOWS];
 
 		if (panel->number == 0)
 			name_line(chart, (int)q, quantiles[q].name, pen);
-		for (int w = 0; w < WINDOWS; w++)
-			values[w] = -1;
-		for (size_t i = 0, count = 0; i < history->count; i++) {
-			const struct op *op = &history->ops[i];
-			int window = window_of(chart, op->time);
-
-			if (is_in_panel(panel, op, OP_OK))
-				sorted[count++] = latency_ms(history, op);
-			if (count == 0 ||
-			    (i + 1 < history->count && window_of(chart, history->ops[i + 1].time) == window))
-				continue;
-			qsort(sorted, count, sizeof(*sorted), by_number);
-			values[window] = sorted[(size_t)ceil(quantiles[q].share * (double)count) - 1];
-			count = 0;
-		}
-		draw_windows(chart, pen, values);
+		draw_windows(chart, pen, values[q]);
 	}
 	free(sorted);
 }
@@ -294,3 +298,9 @@ chart_rate(const struct history *history, enum picture_format format, FILE *out)
 	}
 	canvas_end(&canvas);
 }
+
+const struct chart_file chart_files[CHART_FILES] = {
+    {{"latency-raw.svg", "latency-raw.png"}, chart_latencies},
+    {{"latency-quantiles.svg", "latency-quantiles.png"}, chart_quantiles},
+    {{"rate.svg", "rate.png"}, chart_rate},
+};

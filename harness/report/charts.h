@@ -14,4 +14,12 @@ void chart_quantiles(const struct history *, enum picture_format, FILE *);
 /* Completions by second, by function and outcome. */
 void chart_rate(const struct history *, enum picture_format, FILE *);
 
+constexpr size_t CHART_FILES = 3;
+
+/* These three, with the names of their files. */
+extern const struct chart_file {
+	const char *names[2]; /* by enum picture_format */
+	void (*draw)(const struct history *, enum picture_format, FILE *);
+} chart_files[CHART_FILES];
+
 #endif

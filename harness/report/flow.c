@@ -115,63 +115,55 @@ find_prompts(const struct recording *r, size_t *prompt)
 	free(received);
 }
 
-static bool
-is_between_servers(const struct trace *trace, const struct trace_message *m)
-{
-	return trace->endpoints[m->src].kind != ENDPOINT_CLIENT && trace->endpoints[m->dest].kind != ENDPOINT_CLIENT;
-}
-
 /* For its receiver, a repetition that arrives after newer news is a step back. So it is news, too. */
 static void
 except_overtaken(const struct trace *trace, struct flow *flow, size_t first, size_t end)
 {
 	/* For each type on each link: of the news that was sent later, the first to arrive. */
 	const struct trace_message **news = memory_zero((end - first + 1) * sizeof(struct trace_message *));
-	struct value_table keys = {0};
-	struct arena arena = {0};
+	struct number_map keys = {};
 
 	for (size_t i = end; i-- > first;) {
 		const struct trace_message *m = &trace->messages[i];
-		const struct value *key =
-		    value_int(&arena, (int64_t)digest_number(trace_link(trace, m), trace_type(m)));
-		size_t number = value_table_find(&keys, key);
+		size_t number;
 
-		if (m->copies == 0)
+		if (m->copies == 0 || !trace_is_inside(trace, m))
 			continue;
-		if (number == VALUE_TABLE_NONE)
-			number = value_table_add(&keys, key);
+		number = (size_t)*number_map_add(
+		    &keys, digest_number(trace_link(trace, m), trace_type(m)), (int64_t)(i - first));
 		if (news[number] != NULL && news[number]->ended < m->ended)
 			flow->repeats[i] = false;
 		else if (!flow->repeats[i])
 			news[number] = m;
 	}
 	free(news);
-	value_table_free(&keys);
-	arena_free(&arena);
+	number_map_free(&keys);
 }
 
+/* Only a message between servers can be a repetition. */
 static void
 find_repeats(const struct trace *trace, struct flow *flow, size_t first, size_t end)
 {
 	struct series *all = memory_zero((end - first + 1) * sizeof(*all));
-	size_t *series_of = memory_zero((end - first + 1) * sizeof(*series_of));
-	struct value_table keys = {0};
-	struct arena arena = {0};
+	size_t count = 0, *series_of = memory_zero((end - first + 1) * sizeof(*series_of));
+	struct number_map keys = {};
 	struct buffer text = {0};
 
 	for (size_t i = first; i < end; i++) {
 		const struct trace_message *m = &trace->messages[i];
-		const struct body_shape shape = shape_of_message(m, &text);
-		const struct value *key =
-		    value_int(&arena, (int64_t)digest_number(shape.digest, (uint64_t)m->src << 32 | (uint32_t)m->dest));
-		size_t number = value_table_find(&keys, key), prompt = flow->prompt[i];
-		bool is_reply = prompt != FLOW_NONE;
+		const bool is_reply = flow->prompt[i] != FLOW_NONE;
+		struct body_shape shape;
+		size_t number;
 
-		if (number == VALUE_TABLE_NONE)
-			number = value_table_add(&keys, key);
+		if (!trace_is_inside(trace, m))
+			continue;
+		shape = shape_of_message(m, &text);
+		number = (size_t)*number_map_add(
+		    &keys, digest_number(shape.digest, (uint64_t)m->src << 32 | (uint32_t)m->dest), (int64_t)count);
+		if (number == count)
+			count++;
 		else if (continue_series(&all[number], m, &shape, is_reply))
-			flow->repeats[i] =
-			    is_between_servers(trace, m) && !m->untrue && (!is_reply || flow->repeats[prompt]);
+			flow->repeats[i] = !m->untrue && (!is_reply || flow->repeats[flow->prompt[i]]);
 		all[number].last = shape;
 		all[number].arrived = m->copies > 0;
 		all[number].sent_ns = m->sent_ns;
@@ -186,8 +178,7 @@ find_repeats(const struct trace *trace, struct flow *flow, size_t first, size_t 
 	}
 	free(all);
 	free(series_of);
-	value_table_free(&keys);
-	arena_free(&arena);
+	number_map_free(&keys);
 	buffer_free(&text);
 }
 

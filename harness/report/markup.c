@@ -3,7 +3,7 @@
 
 #include "harness/value/excerpt.h"
 
-static void
+static inline void
 write_character(FILE *out, char c)
 {
 	switch (c) {
@@ -28,7 +28,7 @@ write_character(FILE *out, char c)
 		if ((unsigned char)c < ' ' || c == 0x7f)
 			fputs("\xef\xbf\xbd", out);
 		else
-			putc(c, out);
+			putc_unlocked(c, out);
 	}
 }
 

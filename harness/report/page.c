@@ -373,6 +373,23 @@ write_first_screen(const struct recording *r, const struct page_extent *extent, 
 	arena_free(&arena);
 }
 
+/* Copies a picture that was drawn for its own file. Returns false if there is none. */
+static bool
+copy_drawn(const struct scene *scene, const char *name, const char *suffix, FILE *out)
+{
+	struct buffer path = {}, text = {};
+	bool is_there;
+
+	if (scene->drawn_in == NULL)
+		return false;
+	buffer_printf(&path, "%s/%s%s", scene->drawn_in, name, suffix);
+	if ((is_there = file_read(&text, buffer_string(&path), FILE_READ_ALL)))
+		fwrite(text.bytes, 1, text.length, out);
+	buffer_free(&path);
+	buffer_free(&text);
+	return is_there;
+}
+
 static void
 write_pictures(const struct scene *scene, FILE *out)
 {
@@ -384,7 +401,8 @@ write_pictures(const struct scene *scene, FILE *out)
 	for (const struct picture *picture = scene->gallery.first; picture != NULL; picture = picture->next) {
 		if (count++ == PICTURES_OPEN)
 			fputs("<details><summary>More pictures</summary>\n", out);
-		picture_draw(picture, scene->recording->history, out);
+		if (!copy_drawn(scene, picture->name, ".svg", out))
+			picture_draw(picture, scene->recording->history, out);
 	}
 	fprintf(out, "%s</section>\n", count > PICTURES_OPEN ? "</details>" : "");
 }
@@ -439,15 +457,17 @@ write_files(const struct recording *r, FILE *out)
 }
 
 static void
-write_charts(const struct history *history, FILE *out)
+write_charts(const struct scene *scene, FILE *out)
 {
+	const struct history *history = scene->recording->history;
+
 	for (size_t i = 0; i < history->count; i++)
 		if (history->ops[i].time < 0)
 			return;
 	fputs("<section id=\"charts\"><h2>Latency and throughput</h2>\n", out);
-	chart_latencies(history, PICTURE_SVG, out);
-	chart_quantiles(history, PICTURE_SVG, out);
-	chart_rate(history, PICTURE_SVG, out);
+	for (size_t i = 0; i < CHART_FILES; i++)
+		if (!copy_drawn(scene, chart_files[i].names[PICTURE_SVG], "", out))
+			chart_files[i].draw(history, PICTURE_SVG, out);
 	fputs("</section>\n", out);
 }
 
@@ -464,7 +484,7 @@ page_write(const struct scene *scene, FILE *out)
 	write_figures(r, out);
 	write_costs(r->costs, out);
 	write_pictures(scene, out);
-	write_charts(r->history, out);
+	write_charts(scene, out);
 	if (r->folder != NULL)
 		write_files(r, out);
 	fputs("<script type=\"application/json\" id=\"run\">", out);

@@ -12,6 +12,7 @@
 #include "encode.h"
 #include "harness/run/store/remarks.h"
 #include "harness/value/excerpt.h"
+#include "harness/value/text/text_write.h"
 #include "memory.h"
 #include "page_source.h"
 
@@ -32,7 +33,7 @@ struct writer {
 
 /* ---- rows ---------------------------------------------------------------- */
 
-static void
+static inline void
 separate(struct writer *w)
 {
 	if (w->json->bytes[w->json->length - 1] != '[')
@@ -69,11 +70,8 @@ add_time(struct writer *w, int64_t ns)
 static void
 add_string(struct writer *w, const char *text)
 {
-	const struct value value = {
-	    .type = VALUE_STRING, .text = text != NULL ? text : "", .length = text != NULL ? strlen(text) : 0};
-
 	separate(w);
-	json_write(w->json, &value);
+	text_write(w->json, text != NULL ? text : "", text != NULL ? strlen(text) : 0, TEXT_JSON);
 }
 
 /* Adds what was put into `text`, and empties that. */
@@ -345,7 +343,8 @@ add_operation(struct writer *w, const struct op *op, bool told)
 
 	begin_row(w);
 	add_number(w, op->process);
-	buffer_printf(&w->text, "c%d", invocation->client);
+	buffer_append_char(&w->text, 'c');
+	encode_integer(&w->text, invocation->client);
 	add_text(w);
 	add_string(w, op->node);
 	add_string(w, op->f);

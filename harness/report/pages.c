@@ -36,24 +36,15 @@ static const struct {
     {"test.json", write_entry}, {"report.html", page_write}, /* it links to those that are there */
 };
 
-static const struct {
-	const char *names[2]; /* by enum picture_format */
-	void (*draw)(const struct history *, enum picture_format, FILE *);
-} charts[] = {
-    {{"latency-raw.svg", "latency-raw.png"}, chart_latencies},
-    {{"latency-quantiles.svg", "latency-quantiles.png"}, chart_quantiles},
-    {{"rate.svg", "rate.png"}, chart_rate},
-};
-
 static bool
 write_charts(const struct history *history, enum picture_format format, const char *directory, struct buffer *error)
 {
-	for (size_t i = 0; i < sizeof(charts) / sizeof(charts[0]); i++) {
-		FILE *out = output_open(directory, charts[i].names[format]);
+	for (size_t i = 0; i < CHART_FILES; i++) {
+		FILE *out = output_open(directory, chart_files[i].names[format]);
 
 		if (out != NULL)
-			charts[i].draw(history, format, out);
-		if (!output_close(out, directory, charts[i].names[format], error))
+			chart_files[i].draw(history, format, out);
+		if (!output_close(out, directory, chart_files[i].names[format], error))
 			return false;
 	}
 	return true;
@@ -90,9 +81,11 @@ bool
 pages_write(const struct recording *r, const char *directory, struct buffer *error)
 {
 	struct scene scene;
-	bool good = true;
+	bool good;
 
 	scene_make(&scene, r);
+	good = write_pictures(&scene, directory, error) && write_charts(r->history, PICTURE_SVG, directory, error);
+	scene.drawn_in = directory;
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]) && good; i++) {
 		FILE *out = output_open(directory, files[i].name);
 
@@ -100,9 +93,8 @@ pages_write(const struct recording *r, const char *directory, struct buffer *err
 			files[i].write(&scene, out);
 		good = output_close(out, directory, files[i].name, error);
 	}
-	good = good && write_pictures(&scene, directory, error) && write_waterfall(r->costs, directory, error);
 	scene_free(&scene);
-	return good && write_charts(r->history, PICTURE_SVG, directory, error);
+	return good && write_waterfall(r->costs, directory, error);
 }
 
 bool

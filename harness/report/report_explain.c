@@ -100,19 +100,33 @@ run_again(struct run *again, const struct run *run, const struct test_options *o
 	return NULL;
 }
 
+/* `brief` may be NULL. What was read before an error still counts. */
+static void
+read_stored_messages(struct trace *trace, struct trace *brief, const struct run *run)
+{
+	struct buffer path = {}, error = {};
+	FILE *file;
+
+	buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);
+	if ((file = fopen(buffer_string(&path), "re")) != NULL) {
+		trace_read_both(trace, brief, file, &error);
+		fclose(file);
+	}
+	buffer_free(&path);
+	buffer_free(&error);
+}
+
 /* `again` gets the run that was made for the purpose, if any. What was read before an error still counts. */
 static void
 read_messages(struct trace *trace, struct run *again, const struct run *run, const struct test_options *options)
 {
-	struct buffer path = {0}, error = {0};
+	struct buffer error = {0};
 	FILE *file = NULL;
 
-	if (run->store_path.length > 0) {
-		buffer_printf(&path, "%.*s/messages.jsonl", (int)run->store_path.length, run->store_path.bytes);
-		file = fopen(buffer_string(&path), "re");
-	} else if (gets_messages(run, options)) {
+	if (run->store_path.length > 0)
+		read_stored_messages(trace, NULL, run);
+	else if (gets_messages(run, options))
 		file = options->messages != NULL ? options->messages : run_again(again, run, options, trace->limit);
-	}
 	if (file != NULL) {
 		rewind(file);
 		trace_read(trace, file, &error);
@@ -121,7 +135,6 @@ read_messages(struct trace *trace, struct run *again, const struct run *run, con
 	}
 	if (again->cut != CUT_NONE && trace->message_count < run->net.all.sent)
 		trace->limit = trace->message_count; /* it is not whole */
-	buffer_free(&path);
 	buffer_free(&error);
 }
 
@@ -518,16 +531,17 @@ explain_interrupted(const struct run *run, const struct test_options *options, c
 	run_free(&again);
 }
 
-/* Returns the costs of a stored run, in the arena. They borrow the trace, which must be empty. */
+/* Returns the costs of a stored run, in the arena. They borrow `trace`. It also fills `brief`, unless that is NULL. */
 static const struct costs *
-read_costs(struct arena *arena, struct trace *trace, const struct run *run, const struct test_options *options)
+read_costs(struct arena *arena, struct trace *trace, struct trace *brief, const struct run *run,
+    const struct test_options *options)
 {
 	const uint64_t mean_bytes = (run->net.server_bytes + run->net.client_bytes) / (run->net.all.sent + 1);
 	const struct evidence evidence = evidence_of(run, options->workload);
 	struct transcript *transcript = arena_alloc(arena, sizeof(*transcript));
 
 	trace->limit = MIN(COSTED_MESSAGES, 1 + COSTED_BYTES / (mean_bytes + 1));
-	read_messages(trace, &(struct run){0}, run, options);
+	read_stored_messages(trace, brief, run);
 	*transcript = transcript_make(arena, &run->history, trace);
 	return costs_make(arena, transcript, &evidence);
 }
@@ -544,6 +558,7 @@ report_explain(const struct run *run, const struct test_options *options, const 
 	struct screen lines = {0};
 	struct run again = {0};
 	struct recording recording;
+	const struct costs *costs;
 	bool has_pages;
 
 	if (screen != NULL && report_explains_interrupt(run, options)) {
@@ -552,8 +567,8 @@ report_explain(const struct run *run, const struct test_options *options, const 
 	}
 	if (!stored && (screen == NULL || !has_rows))
 		return false;
-	read_messages(&trace, &again, run, options);
 	if (has_rows) {
+		read_messages(&trace, &again, run, options);
 		explanation_begin(&e, &run->history, &trace);
 		find_failure(&e, run, stored ? run : &again, options);
 		/* The rows of the cause are those of another run if the program does not repeat itself. */
@@ -563,6 +578,7 @@ report_explain(const struct run *run, const struct test_options *options, const 
 		if (context->explained != NULL)
 			context->explained(context->arg, &e, stored ? &run->remarks : &again.remarks);
 	}
+	costs = stored && !failed ? read_costs(&e.arena, &costed, has_rows ? NULL : &trace, run, options) : e.costs;
 	recording = recording_of(run, options, &trace, report_verdict(&e.arena, run));
 	recording.explanation = failed ? &e : NULL;
 	recording.source = e.source;
@@ -572,7 +588,7 @@ report_explain(const struct run *run, const struct test_options *options, const 
 
 		recording.figures = summary_figures(&e.arena, &summary);
 	}
-	recording.costs = stored && !failed ? read_costs(&e.arena, &costed, run, options) : e.costs;
+	recording.costs = costs;
 	recording.screen = &lines;
 	has_pages = write_pages(run, options, context->scenario, &recording);
 	if (screen != NULL)

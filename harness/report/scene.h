@@ -19,6 +19,7 @@ struct scene {
 	struct spell *spells;
 	size_t spell_count;
 	struct gallery gallery; /* the workload's own pictures */
+	const char *drawn_in;   /* a folder that has these and the charts as SVG already; NULL: there is none */
 };
 
 /* The scene borrows the recording. */

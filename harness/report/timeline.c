@@ -2,9 +2,11 @@
 #include "timeline.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 
 #include "bands.h"
+#include "encode.h"
 #include "harness/network/loop.h"
 #include "harness/run/workload/workload.h"
 #include "markup.h"
@@ -89,19 +91,50 @@ x_of(const struct scale *scale, int64_t time)
 	       (double)(scale->width - LEFT - 10) * (double)(time - scale->from) / (double)(scale->to - scale->from);
 }
 
+/* Appends the text, and then the number as "%.*f" would. That is slow, so it only gets the doubtful roundings. */
+static void
+add_fixed(struct buffer *to, const char *before, double number, int digits)
+{
+	int64_t unit = 1, whole;
+	double scaled;
+
+	for (int i = 0; i < digits; i++)
+		unit *= 10;
+	scaled = number * (double)unit;
+	buffer_append_string(to, before);
+	if (signbit(scaled) || !(scaled < 1e12) || fabs(scaled - floor(scaled) - 0.5) < 1e-3) {
+		buffer_printf(to, "%.*f", digits, number);
+		return;
+	}
+	whole = (int64_t)(scaled + 0.5);
+	encode_integer(to, whole / unit);
+	buffer_append_string(to, digits > 0 ? "." : "");
+	while ((unit /= 10) > 0)
+		buffer_append_char(to, (char)('0' + whole / unit % 10));
+}
+
 static void
 draw_op(FILE *out, const struct recording *r, const struct op *op, const struct scale *scale, int row)
 {
 	const struct op *invocation = &r->history->ops[op->pair];
 	double x = x_of(scale, invocation->time), width = x_of(scale, op->time) - x;
+	struct buffer text = {};
 	bool told = false;
 
 	for (size_t i = 0; r->explanation != NULL && i < r->explanation->finding.op_count; i++)
 		told = told || r->explanation->finding.ops[i] == op;
-	fprintf(out, "<rect class=\"bar %s%s\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"><title>",
-	    op_type_name(op->type), told ? " told" : "", x, MARGIN + OP_ROW * row, width < 2 ? 2 : width, OP_ROW - 3);
-	fprintf(out, "%.3f s, %.1f ms, process %lld", (double)invocation->time / S_NS,
-	    (double)(op->time - invocation->time) / MS_NS, (long long)op->process);
+	buffer_append_string(&text, "<rect class=\"bar ");
+	buffer_append_string(&text, op_type_name(op->type));
+	add_fixed(&text, told ? " told\" x=\"" : "\" x=\"", x, 1);
+	add_fixed(&text, "\" y=\"", MARGIN + OP_ROW * row, 0);
+	add_fixed(&text, "\" width=\"", width < 2 ? 2 : width, 1);
+	add_fixed(&text, "\" height=\"", OP_ROW - 3, 0);
+	add_fixed(&text, "\"><title>", (double)invocation->time / S_NS, 3);
+	add_fixed(&text, " s, ", (double)(op->time - invocation->time) / MS_NS, 1);
+	buffer_append_string(&text, " ms, process ");
+	encode_integer(&text, op->process);
+	fwrite(text.bytes, 1, text.length, out);
+	buffer_free(&text);
 	if (op->node != NULL) {
 		fputs(" at ", out);
 		markup_text(out, op->node);

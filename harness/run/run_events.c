@@ -293,10 +293,17 @@ static void
 on_state(void *arg, struct server *server, const char *json, size_t length)
 {
 	struct test *test = arg;
+	const struct test_options *o = test->options;
+	const struct remark_origin at = now_at(test, server);
 	const size_t before = test->states.bytes;
+	struct state_text state;
 
-	keep_remark(test, REMARK_STATE, server, json, length);
-	state_log_state(&test->states, now_at(test, server), json, length);
+	remarks_scan_state(&state, json, length);
+	if (test->store != NULL || o->keeps_remarks)
+		remarks_add_state(&test->run->remarks, at, &state);
+	if (o->spectator != NULL)
+		o->spectator->remark(o->spectator->arg, REMARK_STATE, at, json, length);
+	state_log_state(&test->states, at, &state);
 	test->states.is_cut = !net_stores(test->net, test->states.bytes - before);
 }
 

@@ -93,12 +93,17 @@ static void
 excerpt_value(
     struct buffer *to, const struct value *value, size_t max, void (*write)(struct buffer *, const struct value *))
 {
+	const size_t start = to->length;
 	struct arena arena = {0};
 	struct buffer text = {0};
 
-	write(&text, without_middle(&arena, value, max));
-	excerpt_text(to, text.bytes, text.length, max);
-	buffer_free(&text);
+	write(to, without_middle(&arena, value, max));
+	if (!is_short(to->length - start, max)) {
+		excerpt_text(&text, to->bytes + start, to->length - start, max);
+		to->length = start;
+		buffer_append(to, text.bytes, text.length);
+		buffer_free(&text);
+	}
 	arena_free(&arena);
 }
 

@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "array.h"
+#include "encode.h"
+#include "harness/value/text/text_write.h"
 
-#define WRITE_BYTES 65536 /* write and free the text whenever it reaches this size */
+#define WRITE_BYTES 65536 /* write the text whenever it reaches this size */
 
 static const char *const type_names[] = {
     [OP_INVOKE] = "invoke",
@@ -174,11 +176,25 @@ process_value(struct arena *arena, const struct op *op)
 	return value_keyword(arena, "nemesis");
 }
 
-static struct value *
-op_map(struct arena *arena, const struct op *op)
+/* Adds the members that only some operations have. */
+static void
+put_optional(struct arena *arena, struct value *map, const struct op *op)
+{
+	if (op->final)
+		value_put_keyword(arena, map, "final?", &value_true);
+	if (op->exception != NULL)
+		value_put_keyword(arena, map, "exception", op->exception);
+	if (op->error != NULL)
+		value_put_keyword(arena, map, "error", op->error);
+	for (size_t i = 0; op->extra != NULL && i < op->extra->count; i += 2)
+		if (!value_is_keyword(op->extra->items[i], "process"))
+			value_put(arena, map, op->extra->items[i], op->extra->items[i + 1]);
+}
+
+const struct value *
+op_value(struct arena *arena, const struct op *op)
 {
 	struct value *map = value_collection(arena, VALUE_MAP);
-	size_t i;
 
 	value_put_int(arena, map, "index", op->index);
 	value_put_int(arena, map, "time", op->time);
@@ -186,22 +202,41 @@ op_map(struct arena *arena, const struct op *op)
 	value_put_keyword(arena, map, "process", process_value(arena, op));
 	value_put_keyword(arena, map, "f", value_keyword(arena, op->f));
 	value_put_keyword(arena, map, "value", op->value);
-	if (op->final)
-		value_put_keyword(arena, map, "final?", &value_true);
-	if (op->exception != NULL)
-		value_put_keyword(arena, map, "exception", op->exception);
-	if (op->error != NULL)
-		value_put_keyword(arena, map, "error", op->error);
-	for (i = 0; op->extra != NULL && i < op->extra->count; i += 2)
-		if (!value_is_keyword(op->extra->items[i], "process"))
-			value_put(arena, map, op->extra->items[i], op->extra->items[i + 1]);
-	return map;
+	put_optional(arena, map, op);
+	return value_tagged(arena, "jepsen.history.Op", map);
 }
 
-const struct value *
-op_value(struct arena *arena, const struct op *op)
+/* A line has the members of op_value(), and then the node and the client. */
+static void
+write_op(struct buffer *out, struct arena *arena, const struct op *op)
 {
-	return value_tagged(arena, "jepsen.history.Op", op_map(arena, op));
+	struct value *optional = value_collection(arena, VALUE_MAP);
+
+	buffer_append_string(out, "{:index ");
+	encode_integer(out, op->index);
+	buffer_append_string(out, ", :time ");
+	encode_integer(out, op->time);
+	buffer_append_string(out, ", :type :");
+	buffer_append_string(out, type_names[op->type]);
+	buffer_append_string(out, ", :process ");
+	edn_write(out, process_value(arena, op));
+	buffer_append_string(out, ", :f :");
+	buffer_append_string(out, op->f);
+	buffer_append_string(out, ", :value ");
+	edn_write(out, op->value);
+	put_optional(arena, optional, op);
+	for (size_t i = 0; i < optional->count; i++) {
+		buffer_append_string(out, i % 2 == 0 ? ", " : " ");
+		edn_write(out, optional->items[i]);
+	}
+	if (op->node != NULL) {
+		buffer_append_string(out, ", :node ");
+		text_write(out, op->node, strlen(op->node), TEXT_EDN);
+		buffer_append_string(out, ", :client \"c");
+		encode_integer(out, op->client);
+		buffer_append_char(out, '"');
+	}
+	buffer_append_string(out, "}\n");
 }
 
 void
@@ -209,22 +244,14 @@ history_write(const struct history *history, FILE *file)
 {
 	struct buffer lines = {0};
 	struct arena arena = {0};
-	size_t i;
 
-	for (i = 0; i < history->count; i++) {
-		struct value *map = op_map(&arena, &history->ops[i]);
-
-		if (history->ops[i].node != NULL) {
-			value_put_keyword(&arena, map, "node", value_string(&arena, history->ops[i].node));
-			value_put_keyword(&arena, map, "client", value_printf(&arena, "c%d", history->ops[i].client));
+	for (size_t i = 0; i < history->count; i++) {
+		write_op(&lines, &arena, &history->ops[i]);
+		arena_clear(&arena);
+		if (lines.length >= WRITE_BYTES) {
+			fwrite(lines.bytes, 1, lines.length, file);
+			lines.length = 0;
 		}
-		edn_write(&lines, map);
-		buffer_append_char(&lines, '\n');
-		if (lines.length + arena.used < WRITE_BYTES)
-			continue;
-		fwrite(lines.bytes, 1, lines.length, file);
-		lines.length = 0;
-		arena_free(&arena);
 	}
 	if (lines.length > 0)
 		fwrite(lines.bytes, 1, lines.length, file);

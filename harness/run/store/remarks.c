@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "array.h"
+#include "common/json/plain.h"
 #include "harness/value/excerpt.h"
-#include "harness/value/text/json_read.h"
-#include "harness/value/value_table.h"
 
 /* Now and then a member is kept whole, so that a page can begin at any moment without all that came before. */
 #define WHOLE_MAX  100 /* bytes of a member that is always kept whole */
@@ -16,6 +15,7 @@
 
 struct member {
 	const char *name;
+	size_t name_length;
 	struct buffer json;         /* empty: the state does not have it now */
 	size_t last;                /* the index of its last change, or REMARK_NONE */
 	size_t pieces, piece_bytes; /* since it was kept whole */
@@ -49,10 +49,41 @@ keep(struct remarks *r, struct remark remark, const char *text, size_t length)
 
 /* ---- states -------------------------------------------------------------- */
 
+/* Returns whether eight bytes are the same, and ASCII. */
 static bool
-is_same_ascii(char a, char b)
+is_same_word(const char *a, const char *b)
 {
-	return a == b && (unsigned char)a < 0x80;
+	uint64_t one, other;
+
+	memcpy(&one, a, sizeof(one));
+	memcpy(&other, b, sizeof(other));
+	return one == other && (one & PLAIN_EACH(0x80)) == 0;
+}
+
+/* Returns how many bytes of ASCII two texts begin with, up to `max`. */
+static size_t
+same_head(const char *a, const char *b, size_t max)
+{
+	size_t n = 0;
+
+	while (n + sizeof(uint64_t) <= max && is_same_word(a + n, b + n))
+		n += sizeof(uint64_t);
+	while (n < max && a[n] == b[n] && (unsigned char)a[n] < 0x80)
+		n++;
+	return n;
+}
+
+/* The same for the bytes before the ends of two texts. */
+static size_t
+same_tail(const char *a, const char *b, size_t max)
+{
+	size_t n = 0;
+
+	while (n + sizeof(uint64_t) <= max && is_same_word(a - n - sizeof(uint64_t), b - n - sizeof(uint64_t)))
+		n += sizeof(uint64_t);
+	while (n < max && *(a - n - 1) == *(b - n - 1) && (unsigned char)*(a - n - 1) < 0x80)
+		n++;
+	return n;
 }
 
 static void
@@ -65,11 +96,10 @@ change_member(struct remarks *r, struct remark_origin at, struct member *m, cons
 	if (length == old_length && memcmp(old, json, length) == 0)
 		return;
 	m->pieces = length > WHOLE_MAX && m->pieces < PIECES_MAX && m->piece_bytes < length ? m->pieces + 1 : 0;
-	while (m->pieces > 0 && change.head < shorter && is_same_ascii(old[change.head], json[change.head]))
-		change.head++;
-	while (m->pieces > 0 && change.head + change.tail < shorter &&
-	       is_same_ascii(old[old_length - 1 - change.tail], json[length - 1 - change.tail]))
-		change.tail++;
+	if (m->pieces > 0) {
+		change.head = same_head(old, json, shorter);
+		change.tail = same_tail(old + old_length, json + length, shorter - change.head);
+	}
 	m->piece_bytes = m->pieces > 0 ? m->piece_bytes + length - change.head - change.tail : 0;
 	if (m->last != REMARK_NONE)
 		r->items[m->last].next = r->count;
@@ -79,20 +109,27 @@ change_member(struct remarks *r, struct remark_origin at, struct member *m, cons
 	buffer_append(&m->json, json, length);
 }
 
+static bool
+is_named(struct json_span name, const char *text, size_t length)
+{
+	return name.length == length && memcmp(name.start, text, length) == 0;
+}
+
 /* Returns the member of that name, or else a free one, which gets the name. */
 static struct member *
-member_named(struct remarks *r, struct remarks_node *node, const char *name)
+member_named(struct remarks *r, struct remarks_node *node, struct json_span name)
 {
 	struct member *m = node->members;
 
 	for (int i = 0; i < REMARK_MEMBERS; i++)
-		if (m[i].json.length > 0 && strcmp(m[i].name, name) == 0)
+		if (m[i].json.length > 0 && is_named(name, m[i].name, m[i].name_length))
 			return &m[i];
 	while (m->json.length > 0)
 		m++;
-	m->name = arena_copy(&r->arena, name, strlen(name));
+	m->name = arena_copy(&r->arena, name.start, name.length);
+	m->name_length = name.length;
 	m->last = REMARK_NONE;
-	r->bytes += strlen(name);
+	r->bytes += name.length;
 	return m;
 }
 
@@ -132,90 +169,123 @@ as_members(struct arena *arena, const struct value *state)
 	return whole;
 }
 
-/* Returns a map from the names of a state's members to strings with their JSON. */
-static const struct value *
-split_any(struct arena *arena, const char *text, size_t length)
+/* Finds the members of any state, and prints them in the arena. */
+static void
+split_any(struct arena *arena, struct state_text *s)
 {
-	const struct value *state = as_members(arena, remarks_read_state(arena, text, length));
-	struct value *members = value_collection(arena, VALUE_MAP);
+	const struct value *state = as_members(arena, remarks_read_state(arena, s->text, s->length));
 	struct buffer json = {0};
 
-	for (size_t i = 0; i < state->count; i += 2) {
+	s->count = state->count / 2;
+	for (size_t i = 0; i < s->count; i++) {
 		json.length = 0;
-		json_write(&json, state->items[i + 1]);
-		value_put(arena, members, state->items[i], value_string_n(arena, json.bytes, json.length));
+		json_write(&json, state->items[2 * i + 1]);
+		s->names[i] = (struct json_span){state->items[2 * i]->text, state->items[2 * i]->length};
+		s->values[i] = (struct json_span){arena_copy(arena, json.bytes, json.length), json.length};
 	}
 	buffer_free(&json);
-	return members;
-}
-
-struct splitting {
-	struct arena *arena;
-	struct value *members;
-	size_t count;
-};
-
-static void
-split_member(void *arg, struct json_span name, struct json_span json)
-{
-	struct splitting *s = arg;
-
-	if (++s->count <= REMARK_MEMBERS)
-		value_put(s->arena, s->members, value_string_n(s->arena, name.start + 1, name.length - 2),
-		    value_string_n(s->arena, json.start, json.length));
-}
-
-/* The same, but much faster. Returns NULL unless the state is an object in the usual JSON, with few members. */
-static const struct value *
-split_usual(struct arena *arena, const char *at, const char *end)
-{
-	struct splitting s = {.arena = arena, .members = value_collection(arena, VALUE_MAP)};
-	struct json_reader reader = {.end = end, .member = split_member, .arg = &s};
-
-	if (json_skip(&reader, at) != end || reader.is_unusual || s.count == 0 || s.count > REMARK_MEMBERS)
-		return NULL;
-	value_dedupe(s.members);
-	return s.members;
 }
 
 static void
-add_state(struct remarks *r, struct remarks_node *node, struct remark_origin at, const char *text, size_t length)
+note_member(void *arg, struct json_span name, struct json_span json)
 {
-	const struct value *members = split_usual(&r->scratch, text, text + length);
+	struct state_text *s = arg;
 
-	if (members == NULL)
-		members = split_any(&r->scratch, text, length);
-	for (struct member *m = node->members; m < node->members + REMARK_MEMBERS; m++)
-		if (m->json.length > 0 && value_get(members, m->name) == NULL)
-			change_member(r, at, m, "", 0);
-	for (size_t i = 0; i < members->count; i += 2) {
-		const struct value *name = members->items[i], *json = members->items[i + 1];
-
-		change_member(r, at, member_named(r, node, name->text), json->text, json->length);
+	if (s->count < REMARK_MEMBERS) {
+		s->names[s->count] = (struct json_span){name.start + 1, name.length - 2};
+		s->values[s->count] = json;
 	}
-	arena_clear(&r->scratch);
+	s->count++;
+}
+
+void
+remarks_scan_state(struct state_text *s, const char *text, size_t length)
+{
+	struct json_reader reader = {.end = text + length, .member = note_member, .arg = s};
+
+	s->text = text;
+	s->length = length;
+	s->count = 0;
+	s->is_usual = json_skip(&reader, text) == reader.end && !reader.is_unusual;
+}
+
+/* Returns the JSON of the last member with this name, or NULL. */
+static const struct json_span *
+value_named(const struct state_text *s, const char *name, size_t length)
+{
+	for (size_t i = s->count; i-- > 0;)
+		if (is_named(s->names[i], name, length))
+			return &s->values[i];
+	return NULL;
+}
+
+static void
+add_members(struct remarks *r, struct remarks_node *node, struct remark_origin at, const struct state_text *s)
+{
+	for (struct member *m = node->members; m < node->members + REMARK_MEMBERS; m++)
+		if (m->json.length > 0 && value_named(s, m->name, m->name_length) == NULL)
+			change_member(r, at, m, "", 0);
+	for (size_t i = 0; i < s->count; i++) {
+		const struct json_span *json = value_named(s, s->names[i].start, s->names[i].length);
+
+		change_member(r, at, member_named(r, node, s->names[i]), json->start, json->length);
+	}
 }
 
 /* ---- all remarks --------------------------------------------------------- */
 
-void
-remarks_add(struct remarks *r, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
+/* Returns the node that makes a remark, and keeps its name in `at`. Returns NULL if there is no room for more. */
+static struct remarks_node *
+admit(struct remarks *r, struct remark_origin *at)
 {
 	struct remarks_node *node;
-	struct buffer line = {0};
 
 	r->full = r->bytes >= REMARKS_BYTES_MAX;
 	if (r->full)
+		return NULL;
+	node = node_named(r, at->node);
+	at->node = node->name;
+	return node;
+}
+
+void
+remarks_add_state(struct remarks *r, struct remark_origin at, const struct state_text *state)
+{
+	struct remarks_node *node = admit(r, &at);
+	struct buffer line = {};
+	struct state_text other;
+
+	if (node == NULL)
 		return;
-	node = node_named(r, at.node);
-	at.node = node->name;
-	excerpt_text(
-	    &line, text, length, kind == REMARK_STATE && length <= REMARK_STATE_MAX ? length : REMARK_LINE_MAX);
-	if (kind == REMARK_STATE)
-		add_state(r, node, at, buffer_string(&line), line.length);
-	else
-		keep(r, (struct remark){.kind = kind, .at = at}, buffer_string(&line), line.length);
+	if (state->length > REMARK_STATE_MAX) {
+		excerpt_text(&line, state->text, state->length, REMARK_LINE_MAX);
+		remarks_scan_state(&other, line.bytes, line.length);
+		state = &other;
+	}
+	if (!state->is_usual || state->count == 0 || state->count > REMARK_MEMBERS) {
+		other = (struct state_text){.text = state->text, .length = state->length};
+		split_any(&r->scratch, &other);
+		state = &other;
+	}
+	add_members(r, node, at, state);
+	arena_clear(&r->scratch);
 	buffer_free(&line);
+}
+
+void
+remarks_add(struct remarks *r, enum remark_kind kind, struct remark_origin at, const char *text, size_t length)
+{
+	struct buffer line = {};
+	struct state_text state;
+
+	if (kind == REMARK_STATE) {
+		remarks_scan_state(&state, text, length);
+		remarks_add_state(r, at, &state);
+	} else if (admit(r, &at) != NULL) {
+		excerpt_text(&line, text, length, REMARK_LINE_MAX);
+		keep(r, (struct remark){.kind = kind, .at = at}, line.bytes, line.length);
+		buffer_free(&line);
+	}
 }
 
 void

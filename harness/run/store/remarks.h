@@ -7,7 +7,7 @@
 #ifndef REMARKS_H
 #define REMARKS_H
 
-#include "harness/value/value.h"
+#include "harness/value/text/json_read.h"
 
 #define REMARKS_BYTES_MAX ((size_t)64 << 20)  /* later remarks are left out */
 #define REMARK_LINE_MAX   1000                /* bytes of a line or a claim; a longer one loses its middle */
@@ -37,6 +37,15 @@ struct remark {
 	size_t next; /* the index of the member's next change, or REMARK_NONE */
 };
 
+/* A state's text, and what one pass over it has found. It borrows the text. */
+struct state_text {
+	const char *text;
+	size_t length;
+	bool is_usual; /* it is JSON, and json_reader.is_unusual does not hold */
+	size_t count;  /* of its members, if it is an object; only the first ones are kept */
+	struct json_span names[REMARK_MEMBERS], values[REMARK_MEMBERS]; /* the names have no quotes */
+};
+
 /* Zero-initialise before use. */
 struct remarks {
 	struct remark *items; /* in the order in which they were made */
@@ -55,8 +64,11 @@ struct remarks {
  * the node's last one adds nothing.
  */
 void remarks_add(struct remarks *, enum remark_kind, struct remark_origin, const char *text, size_t length);
+/* The same for a state that remarks_scan_state() has seen. */
+void remarks_add_state(struct remarks *, struct remark_origin, const struct state_text *);
 void remarks_free(struct remarks *);
 
+void remarks_scan_state(struct state_text *, const char *text, size_t length);
 /* Returns the value of a state's text: what it says as JSON, or else the text as a string. */
 const struct value *remarks_read_state(struct arena *, const char *text, size_t length);
 

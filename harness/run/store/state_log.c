@@ -3,7 +3,6 @@
 
 #include "encode.h"
 #include "harness/value/digest.h"
-#include "harness/value/text/json_read.h"
 
 static const char *const mark_names[] = {
     [MARK_WAKE] = "wake", [MARK_INTERRUPT] = "interrupt", [MARK_RESTART] = "restart", [MARK_GAP] = "gap"};
@@ -40,7 +39,7 @@ static void
 end_line(struct state_log *log)
 {
 	buffer_append_string(&log->line, "}\n");
-	fwrite(log->line.bytes, 1, log->line.length, log->file);
+	fwrite_unlocked(log->line.bytes, 1, log->line.length, log->file);
 	log->bytes += log->line.length;
 }
 
@@ -57,20 +56,19 @@ has_room(struct state_log *log, struct remark_origin at)
 }
 
 void
-state_log_state(struct state_log *log, struct remark_origin at, const char *text, size_t length)
+state_log_state(struct state_log *log, struct remark_origin at, const struct state_text *state)
 {
-	int64_t hash = (int64_t)(digest_bytes(0, text, length) >> 1 | 1);
-	struct json_reader reader = {.end = text + length};
+	int64_t hash = (int64_t)(digest_bytes(0, state->text, state->length) >> 1 | 1);
 
 	if (*last_state(log, at.node) == hash || !has_room(log, at))
 		return;
 	*last_state(log, at.node) = hash;
 	begin_line(log, "state", at);
 	buffer_append_string(&log->line, ",\"state\":");
-	if (json_skip(&reader, text) == reader.end && !reader.is_unusual)
-		buffer_append(&log->line, text, length);
+	if (state->is_usual)
+		buffer_append(&log->line, state->text, state->length);
 	else
-		json_write(&log->line, remarks_read_state(&log->scratch, text, length));
+		json_write(&log->line, remarks_read_state(&log->scratch, state->text, state->length));
 	end_line(log);
 	arena_clear(&log->scratch);
 }

@@ -30,7 +30,7 @@ struct state_log {
 };
 
 /* Writes a state, unless this incarnation of the node has just reported the same. Text that is no JSON is a string. */
-void state_log_state(struct state_log *, struct remark_origin, const char *text, size_t length);
+void state_log_state(struct state_log *, struct remark_origin, const struct state_text *);
 void state_log_mark(struct state_log *, struct remark_origin, enum server_mark);
 void state_log_free(struct state_log *);
 

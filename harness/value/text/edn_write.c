@@ -90,7 +90,8 @@ write_atom(struct buffer *out, const struct value *value)
 /* ---- on one line --------------------------------------------------------------- */
 
 struct brackets {
-	const char *open, *close;
+	const char *open;
+	char close;
 };
 
 /* The brackets of a collection; `open` is NULL if the value is none. */
@@ -99,15 +100,15 @@ brackets_of(const struct value *value)
 {
 	switch (value->type) {
 	case VALUE_LIST:
-		return (struct brackets){"(", ")"};
+		return (struct brackets){"(", ')'};
 	case VALUE_VECTOR:
-		return (struct brackets){"[", "]"};
+		return (struct brackets){"[", ']'};
 	case VALUE_SET:
-		return (struct brackets){"#{", "}"};
+		return (struct brackets){"#{", '}'};
 	case VALUE_MAP:
-		return (struct brackets){"{", "}"};
+		return (struct brackets){"{", '}'};
 	default:
-		return (struct brackets){NULL, NULL};
+		return (struct brackets){};
 	}
 }
 
@@ -136,7 +137,8 @@ write_flat(struct buffer *out, const struct value *value, size_t limit)
 		write_atom(out, value);
 		return out->length <= limit;
 	}
-	buffer_append_string(out, brackets.open);
+	for (const char *c = brackets.open; *c != '\0'; c++)
+		buffer_append_char(out, *c);
 	for (i = 0; i < value->count; i++) {
 		const struct value *item = value_at(value, i);
 
@@ -149,7 +151,7 @@ write_flat(struct buffer *out, const struct value *value, size_t limit)
 		else if (!write_flat(out, item, limit))
 			return false;
 	}
-	buffer_append_string(out, brackets.close);
+	buffer_append_char(out, brackets.close);
 	return out->length <= limit;
 }
 
@@ -205,7 +207,7 @@ write_broken(struct layout *layout, const struct value *value, struct brackets b
 			write_pretty(layout, value->items[i + 1]);
 		}
 	}
-	buffer_append_string(layout->out, brackets.close);
+	buffer_append_char(layout->out, brackets.close);
 }
 
 static void

@@ -170,10 +170,14 @@ static inline const char *
 read_plain_integer(struct json_reader *r, const char *at)
 {
 	int64_t integer;
+	const char *behind = plain_integer(at, r->end, &integer);
 
-	if ((at = plain_integer(at, r->end, &integer)) != NULL && r->arena != NULL)
+	if (behind != NULL && r->arena != NULL) {
 		r->value = value_shared_int(r->arena, integer);
-	return at;
+		if (integer == 0 && *at == '-')
+			r->is_unusual = true;
+	}
+	return behind;
 }
 
 static bool
@@ -244,8 +248,8 @@ read_object(struct json_reader *r, const char *at)
 			return NULL;
 		more = comes(r, &at, ',');
 	}
-	if (object != NULL)
-		value_dedupe(object);
+	if (object != NULL && value_dedupe(object))
+		r->is_unusual = true;
 	r->value = object;
 	return is_at(r, at, '}') ? at + 1 : fail(r, at, "expected a comma or }");
 }
@@ -305,17 +309,27 @@ read_any(struct json_reader *r, const char *at)
 	}
 }
 
-/* ---- the three ways to read ----------------------------------------------------- */
+/* ---- the ways to read ----------------------------------------------------------- */
+
+const struct value *
+json_make(struct json_reader *r, struct arena *arena, const char **cursor)
+{
+	const char *behind;
+
+	r->arena = arena;
+	behind = read_any(r, *cursor);
+	*cursor = behind != NULL ? behind : r->fault;
+	return behind != NULL ? r->value : NULL;
+}
 
 const struct value *
 json_read(struct arena *arena, const char **cursor, const char *end, const char **error)
 {
-	struct json_reader r = {.end = end, .arena = arena};
-	const char *behind = read_any(&r, *cursor);
+	struct json_reader r = {.end = end};
+	const struct value *value = json_make(&r, arena, cursor);
 
-	*cursor = behind != NULL ? behind : r.fault;
 	*error = r.error;
-	return behind != NULL ? r.value : NULL;
+	return value;
 }
 
 const char *

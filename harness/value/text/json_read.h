@@ -39,6 +39,12 @@ struct json_reader {
 const char *json_skip(struct json_reader *, const char *at);
 
 /*
+ * As json_read() in value.h. Afterwards `is_unusual` is also true if a key was repeated, or a zero had a sign. So
+ * json_write() gives the same text again if it is false.
+ */
+const struct value *json_make(struct json_reader *, struct arena *, const char **cursor);
+
+/*
  * Returns the next string, number, word or punctuation mark of a text that has been checked, and moves *cursor behind
  * it. The text may be cut off anywhere. At its end the token is empty.
  */
