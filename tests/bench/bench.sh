@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead siblings echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class gradebook sandbox messages"
+parts="machine counts paired length dead siblings store echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class gradebook sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -649,6 +649,11 @@ part_dead() {
 part_siblings() {
 	heading "Plain nodes beside their tuned siblings"
 	tests/bench/siblings.sh
+}
+
+part_store() {
+	heading "Storing a run"
+	tests/bench/store.sh
 }
 
 # ---- search ----------------------------------------------------------------------------
