@@ -10,6 +10,7 @@
 
 #include "array.h"
 #include "encode.h"
+#include "harness/value/text/edn_pieces.h"
 #include "harness/value/text/text_write.h"
 
 #define WRITE_BYTES 65536 /* write the text whenever it reaches this size */
@@ -208,7 +209,7 @@ op_value(struct arena *arena, const struct op *op)
 
 /* A line has the members of op_value(), and then the node and the client. */
 static void
-write_op(struct buffer *out, struct arena *arena, const struct op *op)
+write_op(struct buffer *out, struct arena *arena, struct edn_pieces *pieces, const struct op *op)
 {
 	struct value *optional = value_collection(arena, VALUE_MAP);
 
@@ -223,7 +224,7 @@ write_op(struct buffer *out, struct arena *arena, const struct op *op)
 	buffer_append_string(out, ", :f :");
 	buffer_append_string(out, op->f);
 	buffer_append_string(out, ", :value ");
-	edn_write(out, op->value);
+	edn_pieces_write(pieces, out, op->value);
 	put_optional(arena, optional, op);
 	for (size_t i = 0; i < optional->count; i++) {
 		buffer_append_string(out, i % 2 == 0 ? ", " : " ");
@@ -243,10 +244,11 @@ void
 history_write(const struct history *history, FILE *file)
 {
 	struct buffer lines = {0};
+	struct edn_pieces pieces = {};
 	struct arena arena = {0};
 
 	for (size_t i = 0; i < history->count; i++) {
-		write_op(&lines, &arena, &history->ops[i]);
+		write_op(&lines, &arena, &pieces, &history->ops[i]);
 		arena_clear(&arena);
 		if (lines.length >= WRITE_BYTES) {
 			fwrite(lines.bytes, 1, lines.length, file);
@@ -256,6 +258,7 @@ history_write(const struct history *history, FILE *file)
 	if (lines.length > 0)
 		fwrite(lines.bytes, 1, lines.length, file);
 	arena_free(&arena);
+	edn_pieces_free(&pieces);
 	buffer_free(&lines);
 }
 

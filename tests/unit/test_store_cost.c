@@ -124,12 +124,54 @@ test_pictures_need_only_excerpts(void **state)
 	trace_free(&brief);
 }
 
+/* Each body, and then what json_write() makes of it. */
+static const char *const bodies[][2] = {{"{\"a\":[1,true]}", "{\"a\":[1,true]}"}, {"{\"a\":-0}", "{\"a\":0}"},
+    {"{\"a\":1,\"a\":2}", "{\"a\":2}"}, {"{\"a\": \"\\/\"}", "{\"a\":\"/\"}"}, {"{\"a\":1e2}", "{\"a\":100.0}"}};
+
+/* Each message but the last one of a trace has two events. */
+static void
+assert_has_messages(const struct trace *trace, size_t count)
+{
+	assert_int_equal(trace->message_count, count);
+	assert_int_equal(trace->event_count, 2 * count - 1);
+	for (size_t i = 0; trace->brief && i < count; i++)
+		assert_string_equal(trace->messages[i].excerpt, bodies[i][1]);
+}
+
+static void
+test_one_pass_fills_two_traces_to_their_limits(void **)
+{
+	constexpr size_t count = sizeof(bodies) / sizeof(bodies[0]);
+	struct buffer log = {}, error = {};
+
+	for (size_t i = 0; i < count; i++)
+		buffer_printf(&log,
+		    "{\"type\":\"send\",\"time\":0,\"id\":%zu,\"message\":{\"src\":\"n0\",\"dest\":\"n1\",\"body\":%s}}"
+		    "\n"
+		    "{\"type\":\"%s\",\"time\":0,\"id\":%zu,\"why\":\"loss\"}\n",
+		    i * i, bodies[i][0], i % 2 == 0 ? "recv" : "drop", i * i);
+	for (size_t limits = 0; limits < count * count; limits++) {
+		struct trace whole = {.limit = 1 + limits / count},
+			     brief = {.limit = 1 + limits % count, .brief = true};
+		FILE *file = fmemopen(log.bytes, log.length, "r");
+
+		assert_true(trace_read_both(&whole, &brief, file, &error));
+		assert_has_messages(&whole, whole.limit);
+		assert_has_messages(&brief, brief.limit);
+		fclose(file);
+		trace_free(&whole);
+		trace_free(&brief);
+	}
+	buffer_free(&log);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_growing_state_is_described_less_often),
 	    cmocka_unit_test(test_omitted_items_count_too), cmocka_unit_test(test_a_short_run_has_every_state),
-	    cmocka_unit_test(test_pictures_need_only_excerpts)};
+	    cmocka_unit_test(test_pictures_need_only_excerpts),
+	    cmocka_unit_test(test_one_pass_fills_two_traces_to_their_limits)};
 
 	return cmocka_run_group_tests(tests, make_directory, remove_directory);
 }

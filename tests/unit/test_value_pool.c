@@ -1,4 +1,5 @@
 /* Pools: copies that share what is equal. */
+#include "harness/value/text/edn_pieces.h"
 #include "harness/value/value_pool.h"
 #include "value_help.h"
 
@@ -214,10 +215,31 @@ similar_reads_take_little_memory(void **state)
 	assert_in_range(arena.used, 1, reads * 1000);
 }
 
+static void
+a_piece_is_printed_once(void **)
+{
+	struct edn_pieces pieces = {};
+	struct buffer expected = {}, got = {};
+
+	for (int count = 0; count <= 1100; count++) {
+		const struct value *read = numbers_without(count, count - 3);
+
+		edn_write(&expected, read);
+		edn_pieces_write(&pieces, &got, value_pool_share(&pool, read));
+		arena_free(&source);
+	}
+	assert_string_equal(buffer_string(&got), buffer_string(&expected));
+	assert_in_range(pieces.texts.length, 1, got.length / 50);
+	edn_pieces_free(&pieces);
+	buffer_free(&expected);
+	buffer_free(&got);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(a_piece_is_printed_once, setup, teardown),
 	    cmocka_unit_test_setup_teardown(copies_are_equal, setup, teardown),
 	    cmocka_unit_test_setup_teardown(equal_values_are_shared, setup, teardown),
 	    cmocka_unit_test_setup_teardown(all_numbers_are_right, setup, teardown),

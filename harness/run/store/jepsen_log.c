@@ -11,6 +11,7 @@
 #include "encode.h"
 #include "harness/shell/shell_words.h"
 #include "harness/shell/variables.h"
+#include "harness/value/text/edn_pieces.h"
 #include "memory.h"
 
 #define TICK_NS    (20 * MS_NS)       /* how soon the console shows an operation */
@@ -38,6 +39,7 @@ struct jepsen_log {
 	char date[32]; /* "2026-01-02 03:04:05,678" */
 	size_t date_length;
 	struct buffer thread, text, head; /* of the entry that is being written */
+	struct edn_pieces pieces;
 };
 
 /* ---- entries ------------------------------------------------------------------------- */
@@ -109,7 +111,7 @@ append_value(struct jepsen_log *log, const struct value *value)
 	    value->count > LONG_ITEMS)
 		buffer_printf(&log->text, "#<%zu items, only in history.edn>", value->count);
 	else
-		edn_write(&log->text, value);
+		edn_pieces_write(&log->pieces, &log->text, value);
 }
 
 static void
@@ -405,6 +407,7 @@ free_buffers(struct jepsen_log *log)
 	buffer_free(&log->thread);
 	buffer_free(&log->text);
 	buffer_free(&log->head);
+	edn_pieces_free(&log->pieces);
 }
 
 void

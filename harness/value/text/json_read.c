@@ -262,7 +262,9 @@ read_array(struct json_reader *r, const char *at)
 	for (bool more = !is_at(r, at, ']'); more; at += more) {
 		if ((at = read_item(r, at)) == NULL)
 			return NULL;
-		if (array != NULL)
+		if (array != NULL && array->count < array->capacity)
+			array->items[array->count++] = r->value;
+		else if (array != NULL)
 			value_push(r->arena, array, r->value);
 		more = comes(r, &at, ',');
 	}
