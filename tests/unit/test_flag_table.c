@@ -104,6 +104,7 @@ make_plain(struct parsed *p)
 	move_string(p, &o->test.program_name);
 	move_list(p, &node->env);
 	move_list(p, &o->test.cluster.nodes);
+	move_list(p, &o->test.nemesis.limits.spared);
 	move_list(p, &o->test.budgets);
 	move_list(p, &o->test.check.consistency_models);
 	for (const struct flag *flag = flags; flag->name != NULL; flag++) {
