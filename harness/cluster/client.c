@@ -178,6 +178,9 @@ timed_out(void *arg)
 	    .reply = client->endpoint != NULL && endpoint_has_mail(client->endpoint) ? &unread : NULL,
 	    .earlier = all->overdue[client->number]};
 	all->overdue[client->number] = overdue;
+	for (int i = 0; i < RETRY_ATTEMPTS; i++) /* this ends with the first attempt */
+		if (client->asked[i] != NULL)
+			client->dest = client->asked[i];
 	finish(client, ANSWER_TIMEOUT, NULL);
 }
 

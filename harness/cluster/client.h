@@ -94,7 +94,10 @@ void client_continue(struct client *);
  */
 void client_allow_retries(struct client *, uint64_t seed, uint64_t key);
 void client_forbid_retries(struct client *);
-/* Returns the node that has answered the last request if it was asked itself, or else the node that was asked last. */
+/*
+ * Returns the node at which the last request has ended. After a time-out, that is the node that was asked first. After
+ * an answer, it is the node that answered if it was asked itself, or else the node that was asked last.
+ */
 const char *client_last_node(const struct client *);
 /* Sends the last request again, with the same msg_id and callback. That request must have ended. */
 void client_repeat(struct client *, const char *dest);
