@@ -1,7 +1,7 @@
 # eddy, and those of its parts that need rules of their own.
 
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(name_form_o) $(BUILD)/libharness.a \
-	$(BUILD)/libcommon.a
+	$(BUILD)/libcommon.a | $(BUILD)/libeddy.a
 	$(mkdir)
 	$(call say,LD,$@)$(link) $(utf8proc_libs)
 
@@ -15,6 +15,11 @@ $(name_form_o): $(name_form_c) $(BUILD)/config.mk $(precompiled)
 # It has the harness and the workloads in it, and each node that builds, so that it can simulate the node.
 $(BUILD)/libharness.a: $(BUILD)/obj/harness/main.o $(harness_o) $(nodes_o) $(programs)
 	$(call say,AR,$@)rm -f $@ && $(AR) qcs $@ $< $(harness_o) $$(ls $(nodes_o) 2>/dev/null)
+
+simulator_library = CC='$(CC)' AR='$(AR)' STRIP='$(STRIP)' SANITIZERS='$(sanitizers)' \
+	PRELINKS='$(if $(portable)$(filter -flto%,$(CFLAGS)),,yes)'
+$(BUILD)/libeddy.a: harness/make/simulator_library.sh $(BUILD)/libharness.a
+	$(call say,AR,$@)$(simulator_library) $^ $@
 
 $(BUILD)/obj/harness/main.o $(harness_o): $(BUILD)/config.mk $(precompiled)
 

@@ -25,7 +25,7 @@ $(BUILD)/gen/nodes.json: $(BUILD)/bin/eddy
 
 # What `eddy build` and pkg-config tell the compiler of a node outside this tree. eddy adds the folders under $home.
 foreign_cflags = $(if $(linux),,-D_GNU_SOURCE) $(if $(portable),-ffp-contract=off) $(call on_target,$(pkg_cflags))
-home_cflags    = $(patsubst %,-I"$$home"/%,common $(algorithms) $(if $(portable),common/portable)) -I"$$home" \
+home_cflags    = $(patsubst %,-I"$$home"/%,common $(if $(portable),common/portable)) -I"$$home" \
 	$(if $(linux),-isystem "$$home"/common/glibc)
 # A cross build has its libraries under a root of their own.
 on_target   = $(subst $(PKG_CONFIG_SYSROOT_DIR),,$(1))
@@ -35,7 +35,7 @@ $(toolchain_users:%=$(BUILD)/%) $(toolchain_users:%=$(BUILD)/fuzz/%): $(BUILD)/g
 $(BUILD)/gen/toolchain.h: harness/make/toolchain.sh $(BUILD)/config.mk $(algorithms_h)
 	$(mkdir)
 	@$< '$(NODE_CC)' '$(sanitizers)' '$(home_cflags) $(foreign_cflags)' \
-	    '$(call on_target,$(filter-out -static,$(program_libs)))' >$@
+	    '$(call on_target,$(filter-out -static,$(program_libs)))' '$(patsubst %,-I"$$home"/%,$(algorithms))' >$@
 
 # ---- the page of a cluster -----------------------------------------------------
 

@@ -31,8 +31,8 @@ uninstall:
 solutions = broadcast-plain kafka-plain txn-rw-register-plain transactions/txn-list-append-plain
 ## packs an installation for students, without the planted bugs
 handout: all
-	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) PROGRAM_LIBS="$(program_libs) $(utf8proc_libs)" \
-	    LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
+	$(call say,TAR,$(BUILD)/eddy-handout.tar.gz)$(installing) $(simulator_library) \
+	    PROGRAM_LIBS="$(program_libs) $(utf8proc_libs)" LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
 	    SOLUTIONS='$(solutions)' harness/package/handout.sh $(BUILD) \
 	    $(filter-out $(BUILD)/gen/registry.o $(BUILD)/obj/tests/broken/% $(solutions:%=$(BUILD)/obj/nodes/%.o), \
 	    $(harness_o) $(nodes_o))

@@ -1,7 +1,7 @@
 #!/bin/sh
 #
-# toolchain.sh CC SANITIZERS CFLAGS LIBS prints toolchain.h. With it, harness/cluster/compile/c_object.c compiles a node from
-# outside this tree in the way that eddy itself was compiled.
+# toolchain.sh CC SANITIZERS CFLAGS LIBS ALGORITHMS prints toolchain.h. With it, harness/cluster/compile/c_object.c
+# compiles a node from outside this tree in the way that eddy itself was compiled.
 
 set -eu
 
@@ -12,3 +12,4 @@ define CC "$1"
 define SANITIZERS "$2"
 define CFLAGS "$3"
 define LIBS "$4"
+define ALGORITHMS "$5"

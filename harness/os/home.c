@@ -18,7 +18,7 @@ static const struct {
     [HOME_PROGRAMS] = {"/lib/eddy/bin", NULL, "/bin"},
     [HOME_HEADERS] = {"/include/eddy", "", NULL},
     [HOME_NODE_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libcommon.a"},
-    [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libharness.a"},
+    [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libeddy.a"},
     [HOME_SYMBOLS] = {"/lib/eddy/eddy-symbols", NULL, "/eddy-symbols"},
 };
 

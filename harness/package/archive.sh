@@ -2,7 +2,7 @@
 #
 # `make archive`: archive.sh BUILD FOLDER PROCESSOR packs an installation of a finished build into
 # FOLDER/eddy-linux-PROCESSOR.tar.gz, and prints that path. It runs wherever it is unpacked, and needs no libraries.
-# The Makefile sets CC, and what install.sh needs.
+# The Makefile sets what install.sh needs.
 
 set -eu
 umask 022
@@ -20,13 +20,6 @@ trap 'rm -rf "$above"' EXIT
 to=$above/$name
 
 harness/package/install.sh "$build" "$to" ''
-# A simulator needs all of the harness, but for two files that it replaces (harness/cluster/compile/node_source.c). As one
-# object, the library lists each name once, and not in every file that uses it.
-harness=$to/lib/libeddy.a
-$AR d "$harness" node_source_none.o version_unknown.o
-$CC -r -nostdlib -o "$above/eddy.o" -Wl,--whole-archive "$harness"
-rm "$harness"
-$AR qcs "$harness" "$above/eddy.o"
 # Not in bin/, where it would hide the real Maelstrom.
 ln -s bin/eddy "$to/maelstrom"
 

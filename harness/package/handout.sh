@@ -15,7 +15,7 @@ set -eu
 build=$1
 shift
 handout=$build/eddy-handout
-library=$handout/lib/libeddy.a
+library=$handout/libharness.a
 
 rm -rf "$handout"
 harness/package/install.sh "$build" "$handout" ''
@@ -40,12 +40,13 @@ for cases in workloads/*/cases; do
 done
 
 grep -v -E "\"($left_out)\"" "$build/gen/registry.c" | $COMPILE -c -o "$handout/table.o" -x c -
-rm "$library"
 $AR qcs "$library" "$build/obj/harness/main.o" "$handout/table.o" "$@"
 rm "$handout/table.o"
 $STRIP -S "$library"
 $LINK -o "$handout/bin/eddy" "$build/gen/version.o" "$build/obj/harness/lab/name_form.o" \
 	"$library" "$build/libcommon.a" $PROGRAM_LIBS
+harness/make/simulator_library.sh "$library" "$handout/lib/libeddy.a"
+rm "$library"
 for node in "$handout"/lib/eddy/bin/*; do # these were names of the other eddy
 	ln -f "$handout/bin/eddy" "$node"
 done

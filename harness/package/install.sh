@@ -71,11 +71,9 @@ install_programs() {
 # eddy's own builds take libeddy-common.a, since the harness calls the runtime's private functions.
 install_libraries() {
 	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-common.a"
-	install -m 644 "$build/libharness.a" "$to/lib/libeddy.a"
-	strip_files -S "$to/lib/libeddy-common.a" "$to/lib/libeddy.a"
+	install -m 644 "$build/libeddy.a" "$to/lib/libeddy.a"
+	strip_files -S "$to/lib/libeddy-common.a"
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
-	strip_files -x "$to/lib/libeddy.a" # nobody needs the names of eddy's own static functions
-	[ -z "$OBJCOPY" ] || strip_files -S -R .eh_frame "$to/lib/libeddy.a" # or to unwind through them
 }
 
 # eddy itself compiles with the folders of a checkout. For pkg-config, one folder has a link to each public header.

@@ -1,4 +1,4 @@
-/* Runs the script with which the build finds its own compiler. */
+/* Runs the script with which the build finds its own compiler, and pkg-config. Each runs once in a process. */
 #include "c_compiler.h"
 
 #include <string.h>
@@ -10,10 +10,11 @@ static const char script[] = {
 #embed "../../make/compiler.sh" suffix(, )
     '\0'};
 
+static struct arena arena; /* of the answers */
+
 const char *
 c_compiler_default(const char *source)
 {
-	static struct arena arena;
 	static char *found;
 	int status;
 
@@ -30,5 +31,24 @@ c_compiler_default(const char *source)
 		return "cc";
 	}
 	found[strcspn(found, "\n")] = '\0';
+	return found;
+}
+
+struct c_jansson
+c_compiler_jansson(const char *source)
+{
+	static struct c_jansson found;
+	char *flags;
+
+	if (found.headers != NULL)
+		return found;
+	tool_ask(&(struct tool){.source = source, .quiet = true}, "pkg-config --cflags-only-I --libs-only-L jansson",
+	    NULL, &arena, &flags);
+	found = (struct c_jansson){.headers = "", .folders = ""};
+	for (const char *flag; (flag = strsep(&flags, " \n")) != NULL;)
+		if (strncmp(flag, "-I", strlen("-I")) == 0)
+			found.headers = arena_printf(&arena, "%s -isystem %s", found.headers, flag + strlen("-I"));
+		else if (*flag != '\0')
+			found.folders = arena_printf(&arena, "%s %s", found.folders, flag);
 	return found;
 }

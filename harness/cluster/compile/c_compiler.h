@@ -9,4 +9,16 @@
  */
 const char *c_compiler_default(const char *source);
 
+/*
+ * The flags that find jansson now, since an upgrade may have moved it after eddy was built. Its headers count as the
+ * system's, so that no error is blamed on their lines.
+ */
+struct c_jansson {
+	const char *headers; /* for the compiler */
+	const char *folders; /* for the linker */
+};
+
+/* Returns those flags, which are empty if pkg-config does not know jansson. */
+struct c_jansson c_compiler_jansson(const char *source);
+
 #endif

@@ -11,6 +11,7 @@
 #include <toolchain.h>
 
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 #include "harness/os/home.h"
 
 /* These leave a debugger the variables and all callers' frames. */
@@ -64,12 +65,15 @@ read_symbols(struct c_object *o)
 	    &lines);
 
 	o->exports = o->imports = (struct c_list){0};
+	o->exported_data = 0;
 	for (char *line; (line = strsep(&lines, "\n")) != NULL;) {
 		const char *name = strsep(&line, " ");
 
-		if (line != NULL && *name != '\0' && (*line == 'U' || strstr(name, SYMBOL_PREFIX "_Z") != name))
-			c_list_add(arena, strchr("Uwv", *line) != NULL ? &o->imports : &o->exports,
-			    name + strlen(SYMBOL_PREFIX));
+		if (line == NULL || *name == '\0' || (*line != 'U' && strstr(name, SYMBOL_PREFIX "_Z") == name))
+			continue;
+		name += strlen(SYMBOL_PREFIX);
+		c_list_add(arena, strchr("Uwv", *line) != NULL ? &o->imports : &o->exports, name);
+		o->exported_data += strchr("UwvT", *line) == NULL && strncmp(name, "__", 2) != 0;
 	}
 	o->has_main = c_list_has(&o->exports, "main");
 	return status;
@@ -122,34 +126,52 @@ name_after_file(const struct c_program *p)
 	return isdigit((unsigned char)*name) ? "node_program" : name;
 }
 
-/* Symbols have no types. So this looks for declarations in the preprocessed source. */
-static int
-add_programs(const struct c_object *o, const char *source, struct c_list *names)
+/* Symbols have no types. So this looks for declarations in the code. */
+static void
+add_declared(const struct c_object *o, const char *code, struct c_list *names)
 {
 	static const char pattern[] = "struct[[:space:]]+program[[:space:]]+(const[[:space:]]+)?([[:alnum:]_]+)"
 				      "[[:space:]]*[=;]";
-	const struct c_program *p = o->program;
+	struct arena *arena = o->program->arena;
 	regmatch_t match[3];
 	regex_t regex;
+
+	if (regcomp(&regex, pattern, REG_EXTENDED) != 0)
+		return;
+	for (; regexec(&regex, code, 3, match, 0) == 0; code += match[0].rm_eo) {
+		const char *name = arena_copy(arena, code + match[2].rm_so, (size_t)(match[2].rm_eo - match[2].rm_so));
+
+		if (c_list_has(&o->exports, name))
+			c_list_add(arena, names, name);
+	}
+	regfree(&regex);
+}
+
+static void
+add_written(const struct c_object *o, const char *source, struct c_list *names)
+{
+	struct buffer code = {};
+
+	file_read(&code, c_program_path(o->program, source), FILE_READ_ALL);
+	add_declared(o, buffer_string(&code), names);
+	buffer_free(&code);
+}
+
+static int
+add_preprocessed(const struct c_object *o, const char *source, struct c_list *names)
+{
+	const struct c_program *p = o->program;
 	char *code;
 	const int status =
 	    tool_ask(&o->tool, c_program_command(p, "%s -E -P -w %s", c_object_compiler(p), c_program_input(p, source)),
 		"does not compile", p->arena, &code);
 
-	if (status != 0 || regcomp(&regex, pattern, REG_EXTENDED) != 0)
-		return status;
-	for (; regexec(&regex, code, 3, match, 0) == 0; code += match[0].rm_eo) {
-		const char *name =
-		    arena_copy(p->arena, code + match[2].rm_so, (size_t)(match[2].rm_eo - match[2].rm_so));
-
-		if (c_list_has(&o->exports, name))
-			c_list_add(p->arena, names, name);
-	}
-	regfree(&regex);
-	return 0;
+	if (status == 0)
+		add_declared(o, code, names);
+	return status;
 }
 
-/* Makes the struct program the entry. */
+/* Makes the struct program the entry. If a source declares the only data that is exported, no macro hides another. */
 static int
 find_program(struct c_object *o)
 {
@@ -160,8 +182,11 @@ find_program(struct c_object *o)
 	o->entry = name_after_file(p);
 	if (c_list_has(&o->exports, o->entry))
 		return 0;
-	for (size_t i = 0; status == 0 && i < p->sources.count; i++)
-		status = add_programs(o, p->sources.items[i], &names);
+	for (size_t i = 0; o->exported_data == 1 && i < p->sources.count; i++)
+		add_written(o, p->sources.items[i], &names);
+	if (names.count == 0)
+		for (size_t i = 0; status == 0 && i < p->sources.count; i++)
+			status = add_preprocessed(o, p->sources.items[i], &names);
 	if (status != 0)
 		return status;
 	if (names.count == 0)
@@ -178,15 +203,17 @@ find_program(struct c_object *o)
 
 /*
  * No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. gnu2x is C23, by the
- * name that the compiler of an autograder on Ubuntu 22.04 knows, too.
+ * name that the compiler of an autograder on Ubuntu 22.04 knows, too. The compiler would search all the algorithms'
+ * folders for each header of the system, which makes a small node half as dear again.
  */
 const char *
 c_object_compiler(const struct c_program *p)
 {
 	if (!p->uses_runtime)
-		return "$CC " DEBUG " -pthread $CFLAGS " TOOL_CC_JANSSON_HEADERS " -fno-lto";
-	return "$CC " TOOLCHAIN_SANITIZERS " -std=gnu2x " DEBUG
-	       " -Wall -Wextra -Wno-unused-parameter $CFLAGS " TOOL_CC_JANSSON_HEADERS " " TOOLCHAIN_CFLAGS " -fno-lto";
+		return "$CC " DEBUG " -pthread $CFLAGS $jansson_headers -fno-lto";
+	return arena_printf(p->arena,
+	    "$CC %s -std=gnu2x " DEBUG " -Wall -Wextra -Wno-unused-parameter $CFLAGS $jansson_headers %s %s -fno-lto",
+	    TOOLCHAIN_SANITIZERS, TOOLCHAIN_CFLAGS, p->uses_algorithms ? TOOLCHAIN_ALGORITHMS : "");
 }
 
 /* Our own nodes use constexpr, and people copy them. An older compiler's errors do not name the cause. */
@@ -362,9 +389,9 @@ c_object_link(const struct c_object *o, struct c_linking *l)
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
 	if (output[0] != '/')
 		output = arena_printf(p->arena, "%s/%s", c_program_real_name(p->arena, "."), output);
-	command = arena_printf(p->arena,
-	    "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s " TOOL_CC_JANSSON_FOLDERS " %s <%s", c_object_compiler(p),
-	    l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries, quoted(o, glue));
+	command = arena_printf(p->arena, "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s $jansson_folders %s <%s",
+	    c_object_compiler(p), l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries,
+	    quoted(o, glue));
 	if (l->is_temporary)
 		command = tool_link_quickly(p->arena, command, l->has_harness);
 	return tool_run(&o->tool, c_program_command(p, "%s", command),

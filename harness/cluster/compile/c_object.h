@@ -14,6 +14,7 @@ struct c_object {
 	const char *path;
 	const char *flags, *macro; /* the further flags with which it was compiled */
 	struct c_list exports, imports;
+	size_t exported_data; /* the number of exports that are not functions, without the compiler's own */
 	bool has_main;
 	const char *entry; /* "main", or the name of its struct program */
 };

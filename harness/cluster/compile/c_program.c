@@ -194,15 +194,19 @@ const char *
 c_program_command(const struct c_program *p, const char *format, ...)
 {
 	const struct c_request *r = &p->request;
+	const struct c_jansson jansson = c_compiler_jansson(p->name);
 	const char *rest;
 	va_list arguments;
 
 	va_start(arguments, format);
 	rest = arena_vprintf(p->arena, format, arguments);
 	va_end(arguments);
-	return arena_printf(p->arena, "cd %s || exit; CC=%s CFLAGS=%s home=%s; %s", quote_word(p->arena, r->directory),
+	return arena_printf(p->arena,
+	    "cd %s || exit; CC=%s CFLAGS=%s home=%s jansson_headers=%s jansson_folders=%s; %s",
+	    quote_word(p->arena, r->directory),
 	    quote_word(p->arena, *r->cc != '\0' ? r->cc : c_compiler_default(p->name)), quote_word(p->arena, r->cflags),
-	    quote_word(p->arena, home_path(HOME_HEADERS)), rest);
+	    quote_word(p->arena, home_path(HOME_HEADERS)), quote_word(p->arena, jansson.headers),
+	    quote_word(p->arena, jansson.folders), rest);
 }
 
 static const char *
@@ -367,12 +371,14 @@ foresee_header(struct c_program *p, const char *name)
 {
 	const char *path = real_path(p->arena, c_program_path(p, name));
 	const bool is_node_h = path != NULL && fnmatch("*/node.h", path, 0) == 0;
+	const char *algorithms = arena_printf(p->arena, "%s/nodes/", home_path(HOME_HEADERS));
 
 	watched_file(c_program_path(p, name));
 	for (size_t i = 0; path == NULL && watched_is_used() && i < p->sources.count; i++)
 		watched_file(arena_printf(p->arena, "%s/%s",
 		    dirname(arena_printf(p->arena, "%s", c_program_path(p, p->sources.items[i]))), name));
 	p->uses_runtime |= is_node_h && c_program_mentions(path, "struct program {");
+	p->uses_algorithms |= strncmp(name, algorithms, strlen(algorithms)) == 0;
 	p->has_own_node_h |= is_node_h && c_program_own_file(p, name) != NULL;
 }
 
@@ -383,8 +389,8 @@ foresee_headers(struct c_program *p, const char *source)
 	char *rules;
 
 	tool_ask(&(struct tool){.source = p->name, .quiet = true},
-	    c_program_command(p, "$CC -MM -MG -w $CFLAGS " TOOL_CC_JANSSON_HEADERS " %s %s", TOOLCHAIN_CFLAGS,
-		c_program_input(p, source)),
+	    c_program_command(p, "$CC -MM -MG -w $CFLAGS $jansson_headers %s %s",
+		TOOLCHAIN_CFLAGS " " TOOLCHAIN_ALGORITHMS, c_program_input(p, source)),
 	    NULL, p->arena, &rules);
 	visit_rules(p, rules, foresee_header);
 }

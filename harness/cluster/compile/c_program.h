@@ -33,7 +33,8 @@ struct c_program {
 	const char *libraries; /* the rest of LDFLAGS, likewise */
 	struct c_list files;   /* its own, by their real paths: sources, objects, and the headers of compiled sources */
 	bool uses_runtime;     /* it includes eddy's node.h */
-	bool has_own_node_h;   /* that is a copy among its own files */
+	bool uses_algorithms;  /* it has a file from eddy's folder nodes/, such as raft.h */
+	bool has_own_node_h;   /* its node.h is a copy among its own files */
 	bool is_cxx;           /* a source is in C++, and so the request has that compiler and its flags */
 };
 
@@ -65,7 +66,10 @@ int c_program_open(struct c_program *, struct arena *, const char *word);
 void c_program_add_headers(struct c_program *, const char *rules);
 /* Returns the real path of a file that the compiler has named, or NULL if that is missing or is eddy's. */
 const char *c_program_own_file(const struct c_program *, const char *name);
-/* Returns a command that runs in the program's directory, with its $CC and $CFLAGS, and eddy's headers in $home. */
+/*
+ * Returns a command that runs in the program's directory, with its $CC and $CFLAGS. It has eddy's headers in $home, and
+ * the flags of c_compiler_jansson() in $jansson_headers and $jansson_folders.
+ */
 const char *c_program_command(const struct c_program *, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Returns the last words of such a command that compiles a source. */
 const char *c_program_input(const struct c_program *, const char *source);

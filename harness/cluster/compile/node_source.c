@@ -15,6 +15,7 @@
 
 #include "c_origin.h"
 #include "c_sharing.h"
+#include "checked_ahead.h"
 #include "checked_build.h"
 #include "harness/exit.h"
 #include "harness/os/home.h"
@@ -35,6 +36,7 @@ struct build {
 	const char *word;
 	const char *output; /* NULL: a temporary simulator */
 	bool quiet;
+	bool checks_ahead; /* the checked build has been started beside this one */
 
 	struct c_program program;
 	struct c_object object;
@@ -57,6 +59,7 @@ node_source_begin(void)
 	if (node_source_folder != NULL)
 		workdir_remove(node_source_folder);
 	home_set_program(node_source_maker);
+	checked_ahead_receive();
 }
 
 /* ---- compiling ------------------------------------------------------------- */
@@ -85,6 +88,22 @@ open_program(struct build *b)
 	if (status == 0 && (b->program.uses_runtime || c_program_mentions(b->word, "const struct program ")))
 		status = check_home(b);
 	return status != 0 ? status : c_object_begin(&b->object, &b->program, b->quiet);
+}
+
+static int
+start_checked(struct build *b)
+{
+	if ((b->checks_ahead = node_source_is_checked()))
+		checked_ahead_start(&b->program);
+	return 0;
+}
+
+static int
+await_checked(struct build *b)
+{
+	if (b->checks_ahead)
+		checked_ahead_await(&b->program);
+	return 0;
 }
 
 static int
@@ -167,13 +186,27 @@ build_checked(struct build *b)
 
 /* ---- simulators ------------------------------------------------------------ */
 
+static uint64_t
+with_libraries(uint64_t digest)
+{
+	return path_digest(path_digest(digest, home_path(HOME_NODE_LIBRARY)), home_path(HOME_HARNESS_LIBRARY));
+}
+
+/* The libraries are large, and only sweeps need their digest. So a temporary simulator reads them when it is asked. */
 static const char *
 digest_of(struct build *b)
 {
-	const uint64_t libraries =
-	    path_digest(path_digest(0, home_path(HOME_NODE_LIBRARY)), home_path(HOME_HARNESS_LIBRARY));
+	const uint64_t digest = path_digest(0, b->object.path);
 
-	return arena_printf(&b->arena, "%016" PRIx64, path_digest(libraries, b->object.path));
+	return arena_printf(&b->arena, "%016" PRIx64, b->output == NULL ? digest : with_libraries(digest));
+}
+
+uint64_t
+node_source_simulator_digest(void)
+{
+	const uint64_t digest = strtoull(node_source_digest, NULL, 16);
+
+	return node_source_maker != NULL ? with_libraries(digest) : digest;
 }
 
 static const char *
@@ -209,6 +242,8 @@ link_simulator(struct build *b)
 	c_linking_define(&linking, "node_source_digest", digest_of(b));
 	if ((status = c_object_link(&b->object, &linking)) != 0 || !is_temporary)
 		return status;
+	await_checked(b);
+	checked_ahead_pass_on();
 	execv(linking.output, os_arguments);
 	return tool_fail(
 	    EXIT_CRASH, "%s: %s; set TMPDIR to a folder that allows programs", linking.output, strerror(errno));
@@ -237,6 +272,8 @@ doubt_linking(struct build *b)
 static int
 start_again(struct build *b)
 {
+	await_checked(b);
+	checked_ahead_pass_on();
 	c_object_end(&b->object);
 	execvp(path_of_self(b), os_arguments);
 	return tool_fail(EXIT_CRASH, "%s: %s", os_arguments[0], strerror(errno));
@@ -327,14 +364,17 @@ compile_perhaps_again(struct build *b)
 int
 node_source_build(const char *word, enum node_product product, const char *output, bool quiet)
 {
-	static step_fn *const steps[][6] = {
+	static step_fn *const steps[][7] = {
 	    [NODE_PROGRAM] = {compile_perhaps_again, hide_names, link_program, set_facts},
+	    [NODE_TESTED] = {start_checked, compile_perhaps_again, hide_names, link_program, set_facts, await_checked},
 	    [NODE_LISTED] = {compile_perhaps_again, list_imports, hide_names, link_program, set_facts},
 	    [NODE_CHECKED] = {build_checked},
 	    [NODE_RACE_DETECTOR] = {compile_for_races, hide_names, link_for_races},
 	    [NODE_SIMULATOR] = {compile, doubt_linking, hide_names, link_simulator},
 	};
 
+	if (product == NODE_CHECKED && checked_ahead_take(word, output))
+		return 0;
 	return take_steps(&(struct build){.word = word, .output = output, .quiet = quiet}, steps[product]);
 }
 
@@ -374,7 +414,8 @@ node_source_examine(const char *binary)
 static int
 simulate_binary(const char *binary)
 {
-	static step_fn *const steps[] = {compile, set_facts, leave_unless_linked, leave_if_newer, NULL};
+	static step_fn *const steps[] = {
+	    start_checked, compile, set_facts, leave_unless_linked, leave_if_newer, await_checked, NULL};
 
 	follow_origin(binary, steps);
 	if ((c_program_facts(binary) & C_IS_COMPILED) != 0)
@@ -388,8 +429,8 @@ simulate_binary(const char *binary)
 int
 node_source_simulate(const char *word)
 {
-	static step_fn *const of_source[] = {
-	    leave_unless_node, compile, set_facts, leave_unless_linked, hide_names, link_simulator, NULL};
+	static step_fn *const of_source[] = {leave_unless_node, start_checked, compile, set_facts, leave_unless_linked,
+	    hide_names, link_simulator, NULL};
 
 	if (!c_program_is_source(word))
 		return simulate_binary(word);

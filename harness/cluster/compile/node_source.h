@@ -8,14 +8,17 @@
 #ifndef NODE_SOURCE_H
 #define NODE_SOURCE_H
 
+#include <stdint.h>
+
 #include "c_program.h"
 
 struct program;
 
 enum node_product {
-	NODE_PROGRAM,       /* for eddy and Maelstrom; optimised only as far as a debugger can follow */
-	NODE_LISTED,        /* the same, and OUTPUT.imports with a line for each name that it takes from libraries */
-	NODE_CHECKED,       /* a program that finds errors in C (checked_build.h) */
+	NODE_PROGRAM, /* for eddy and Maelstrom; optimised only as far as a debugger can follow */
+	NODE_TESTED,  /* the same, for a command that asks for NODE_CHECKED next: both are made at once */
+	NODE_LISTED,  /* NODE_PROGRAM, and OUTPUT.imports with a line for each name that it takes from libraries */
+	NODE_CHECKED, /* a program that finds errors in C (checked_build.h) */
 	NODE_RACE_DETECTOR, /* one that finds data races */
 	NODE_SIMULATOR,     /* an eddy whose `sim --node SOURCE` compiles nothing, if SOURCE is spelled as here */
 };
@@ -43,6 +46,9 @@ extern const char *const node_source_path;
 extern const struct program *const node_source_program;
 extern const char *const node_source_maker;  /* the path of the eddy that has made a temporary one */
 extern const char *const node_source_folder; /* the folder in which it has made that */
-extern const char *const node_source_digest; /* of the compiled node and of eddy's libraries */
+extern const char *const node_source_digest; /* for the function below */
+
+/* Returns the digest of the compiled node and of eddy's libraries. Only a simulator may call it. */
+uint64_t node_source_simulator_digest(void);
 
 #endif

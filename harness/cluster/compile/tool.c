@@ -1,6 +1,9 @@
 /* Starts a shell, and keeps the status line going until it ends. */
 #include "tool.h"
 
+#include <sys/stat.h>
+
+#include <assert.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -9,8 +12,8 @@
 #include <unistd.h>
 
 #include "harness/exit.h"
-#include "harness/os/child.h"
 #include "harness/os/file_read.h"
+#include "harness/os/signals.h"
 #include "harness/os/status_line.h"
 #include "harness/os/workdir.h"
 #include "harness/shell/shell_words.h"
@@ -25,6 +28,9 @@ static struct {
 	int depth; /* of tool_begin() */
 	char folder[PATH_MAX];
 	struct children shells;
+	struct child helper; /* of tool_start_helper(); it is one of the shells' group */
+	child_fn *help;
+	char helper_folder[PATH_MAX + sizeof("/helper")], helper_messages[PATH_MAX + sizeof("/helper-messages")];
 } build;
 
 int
@@ -56,7 +62,8 @@ tool_quote(struct arena *arena, const char *path)
 const char *
 tool_link_quickly(struct arena *arena, const char *command, bool is_large)
 {
-	const char *lld = arena_printf(arena, "{ command -v ld.lld && %s -fuse-ld=lld -Wl,--threads=1; } || ", command);
+	const char *lld =
+	    arena_printf(arena, "{ command -v ld.lld && %s -fuse-ld=lld -Wl,--threads=1,-O0; } || ", command);
 
 	return arena_printf(arena, "{ { %s{ command -v ld.gold && %s -fuse-ld=gold; }; } >/dev/null 2>&1 || %s; }",
 	    is_large ? lld : "", command, command);
@@ -79,25 +86,52 @@ tool_begin(void)
 	return NULL;
 }
 
+/* Unlike child_stop(), this lets the helper stop its compiler. */
+static void
+stop_helper(void)
+{
+	if (build.helper.pid == 0)
+		return;
+	kill(build.helper.pid, SIGTERM);
+	child_await(&build.helper);
+}
+
 void
 tool_end(void)
 {
 	if (--build.depth > 0)
 		return;
+	stop_helper();
 	workdir_remove(build.folder);
 	children_take_signals(&build.shells, false);
 }
 
 /* eddy's usual handler gets the signal, so that it says what was going on. */
 static _Noreturn void
-break_off(struct child *shell, int signal)
+break_off(int signal)
 {
-	child_stop(shell);
-	child_await(shell);
 	build.depth = 1;
 	tool_end();
 	raise(signal);
 	_exit(128 + signal);
+}
+
+static void
+await(struct child *child)
+{
+	while (child->pid != 0) {
+		children_wait(&build.shells, CHILD_TICK_MS);
+		if (build.shells.signal != 0) {
+			const int signal = build.shells.signal;
+
+			if (child != &build.helper) {
+				child_stop(child);
+				child_await(child);
+			}
+			break_off(signal);
+		}
+		status_tick();
+	}
 }
 
 /* Returns the exit status. Without a file of its own, stdout goes to stderr. */
@@ -114,12 +148,7 @@ run_shell(struct arena *arena, const struct tool *tool, const char *command, con
 
 	child_start(&shell, &build.shells);
 	group = shell.pid;
-	while (shell.pid != 0) {
-		children_wait(&build.shells, CHILD_TICK_MS);
-		if (build.shells.signal != 0)
-			break_off(&shell, build.shells.signal);
-		status_tick();
-	}
+	await(&shell);
 	if (tool->confined_to[0] != NULL)
 		kill(-group, SIGKILL);
 	return shell.status;
@@ -162,4 +191,47 @@ tool_ask(const struct tool *tool, const char *command, const char *problem, stru
 	*answer = arena_copy(arena, buffer_string(&text), text.length);
 	buffer_free(&text);
 	return status;
+}
+
+/* ---- a second build at the same time ----------------------------------------- */
+
+/* In the helper, the build goes on in a folder of its own, and with no children yet. */
+static int
+be_helper(void *arg)
+{
+	build.shells = (struct children){};
+	build.helper.pid = 0;
+	children_take_signals(&build.shells, true);
+	signals_handle_ending(SIG_DFL, 0);
+	status_mute();
+	if (mkdir(build.helper_folder, 0700) == -1 || realpath(build.helper_folder, build.folder) == NULL)
+		return EXIT_CRASH;
+	return build.help(arg);
+}
+
+void
+tool_start_helper(child_fn *help, void *arg)
+{
+	assert(build.depth > 0 && build.helper.pid == 0);
+	snprintf(build.helper_folder, sizeof(build.helper_folder), "%s/helper", build.folder);
+	snprintf(build.helper_messages, sizeof(build.helper_messages), "%s/helper-messages", build.folder);
+	build.help = help;
+	build.helper = (struct child){.fn = be_helper, .arg = arg, .output = build.helper_messages};
+	child_start(&build.helper, &build.shells);
+}
+
+bool
+tool_await_helper(const char *source)
+{
+	struct buffer messages = {};
+
+	status_set(STATUS_STEP, "building %s", source);
+	await(&build.helper);
+	status_clear(STATUS_STEP);
+	if (build.helper.status != 0)
+		return false;
+	file_read(&messages, build.helper_messages, FILE_READ_ALL);
+	fputs(buffer_string(&messages), stderr);
+	buffer_free(&messages);
+	return true;
 }

@@ -4,17 +4,12 @@
 #define TOOL_H
 
 #include "buffer.h"
+#include "harness/os/child.h"
 #include "harness/value/arena.h"
 
 /* For C. */
 #define TOOL_CC_MISSING    "needs a C compiler: install gcc or clang, or set CC"
 #define TOOL_CC_MORE_FILES "If the program has more files, name them all, as in node.c,other.c"
-/*
- * The flags that find jansson now, for the shell. An upgrade may have moved it since eddy was built. Its headers count
- * as the system's, so that no error is blamed on their lines.
- */
-#define TOOL_CC_JANSSON_HEADERS "$(pkg-config --cflags-only-I jansson 2>/dev/null | sed -E 's/(^| )-I/ -isystem /g')"
-#define TOOL_CC_JANSSON_FOLDERS "$(pkg-config --libs-only-L jansson 2>/dev/null)"
 /* Older sanitizers crash at random in a program that Linux may put anywhere (vm.mmap_rnd_bits = 32). */
 #ifdef __linux__
 #define TOOL_CC_FIXED_ADDRESS "-no-pie"
@@ -46,6 +41,14 @@ void tool_end(void);
 int tool_run(const struct tool *, const char *command, const char *problem);
 /* The same, but `answer` gets the command's stdout, in the arena. */
 int tool_ask(const struct tool *, const char *command, const char *problem, struct arena *, char **answer);
+
+/*
+ * Calls a function in another process, during a build that has no helper yet. Both can run commands at the same time.
+ * The function returns an exit status. If the build ends before the helper does, the helper is stopped.
+ */
+void tool_start_helper(child_fn *, void *arg);
+/* Waits for the helper, and returns whether it succeeded. Only in that case are its messages printed. */
+bool tool_await_helper(const char *source);
 
 /*
  * Returns a command that first tries a command of the C compiler with gold, which links in half the time. lld halves

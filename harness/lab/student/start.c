@@ -114,7 +114,7 @@ static void
 write_compile_flags(const struct submission *s)
 {
 	const char *headers = folder_absolute(s->arena, home_path(HOME_HEADERS));
-	char *rest = arena_printf(s->arena, "%s", TOOLCHAIN_CFLAGS);
+	char *rest = arena_printf(s->arena, "%s", TOOLCHAIN_CFLAGS " " TOOLCHAIN_ALGORITHMS);
 	struct buffer lines = {0};
 
 	buffer_append_string(&lines, "-xc\n");

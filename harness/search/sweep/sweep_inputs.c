@@ -123,8 +123,8 @@ facts_of(const struct options *o)
 	json_t *facts = json_object();
 	char *self = os_self();
 
-	if (node_source_digest != NULL)
-		set_fact(facts, "the program", digest_text(node_source_digest));
+	if (node_source_path != NULL)
+		set_fact(facts, "the program", node_source_simulator_digest());
 	else if (self != NULL)
 		set_fact(facts, BUILD, path_digest(0, self));
 	if (o->test.cluster.node.simulator != NULL)
@@ -290,7 +290,7 @@ inputs_are_all_seen(const struct options *o)
 static uint64_t
 stamp_of_eddy(void)
 {
-	char *self = node_source_digest == NULL ? os_self() : NULL;
+	char *self = node_source_path == NULL ? os_self() : NULL;
 	const uint64_t stamp = self != NULL ? path_stamp(self) : PATH_ABSENT;
 
 	free(self);
