@@ -1,7 +1,7 @@
 # eddy, and those of its parts that need rules of their own.
 
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(name_form_o) $(BUILD)/libharness.a \
-	$(BUILD)/libcommon.a | $(BUILD)/libeddy.a
+	$(BUILD)/libcommon.a | $(BUILD)/libeddy.a $(BUILD)/libeddy-common.a
 	$(mkdir)
 	$(call say,LD,$@)$(link) $(utf8proc_libs)
 
@@ -20,6 +20,8 @@ simulator_library = CC='$(CC)' AR='$(AR)' STRIP='$(STRIP)' SANITIZERS='$(sanitiz
 	PRELINKS='$(if $(portable)$(filter -flto%,$(CFLAGS)),,yes)'
 $(BUILD)/libeddy.a: harness/make/simulator_library.sh $(BUILD)/libharness.a
 	$(call say,AR,$@)$(simulator_library) $^ $@
+$(BUILD)/libeddy-common.a: $(BUILD)/libcommon.a
+	$(call say,AR,$@)cp $< $@ && $(if $(sanitizers),:,{ ! command -v $(firstword $(STRIP)) >/dev/null || $(STRIP) -S $@; })
 
 $(BUILD)/obj/harness/main.o $(harness_o): $(BUILD)/config.mk $(precompiled)
 

@@ -49,7 +49,7 @@ dist:
 ARCHIVES ?= $(BUILD)/release
 ## packs an installation for this processor into one download
 archive: all
-	@$(installing) CC='$(CC)' harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
+	@$(installing) harness/package/archive.sh $(BUILD) $(ARCHIVES) $(processor)
 
 ## packs such downloads for x86-64 and arm64
 release: archive

@@ -18,6 +18,7 @@ static const struct {
     [HOME_PROGRAMS] = {"/lib/eddy/bin", NULL, "/bin"},
     [HOME_HEADERS] = {"/include/eddy", "", NULL},
     [HOME_NODE_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libcommon.a"},
+    [HOME_LEAN_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libeddy-common.a"},
     [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libeddy.a"},
     [HOME_SYMBOLS] = {"/lib/eddy/eddy-symbols", NULL, "/eddy-symbols"},
 };

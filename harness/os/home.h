@@ -13,6 +13,7 @@ enum home_part {
 	HOME_PROGRAMS,        /* lib/eddy/bin, build/bin: the nodes. Those with planted bugs are in ../broken */
 	HOME_HEADERS,         /* include/eddy, the root: the folder that has common/node.h */
 	HOME_NODE_LIBRARY,    /* lib/libeddy-common.a, build/libcommon.a */
+	HOME_LEAN_LIBRARY,    /* lib/libeddy-common.a, build/libeddy-common.a: the same without debug information */
 	HOME_HARNESS_LIBRARY, /* lib/libeddy.a, build/libeddy.a */
 	HOME_SYMBOLS,         /* lib/eddy/eddy-symbols, build/eddy-symbols */
 	HOME_PARTS,

@@ -3,7 +3,7 @@
 # `make handout`: handout.sh BUILD OBJECT... packs an installation for students into BUILD/eddy-handout.tar.gz. The
 # nodes of tests/broken/ are taken out, since their names tell their bugs, and so are the solutions, the tutorial,
 # and all sources and scenarios but those of the labs. So eddy is linked anew, from the objects and a registry without
-# those nodes. The Makefile sets what install.sh needs, and:
+# those nodes. The Makefile sets what install.sh and simulator_library.sh need, and:
 #
 #	LINK			the command, with its flags
 #	PROGRAM_LIBS		the libraries that eddy needs

@@ -70,9 +70,7 @@ install_programs() {
 
 # eddy's own builds take libeddy-common.a, since the harness calls the runtime's private functions.
 install_libraries() {
-	install -m 644 "$build/libcommon.a" "$to/lib/libeddy-common.a"
-	install -m 644 "$build/libeddy.a" "$to/lib/libeddy.a"
-	strip_files -S "$to/lib/libeddy-common.a"
+	install -m 644 "$build/libeddy-common.a" "$build/libeddy.a" "$to/lib"
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 }
 

@@ -12,7 +12,6 @@
 
 #include "harness/exit.h"
 #include "harness/os/file_read.h"
-#include "harness/os/home.h"
 
 /* These leave a debugger the variables and all callers' frames. */
 #define DEBUG "-Og -g -fno-optimize-sibling-calls"
@@ -25,8 +24,10 @@
 
 #ifdef __APPLE__
 #define SYMBOL_PREFIX "_"
+#define SECTIONS      "nm -m" /* lists symbols with their sections */
 #else
 #define SYMBOL_PREFIX ""
+#define SECTIONS      "symbols -f sysv"
 #endif
 
 static const char *
@@ -96,10 +97,10 @@ c_object_variables(const struct c_object *o, struct c_list *names)
 {
 	struct arena *arena = o->program->arena;
 	const char *command = arena_printf(arena,
-	    NM "object=%s; { symbols -f sysv \"$object\"; nm -m \"$object\"; } 2>/dev/null | sed -nE "
-	       "-e 's/^(__|[.])compound_?literal[^ |]*/(literals)/' "
-	       "-e '/^(__|[.])| ___|[.]rel[.]ro/d' -e 's/.*,__(data|bss|common)[)].* _//p' "
-	       "-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
+	    NM SECTIONS " %s 2>/dev/null | sed -nE "
+			"-e 's/^(__|[.])compound_?literal[^ |]*/(literals)/' "
+			"-e '/^(__|[.])| ___|[.]rel[.]ro/d' -e 's/.*,__(data|bss|common)[)].* _//p' "
+			"-e 's/^([^ |]*).*[|]([.][lst]?(data|bss).*|[*]COM[*])$/\\1/p'",
 	    quoted(o, o->path));
 	char *lines;
 	const int status = tool_ask(&(struct tool){.source = o->tool.source, .missing = "needs sed"}, command,
@@ -204,7 +205,7 @@ find_program(struct c_object *o)
 /*
  * No program must find eddy's headers in place of its own. nm(1) could not read an object for LTO. gnu2x is C23, by the
  * name that the compiler of an autograder on Ubuntu 22.04 knows, too. The compiler would search all the algorithms'
- * folders for each header of the system, which makes a small node half as dear again.
+ * folders for each header of the system, which adds half to the time for a small node.
  */
 const char *
 c_object_compiler(const struct c_program *p)
@@ -365,10 +366,10 @@ c_linking_add_main(struct c_linking *l, const struct c_object *o)
 }
 
 const char *
-c_linking_runtime(struct arena *arena)
+c_linking_runtime(struct arena *arena, enum home_part library)
 {
 	return arena_printf(
-	    arena, TOOLCHAIN_SANITIZERS " %s %s", tool_quote(arena, home_path(HOME_NODE_LIBRARY)), TOOLCHAIN_LIBS);
+	    arena, TOOLCHAIN_SANITIZERS " %s %s", tool_quote(arena, home_path(library)), TOOLCHAIN_LIBS);
 }
 
 /*

@@ -3,6 +3,7 @@
 #define C_OBJECT_H
 
 #include "c_program.h"
+#include "harness/os/home.h"
 #include "tool.h"
 
 struct c_object {
@@ -56,8 +57,8 @@ struct c_linking {
 void c_linking_define(struct c_linking *, const char *name, const char *text);
 /* Adds the main() that the object may lack. */
 void c_linking_add_main(struct c_linking *, const struct c_object *);
-/* Returns the libraries of a node on eddy's runtime. */
-const char *c_linking_runtime(struct arena *);
+/* Returns the libraries of a node on eddy's runtime, beginning with this one. */
+const char *c_linking_runtime(struct arena *, enum home_part library);
 /* Links, and frees the glue. The name of the folder stays out of the program, so each build gives the same bytes. */
 int c_object_link(const struct c_object *, struct c_linking *);
 

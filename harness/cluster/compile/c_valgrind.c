@@ -75,7 +75,7 @@ build(struct c_object *o)
 {
 	struct arena *arena = o->program->arena;
 	struct c_linking linking = {.flags = FLAGS,
-	    .libraries = c_linking_runtime(arena),
+	    .libraries = c_linking_runtime(arena, HOME_NODE_LIBRARY),
 	    .output = arena_printf(arena, "%s/node", o->folder),
 	    .is_temporary = true};
 

@@ -87,7 +87,7 @@ link_program(const struct c_object *o, const struct attempt *attempt, const char
 	const bool has_hooks = attempt->kind == CHECKED_KIND_RUNTIME;
 	struct c_linking linking = {
 	    .flags = arena_printf(arena, "-g -O0 -I\"$home\" %s " TOOL_CC_FIXED_ADDRESS, attempt->sanitizers),
-	    .libraries = c_linking_runtime(arena),
+	    .libraries = c_linking_runtime(arena, HOME_NODE_LIBRARY),
 	    .output = output,
 	    .is_temporary = true};
 

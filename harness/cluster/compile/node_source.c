@@ -1,6 +1,7 @@
 /*
  * Compiles the program, and links it with a few lines of generated C and eddy's libraries.
- * A simulated node is linked and not loaded, because a static eddy cannot load anything.
+ * A simulated node is linked and not loaded: a static eddy cannot load anything, and harness/source/ finds the lines
+ * and variables of a node and its runtime in one file.
  */
 #include "node_source.h"
 
@@ -68,7 +69,7 @@ static int
 check_home(struct build *b)
 {
 	const char *needed[] = {arena_printf(&b->arena, "%s/common/node.h", home_path(HOME_HEADERS)),
-	    home_path(HOME_NODE_LIBRARY), home_path(HOME_HARNESS_LIBRARY)};
+	    home_path(HOME_NODE_LIBRARY), home_path(HOME_LEAN_LIBRARY), home_path(HOME_HARNESS_LIBRARY)};
 
 	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++)
 		if (access(needed[i], R_OK) == -1)
@@ -136,7 +137,7 @@ static const char *
 libraries_of(struct build *b)
 {
 	if (b->program.uses_runtime)
-		return c_linking_runtime(&b->arena);
+		return c_linking_runtime(&b->arena, HOME_NODE_LIBRARY);
 	return strstr(c_list_join(&b->arena, &b->object.imports, " "), " json_") != NULL ? "-ljansson -lm" : "-lm";
 }
 
@@ -219,14 +220,26 @@ path_of_self(struct build *b)
 	return path;
 }
 
-/* With -g, a temporary simulator would leave a folder behind on macOS. */
+/*
+ * The built-in nodes bring all algorithms into a simulator, and their debug information takes a third of the link. It
+ * is only of use to a node that is built on one of them.
+ */
+static const char *
+simulator_libraries(struct build *b)
+{
+	const bool is_lean = b->output == NULL && !b->program.uses_algorithms;
+
+	return arena_printf(&b->arena, "%s %s", tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)),
+	    c_linking_runtime(&b->arena, is_lean ? HOME_LEAN_LIBRARY : HOME_NODE_LIBRARY));
+}
+
+/* With -g, a temporary simulator would leave a folder behind on macOS. A fixed address makes it quicker to link. */
 static int
 link_simulator(struct build *b)
 {
 	const bool is_temporary = b->output == NULL;
-	struct c_linking linking = {.flags = is_temporary ? "-g0" : "",
-	    .libraries = arena_printf(&b->arena, "%s %s", tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)),
-		c_linking_runtime(&b->arena)),
+	struct c_linking linking = {.flags = is_temporary ? "-g0 " TOOL_CC_FIXED_ADDRESS : "",
+	    .libraries = simulator_libraries(b),
 	    .output = is_temporary ? arena_printf(&b->arena, "%s/eddy", b->object.folder) : b->output,
 	    .is_temporary = is_temporary,
 	    .has_harness = true};

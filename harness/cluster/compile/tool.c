@@ -199,9 +199,8 @@ tool_ask(const struct tool *tool, const char *command, const char *problem, stru
 static int
 be_helper(void *arg)
 {
-	build.shells = (struct children){};
-	build.helper.pid = 0;
-	children_take_signals(&build.shells, true);
+	LIST_INIT(&build.shells.running);
+	build.shells.takes_signals = true;
 	signals_handle_ending(SIG_DFL, 0);
 	status_mute();
 	if (mkdir(build.helper_folder, 0700) == -1 || realpath(build.helper_folder, build.folder) == NULL)
@@ -217,7 +216,9 @@ tool_start_helper(child_fn *help, void *arg)
 	snprintf(build.helper_messages, sizeof(build.helper_messages), "%s/helper-messages", build.folder);
 	build.help = help;
 	build.helper = (struct child){.fn = be_helper, .arg = arg, .output = build.helper_messages};
+	build.shells.takes_signals = false; /* so the signals stay blocked in the helper, and none is lost */
 	child_start(&build.helper, &build.shells);
+	build.shells.takes_signals = true;
 }
 
 bool

@@ -148,7 +148,7 @@ needs_tracing
 
 "$python" -m compileall -q lib
 check 'an imported module' notices ./lib/twist.py "$twist" $node
-check 'its old part alone is refused, too' says 254 'another ./lib/twist.py' "$eddy" merge --seeds 2 old.part
+check 'its old part alone is refused, too' says 254 'a different ./lib/twist.py' "$eddy" merge --seeds 2 old.part
 mend
 check 'one of a cooperative program' notices ./lib/twist.py "$twist" --cooperative $node
 mend

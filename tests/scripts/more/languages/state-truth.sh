@@ -205,7 +205,7 @@ done
 built=${eddy%/bin/eddy}
 mkdir -p copy/build/bin copy/harness/source && cp "$root/harness/source/source.h" copy/harness/source &&
 	cp -R "$root/Makefile" "$root/common" "$root/nodes" copy && cp "$eddy" copy/build/bin &&
-	cp "$built/eddy-symbols" "$built/libcommon.a" copy/build && ln -s "$built/libeddy.a" copy/build
+	cp "$built/eddy-symbols" "$built/libcommon.a" copy/build && ln -s "$built"/libeddy*.a copy/build
 check 'a copied checkout simulates' says 1 ' handle_echo, third.c:' \
 	copy/build/bin/eddy sim -w echo --bin third.c --node-count 1 --rate 10 --time-limit 1
 check "and takes none of eddy's code for the node's" lacks 'checked_main|main\.c'

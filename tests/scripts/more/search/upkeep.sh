@@ -17,7 +17,7 @@ fi
 
 built=$(realpath "$build") tree=$scratch/tree
 mkdir -p "$tree/build" && cp -R common harness nodes tests workloads "$tree" && cd "$tree" &&
-	ln -s "$built"/{bin,gen,obj,libcommon.a,libeddy.a,libharness.a} build || exit 1
+	ln -s "$built"/{bin,gen,obj,libcommon.a,libeddy.a,libeddy-common.a,libharness.a} build || exit 1
 export BUILD=build
 unset SEEDS QUICK REWRITE PART_RESULTS
 
