@@ -164,6 +164,7 @@ start_words(struct arena *arena, const struct fault *fault, const struct value *
 {
 	struct value *values = value_collection(arena, VALUE_SET);
 	const char **groups = arena_zero(arena, targets->count * sizeof(*groups));
+	size_t first;
 
 	for (size_t i = 1; i < targets->count; i += 2)
 		if (targets->items[i]->type != VALUE_SET || targets->items[i]->count > 0)
@@ -174,8 +175,14 @@ start_words(struct arena *arena, const struct fault *fault, const struct value *
 	    value_equal(values->items[1], nodes_with(arena, targets, values->items[0])))
 		return arena_printf(arena, "a partition separates %s from %s", words_names(arena, values->items[1]),
 		    words_names(arena, values->items[0]));
-	for (size_t i = 0; i < values->count; i++)
-		groups[i] = group_words(arena, nodes_with(arena, targets, values->items[i]), values->items[i]);
+	/* The empty map is sorted first. Its nodes are named last, or they would seem to have the next ones'
+	 * parameters. */
+	first = values->count > 0 && values->items[0]->type == VALUE_MAP && values->items[0]->count == 0;
+	for (size_t i = 0; i < values->count; i++) {
+		const struct value *value = values->items[(first + i) % values->count];
+
+		groups[i] = group_words(arena, nodes_with(arena, targets, value), value);
+	}
 	return arena_printf(arena, "%s%s%s", or_nothing(fault->words.before), words_list(arena, groups, values->count),
 	    or_nothing(fault->words.after));
 }

@@ -182,6 +182,7 @@ static const char *
 without_reply(const struct wording *w, const struct trace_message *m)
 {
 	const struct op *time_out = transcript_time_out(w->t, w->row);
+	const bool is_single = m->copies == 1; /* a copy may get its reply much later */
 
 	if (m->dropped != NULL)
 		return arena_printf(w->arena, "lost (%s)", m->dropped);
@@ -192,7 +193,7 @@ without_reply(const struct wording *w, const struct trace_message *m)
 	if (value_get(m->body, "in_reply_to") != NULL)
 		return "";
 	if (value_get(m->body, "msg_id") == NULL)
-		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, true) ? "no direct reply" : "";
+		return transcript_entry(w->t, m)->is_asking && !has_heard_back(w, is_single) ? "no direct reply" : "";
 	if (w->row->op != NULL && !m->is_repeated && strcmp(w->row->op->node, trace_name(w->t->trace, m->dest)) != 0)
 		return ""; /* a node has passed it on, and the reply is in the client's own row */
 	if (transcript_entry(w->t, m)->shares_id)

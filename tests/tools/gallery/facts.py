@@ -124,7 +124,7 @@ class Facts(Counts, Denials):
             assert not named or exchange[2].split("_")[0] in named or is_part, f"row {number} is a {exchange[2]}: {clause}"
 
     def check_restarts(self):
-        endings = [op for op in self.history if op["process"] == "nemesis" and op["f"] in ("kill", "start-disk")]
+        endings = [op for op in self.history if op["process"] == "nemesis" and op["f"] in ("kill", "start-disk", "aftermath")]
         for row in self.screen.rows:
             if said := re.fullmatch(rf"({NODE}) restarts", row.text):
                 assert any(said[1] in json.dumps(op["value"]) for op in endings), f"nothing has ended {said[1]}"

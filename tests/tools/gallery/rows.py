@@ -137,6 +137,7 @@ class Explanation:
         sides = re.findall(f"separates {nodes} from {nodes}", text)
         pairs = sides + [side[::-1] for side in sides] + re.findall(f"from {nodes} to {nodes}", text)
         pairs += re.findall(nodes + r" (?:\(|is |are )([^)]*)", text)
+        pairs += [(left, "") for left in re.findall(rf"(?:remove|\),? and) {nodes}$", row["what"])]
         said = {(a, b) for left, right in pairs for a in re.findall(NODE, left) for b in re.findall(NODE, right) or [right]}
         assert said == true or (" others" in text and said < true), f"the fault hits {hit}"
 

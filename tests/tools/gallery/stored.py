@@ -219,6 +219,9 @@ class Run:
             elif op["process"] in invoked:
                 start = self.starts[op["index"]] = invoked.pop(op["process"])
                 self.ends[start["index"]] = op
+            elif op["f"] == "aftermath":
+                if op["value"] is not None:
+                    self.faults[op["index"]] = op["value"]
             elif op["f"] in FAULTS and targets(op):
                 self.faults[op["index"]], stop, _ = FAULTS[op["f"]]
                 active.setdefault(stop, []).append(op)
