@@ -161,11 +161,13 @@ needs_tracing() {
 	exit
 }
 
-# Ends the script unless eddy can trace, and the kernel has the second version of Landlock or a later one.
+# Succeeds if the kernel has the second version of Landlock or a later one.
+can_confine() { python3 -c 'import ctypes, sys; sys.exit(ctypes.CDLL(None).syscall(444, None, 0, 1) < 2)'; }
+
+# Ends the script unless eddy can trace and confine.
 needs_confinement() {
 	needs_tracing
-	python3 -c 'import ctypes, sys; sys.exit(ctypes.CDLL(None).syscall(444, None, 0, 1) < 2)' ||
-		skip_rest "${about}confined programs: this kernel has no Landlock"
+	can_confine || skip_rest "${about}confined programs: this kernel has no Landlock"
 }
 
 # The last line of every test. Succeeds if no check has failed.

@@ -18,8 +18,8 @@ struct summary {
 	struct junit *junit;
 	struct markdown_row *rows;
 	size_t row_count;
-	struct buffer failures, others, warnings, idle; /* the lists below the table */
-	int tried, passed, unbuilt, broken;
+	struct buffer failures, others, warnings, skipped, idle; /* the lists below the table */
+	int tried, passed, unreached, unbuilt, broken;
 };
 
 static bool
@@ -46,6 +46,15 @@ add_entry(struct summary *s, struct buffer *list, const char *subject, const cha
 		markdown_line(list, arena_printf(s->arena, "  %s", command));
 }
 
+static bool
+has_program(const struct board *b, const struct challenge *challenge)
+{
+	for (size_t i = 0; i < b->repository->count; i++)
+		if (b->programs[i].scores.of[challenge - b->glomers->challenges].result != NULL)
+			return true;
+	return false;
+}
+
 /* Returns the best outcome that any program has on a challenge. */
 static enum junit_outcome
 outcome_of(const struct board *b, const struct challenge *challenge)
@@ -67,6 +76,7 @@ add_score(struct summary *s, const struct board_program *p, const struct challen
 {
 	const struct glomers_score *score = &p->scores.of[challenge - s->b->glomers->challenges];
 	const bool passes = score->outcome == JUNIT_PASSED, is_other = !passes && test->outcome == JUNIT_PASSED;
+	const bool is_skipped = score->outcome == JUNIT_SKIPPED;
 	const char *command, *line;
 
 	if (score->result == NULL)
@@ -78,13 +88,15 @@ add_score(struct summary *s, const struct board_program *p, const struct challen
 		return;
 	command = glomers_command_for(&p->entrant, challenge);
 	add_entry(s,
-	    passes     ? &s->warnings
-	    : is_other ? &s->others
-		       : &s->failures,
+	    passes       ? &s->warnings
+	    : is_skipped ? &s->skipped
+	    : is_other   ? &s->others
+			 : &s->failures,
 	    arena_printf(s->arena, "%s, %s", challenge->name, p->name), score->finding, command);
 	if (is_other)
 		return;
-	line = arena_printf(s->arena, "%s: %s", p->name, score->finding);
+	line = arena_printf(
+	    s->arena, "%s: %s%s", p->name, is_skipped ? GLOMERS_NOT_REACHED ", since " : "", score->finding);
 	test->message = passes ? NULL : words_join(s->arena, test->message, "; ", line);
 	test->details = words_join(s->arena, test->details, "\n", arena_printf(s->arena, "%s\n%s", line, command));
 }
@@ -99,11 +111,15 @@ add_challenge(struct summary *s, const struct challenge *challenge)
 
 	for (size_t i = 0; i < b->repository->count; i++)
 		add_score(s, &b->programs[i], challenge, &test);
-	if (test.outcome == JUNIT_SKIPPED) {
+	if (!has_program(b, challenge)) {
 		add_row(s, test.name, NULL, test.message = is_whole(b) ? "no program" : "not run");
 		test.outcome = b->stage != NULL && is_whole(b) ? JUNIT_FAILED : JUNIT_SKIPPED;
+	} else if (test.outcome == JUNIT_SKIPPED) {
+		if (s->passed == s->tried) /* other programs pass the easier ones, so the report has no failure yet */
+			test.outcome = JUNIT_FAILED;
+		s->unreached++;
 	}
-	s->tried += test.outcome != JUNIT_SKIPPED;
+	s->tried += test.outcome != JUNIT_SKIPPED || has_program(b, challenge);
 	s->passed += test.outcome == JUNIT_PASSED;
 	junit_add(s->junit, &test);
 }
@@ -115,7 +131,7 @@ static bool
 lacks_program(const struct board *b, const struct test_case *probe)
 {
 	for (const struct challenge *const *c = b->chosen; is_whole(b) && *c != NULL; c++)
-		if ((probe == NULL || (*c)->probe == probe) && outcome_of(b, *c) == JUNIT_SKIPPED)
+		if ((probe == NULL || (*c)->probe == probe) && !has_program(b, *c))
 			return true;
 	return false;
 }
@@ -208,6 +224,8 @@ put_total(const struct summary *s, struct buffer *text)
 	if (!is_whole(s->b))
 		buffer_printf(text, " before the interruption, with %zu of %s finished", s->b->finished,
 		    words_count(s->arena, s->b->repository->count, "program"));
+	if (s->unreached > 0)
+		buffer_printf(text, ". %d %s " GLOMERS_NOT_REACHED, s->unreached, s->unreached == 1 ? "was" : "were");
 	if (s->unbuilt > 0)
 		buffer_printf(text, ". %s did not build", words_count(s->arena, (size_t)s->unbuilt, "program"));
 	if (s->broken > 0)
@@ -231,6 +249,7 @@ board_write(const struct board *b, struct buffer *text, struct junit *junit)
 
 	markdown_table(text, s.rows, s.row_count);
 	markdown_list(text, "Not tested:", &s.idle);
+	markdown_list(text, "Not reached:", &s.skipped);
 	markdown_list(text, "These fail a challenge that another program passes:", &s.others);
 	markdown_list(text, "These pass, but:", &s.warnings);
 	markdown_list(text, "Failures:", &s.failures);

@@ -41,6 +41,20 @@ read_trial(struct reader *r, char **words, struct challenge_test *trials, int *c
 	return trial->run != NULL;
 }
 
+/* The last of several equal flags counts. */
+static bool
+read_entry(struct reader *r, char **words, struct challenge *challenge)
+{
+	struct shell_words *flags = shell_words_new(r->arena);
+
+	if (challenge->mark_count == 0)
+		return mistake(r, "a line entry needs a line mark before it");
+	shell_words_add_list(flags, challenge->marks[0].run->flags);
+	shell_words_add_list(flags, words + 1);
+	challenge->entry = case_parse_flags(r->arena, r->probe->workload, flags->items, &r->error);
+	return challenge->entry != NULL;
+}
+
 static bool
 read_challenge(struct reader *r, char **words, int count)
 {
@@ -82,6 +96,8 @@ read_line(struct reader *r, const char *line)
 		return read_trial(r, words, last->marks, &last->mark_count);
 	if (strcmp(words[0], "search") == 0 || strcmp(words[0], "beyond") == 0)
 		return read_trial(r, words, last->searches, &last->search_count);
+	if (strcmp(words[0], "entry") == 0)
+		return read_entry(r, words, last);
 	if (strcmp(words[0], "glance") == 0)
 		last->glance_s = words[1];
 	else if (strcmp(words[0], "costs") == 0 && strcmp(words[1], "largest") == 0)
@@ -91,8 +107,8 @@ read_line(struct reader *r, const char *line)
 	else if (strcmp(words[0], "note") == 0)
 		last->note = words[1];
 	else
-		return mistake(
-		    r, "expected workload, challenge, takes, mark, glance, search, beyond, costs largest or note");
+		return mistake(r,
+		    "expected workload, challenge, takes, mark, glance, entry, search, beyond, costs largest or note");
 	return true;
 }
 

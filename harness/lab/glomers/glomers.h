@@ -8,6 +8,7 @@
  *		takes --topology              the user may give this flag to the lines that follow
  *		mark TITLE FLAGS BOUNDS       a run that decides the mark; the figures are those of the first one
  *		glance SECONDS                the first mark is tried for so long first; see glomers_run_glance()
+ *		entry FLAGS                   makes a short test of the first mark; see marking_denies_entry()
  *		search TITLE FLAGS            a sweep or swarm behind the mark, which decides nothing
  *		                              with --as-maelstrom it repeats a mark, and counts the seeds that pass
  *		beyond TITLE FLAGS            a search that asks for more than the challenge does
@@ -28,6 +29,8 @@
 #include "repository.h"
 
 #define GLOMERS_PAGES "https://fly.io/dist-sys/"
+
+#define GLOMERS_NOT_REACHED "not reached" /* a result on the scoreboard */
 
 /* In the folder of a command. */
 #define GLOMERS_OUTPUT  "output.txt"
@@ -50,7 +53,8 @@ struct challenge {
 	char *const *node;             /* our node and its arguments; the list ends with NULL */
 	struct challenge_test marks[GLOMERS_TESTS_MAX], searches[GLOMERS_TESTS_MAX];
 	int mark_count, search_count;
-	const char *glance_s; /* NULL: it has no glance */
+	const char *glance_s;          /* NULL: it has no glance */
+	const struct test_case *entry; /* NULL: it is always reached */
 	bool shows_costs, takes_topology;
 	const char *note; /* NULL: none */
 };
@@ -142,6 +146,8 @@ bool glomers_has_violations(const struct value *results);
 bool glomers_has_too_many_messages(const struct record *);
 /* Returns the flood that has cut a run short (flood_result.h), or NULL. */
 const struct value *glomers_flood(const struct record *);
+/* Returns whether a node has ended by itself while clients were at work. */
+bool glomers_has_crashed(const struct record *);
 /* Returns whether one of eddy's own limits has ended it, and no bound of the test. */
 bool glomers_lacks_verdict(const struct test_case *, const struct record *);
 /* Returns whether a run that no budget has ended has the verdict unknown. It neither passes nor fails a challenge. */
@@ -228,8 +234,8 @@ struct glomers_doubt {
 /* What has come of a program. Its texts are in the submission's arena. */
 struct glomers_scores {
 	struct glomers_score {
-		const char *result; /* in a few words; NULL: the program does not know the workload */
-		enum junit_outcome outcome;
+		const char *result;               /* in a few words; NULL: the program does not know the workload */
+		enum junit_outcome outcome;       /* JUNIT_SKIPPED: the program has not reached the challenge */
 		const char *finding;              /* why it has not passed, or has passed with a warning; or NULL */
 		const char *costs[GLOMERS_COSTS]; /* only if the challenge is about them */
 	} of[GLOMERS_CHALLENGES_MAX];             /* in the order of the challenges */
@@ -243,7 +249,8 @@ struct glomers_scores {
 
 /*
  * Marks the program on each challenge of `stage` whose workload it knows, and prints nothing on stdout. Each result is
- * that of glomers_mark() for the challenge alone. Only summaries stay in the folder `out`, which must exist.
+ * that of glomers_mark() for the challenge alone, but a challenge that would fail may be "not reached" instead. Only
+ * summaries stay in the folder `out`, which must exist.
  */
 void glomers_score(
     struct glomers_scores *, struct entrant *, const struct glomers *, const char *stage, const char *out);

@@ -24,6 +24,7 @@
 #include "harness/lab/folder.h"
 #include "harness/lab/student/c_review.h"
 #include "harness/options/checked_options.h"
+#include "harness/os/shortcuts.h"
 #include "harness/report/junit.h"
 #include "harness/run/machine_stalls.h"
 #include "harness/screen/closing.h"
@@ -60,6 +61,57 @@ trim(const struct marking *m, const struct challenge *challenge, const char *spa
 	glomers_trim(m->arena, m->out, arena_printf(m->arena, "%s-", challenge->name), spared);
 }
 
+/* ---- tests that need not run ---------------------------------------------------------- */
+
+static bool
+is_same_test(const struct test_case *a, const struct test_case *b)
+{
+	size_t i = 0;
+
+	while (a->flags[i] != NULL && b->flags[i] != NULL && strcmp(a->flags[i], b->flags[i]) == 0)
+		i++;
+	return a->flags[i] == NULL && b->flags[i] == NULL && strcmp(a->workload, b->workload) == 0;
+}
+
+/* Returns the run of an earlier test with the same flags, or NULL. */
+static const struct glomers_run *
+recall(const struct marking *m, const struct test_case *test)
+{
+	for (const struct taken_test *t = m->taken; t != NULL && shortcuts_are_allowed(); t = t->next)
+		if (is_same_test(t->test, test))
+			return &t->run;
+	return NULL;
+}
+
+static const struct glomers_run *
+remember(struct marking *m, const struct test_case *test, struct glomers_run run)
+{
+	struct taken_test *taken = arena_alloc(m->arena, sizeof(*taken));
+
+	*taken = (struct taken_test){.test = test, .run = run, .next = m->taken};
+	m->taken = taken;
+	return &taken->run;
+}
+
+/* The easier challenge alone proves nothing: a program may be written for 25 nodes, or for a network without faults. */
+bool
+marking_denies_entry(struct marking *m, const struct challenge *challenge)
+{
+	const struct test_case *test = challenge->entry;
+	const struct glomers_run *run;
+
+	if (test == NULL || !shortcuts_are_allowed() || m->not_simulated != NULL ||
+	    recall(m, challenge->marks[0].run) != NULL)
+		return false;
+	marking_lock(m, challenge);
+	if ((run = recall(m, test)) == NULL)
+		run = remember(
+		    m, test, glomers_run_once(m->entrant, test, NULL, marking_folder(m, challenge, "entry", 0), NULL));
+	if (glomers_has_too_many_messages(&run->record))
+		return glomers_flood(&run->record) != NULL || !glomers_lacks_verdict(test, &run->record);
+	return result_is_failure(value_get(run->record.results, "workload")) || glomers_has_crashed(&run->record);
+}
+
 /* ---- the mark ------------------------------------------------------------------------ */
 
 static const char *
@@ -69,7 +121,10 @@ outcome_words(struct arena *arena, const struct challenge_test *test, const stru
 	    words_join(arena, test->title, " ", glomers_verdict_words(arena, test->run, &run->record)));
 }
 
-/* Fills in all runs that the simulation can give. */
+/*
+ * Fills in all runs that the simulation can give. The scoreboard takes them one by one instead: most of its programs
+ * are for another challenge, so the work on a second test would mostly be lost.
+ */
 static void
 simulate(const struct marking *m, bool with_ours, struct mark *mark)
 {
@@ -83,8 +138,27 @@ simulate(const struct marking *m, bool with_ours, struct mark *mark)
 	mark->at_a_glance =
 	    challenge->glance_s != NULL &&
 	    glomers_run_glance(&mark->runs[0], m->entrant, challenge->marks[0].run, challenge->glance_s, folders[0]);
-	if (!mark->at_a_glance)
+	if (mark->at_a_glance)
+		return;
+	mark->runs[0] = (struct glomers_run){};
+	if (!m->entrant->is_brief)
 		glomers_run_together(mark->runs, m->entrant, challenge, folders);
+}
+
+/* Returns the run that decides the next test of a mark. */
+static const struct glomers_run *
+take_test(struct marking *m, const struct mark *mark, const char *not_simulated)
+{
+	const struct test_case *test = mark->challenge->marks[mark->count].run;
+	const struct glomers_run *known = recall(m, test);
+	struct glomers_run run = mark->runs[mark->count];
+
+	if (known != NULL)
+		return known;
+	if (run.folder == NULL)
+		run = glomers_run_once(
+		    m->entrant, test, NULL, marking_folder(m, mark->challenge, "test", mark->count), not_simulated);
+	return remember(m, test, run.not_simulated != NULL ? run : glomers_run_settle(m->entrant, &run));
 }
 
 /* Tries each test on the checked build. The warnings of a failure are kept for the end of the screen. */
@@ -123,17 +197,13 @@ marking_run(struct marking *m, const struct challenge *challenge, bool with_ours
 
 	*mark = (struct mark){.challenge = challenge, .checked = ""};
 	marking_lock(m, challenge);
-	if (not_simulated == NULL)
+	if (not_simulated == NULL && recall(m, challenge->marks[0].run) == NULL)
 		simulate(m, with_ours, mark);
 	do {
 		const struct challenge_test *test = &challenge->marks[mark->count];
 		struct glomers_run *run = &mark->runs[mark->count];
 
-		if (run->folder == NULL)
-			*run = glomers_run_once(m->entrant, test->run, NULL,
-			    marking_folder(m, challenge, "test", mark->count), not_simulated);
-		else
-			*run = glomers_run_settle(m->entrant, run);
+		*run = *take_test(m, mark, not_simulated);
 		not_simulated = run->not_simulated;
 		mark->last = run;
 		mark->valid = run->record.results != NULL && run->record.status == 0;

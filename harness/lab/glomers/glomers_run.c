@@ -375,21 +375,17 @@ why_not_simulated(const struct submission *s, const struct glomers_run *run)
 	return arena_printf(s->arena, "in the simulation %s failed: %s", node, how);
 }
 
-/*
- * A program that ends by itself while clients are at work has crashed. One that ends earlier may just miss something,
- * such as a variable of the environment. The words for a process in real time may go on behind the simulated ones.
- */
+/* The words for a process in real time may go on behind the simulated ones. */
 struct glomers_run
 glomers_run_settle(const struct entrant *e, const struct glomers_run *simulated)
 {
 	const struct submission *s = e->submission;
-	const struct value *crash = simulated->record.crash;
-	const char *how = evidence_text(crash, "how");
+	const char *how = evidence_text(simulated->record.crash, "how");
 	struct glomers_run real;
 
 	if ((simulated->record.results != NULL && !glomers_lacks_verdict(simulated->test, &simulated->record)) ||
 	    glomers_flood(&simulated->record) != NULL || /* it would flood the network in real time, too */
-	    (record_crash_is(&simulated->record, "by-itself") && evidence_number(crash, "operations") > 0))
+	    glomers_has_crashed(&simulated->record))
 		return *simulated;
 	real = glomers_run_once(e, simulated->test, NULL, arena_printf(s->arena, "%s-real", simulated->folder),
 	    why_not_simulated(s, simulated));

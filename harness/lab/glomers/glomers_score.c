@@ -56,13 +56,30 @@ build(struct marking *m, struct glomers_doubt *doubt)
 	return doubt->kind == DOUBT_NONE;
 }
 
-/* It tries every challenge, since a program that fails one may pass the next. */
+/* `*failed` is the last challenge with a run that was not valid, or NULL. A missed bound does not count. */
+static struct glomers_score
+try_challenge(struct marking *m, const struct challenge *challenge, const struct challenge **failed)
+{
+	const struct mark *mark;
+
+	if (*failed != NULL && (*failed)->probe == challenge->probe && marking_denies_entry(m, challenge))
+		return (struct glomers_score){.result = GLOMERS_NOT_REACHED,
+		    .outcome = JUNIT_SKIPPED,
+		    .finding = arena_printf(
+			m->arena, "it passes neither %s nor a short version of %s", (*failed)->name, challenge->name)};
+	mark = marking_run(m, challenge, false);
+	if (!mark->valid)
+		*failed = challenge;
+	return score_of(m, mark);
+}
+
 void
 glomers_score(
     struct glomers_scores *scores, struct entrant *e, const struct glomers *glomers, const char *stage, const char *out)
 {
 	struct marking m = {.entrant = e, .arena = e->submission->arena, .glomers = glomers, .out = out};
 	const struct challenge *chosen[GLOMERS_CHALLENGES_MAX + 1] = {};
+	const struct challenge *failed = NULL;
 	const bool is_checked = node_source_is_checked();
 
 	if (!build(&m, &scores->doubt))
@@ -72,7 +89,7 @@ glomers_score(
 	e->is_checked = marking_build_checked(e);
 	scores->doubt = marking_probe(&m, chosen, false);
 	for (const struct challenge **c = chosen; *c != NULL; c++) {
-		scores->of[*c - glomers->challenges] = score_of(&m, marking_run(&m, *c, false));
+		scores->of[*c - glomers->challenges] = try_challenge(&m, *c, &failed);
 		scores->has_any = true;
 		scores->changed(scores->arg);
 	}

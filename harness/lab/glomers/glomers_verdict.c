@@ -2,6 +2,7 @@
 
 #include "glomers.h"
 #include "harness/check/check.h"
+#include "harness/explain/finding.h"
 #include "harness/run/judge/flood_result.h"
 #include "harness/run/store/store.h"
 
@@ -29,6 +30,13 @@ const struct value *
 glomers_flood(const struct record *run)
 {
 	return value_get(value_get(run->results, "budget"), "flood");
+}
+
+/* A program that ends earlier may just miss something, such as a variable of the environment. */
+bool
+glomers_has_crashed(const struct record *run)
+{
+	return record_crash_is(run, "by-itself") && evidence_number(run->crash, "operations") > 0;
 }
 
 /*

@@ -4,6 +4,13 @@
 
 #include "glomers.h"
 
+/* A test that the program has already taken. */
+struct taken_test {
+	const struct test_case *test;
+	struct glomers_run run;
+	const struct taken_test *next;
+};
+
 struct marking {
 	const struct entrant *entrant;
 	struct arena *arena;
@@ -12,6 +19,7 @@ struct marking {
 	const char *warnings;      /* of the checked build and of the compiler, after a failure */
 	struct junit junit;
 	const struct glomers *glomers;
+	const struct taken_test *taken;
 	int locks[GLOMERS_CHALLENGES_MAX]; /* descriptors; 0: there is none yet */
 };
 
@@ -44,8 +52,16 @@ bool marking_build_checked(const struct entrant *);
 void marking_lock(struct marking *, const struct challenge *);
 /* Returns the folder for a challenge's run of some kind. They are counted from 0. */
 const char *marking_folder(const struct marking *, const struct challenge *, const char *kind, int index);
-/* Runs the tests of a challenge, and `with_ours` also our own node. It prints nothing. */
+/*
+ * Runs the tests of a challenge, and `with_ours` also our own node. It prints nothing. A test with the same flags as an
+ * earlier one is not run again, but only judged by its own bounds.
+ */
 const struct mark *marking_run(struct marking *, const struct challenge *, bool with_ours);
+/*
+ * For a program that has failed an easier challenge: simulates the short test of the line `entry`. Returns whether the
+ * program gives wrong answers in it, crashes, or floods the network. Returns false if the whole test costs nothing.
+ */
+bool marking_denies_entry(struct marking *, const struct challenge *);
 /* Returns the finding by which eddy's own verdict differs from a pass, or NULL. */
 const struct ranked *mark_objection(const struct mark *);
 

@@ -51,4 +51,32 @@ check 'are those of the single command' says 0 "messages between servers per ope
 	"$eddy" glomers 3d a --topology tree4 --search 0 --jobs 1
 check 'whose headline names the topology' has_line '^Challenge 3d \(.*topology tree4\): PASSED'
 check 'a challenge without neighbours takes none' says 254 'only for the challenges 3b' "$eddy" glomers 1 a --topology line
+
+# variant NAME SCRIPT: enters a new folder with a program that is changed in this way.
+variant() {
+	mkdir "$scratch/$1" && cd "$scratch/$1" && sed "$2" "$project_root/tests/programs/repository/no_retry.py" >"$1.py"
+}
+has_run() { test -e "eddy-results/glomers/program-1/$1"; }
+
+variant alone 's/for peer in peers/for peer in []/'
+check 'a solution to 3a fails 3b' says 1 '^\| 3b .*\| FAILED' "$eddy" glomers 3 . --jobs 1 --junit report.xml
+check 'and does not reach the rest' test "$(grep -c '^| 3[cde] .*`alone.py` *| not reached' "$said")" -eq 3
+check 'the total says so' has_line '^1 of 5 challenges passed. 3 were not reached.$'
+check 'and so does the report' test "$(grep -c '<skipped.*not reached' report.xml)" -eq 3
+check 'each has its command' has_line 'glomers 3d \./alone.py$'
+check 'the whole test has not run' expect 1 has_run 3d-test
+check 'a challenge that is named does run' says 1 '^\| 3c .*\| FAILED' "$eddy" glomers 3c . --jobs 1
+
+variant large 's/^    if body\["type"\] == "init"/& and len(body["node_ids"]) == 25/'
+check 'a program for 25 nodes does not reach 3c' says 1 '^\| 3c .*\| not reached' "$eddy" glomers 3 . --jobs 1
+check 'but passes 3e' has_line '^\| 3e .*\| passed'
+check 'with the run of 3d' has_run 3d-test
+check 'and no run of its own' expect 1 has_run 3e-test
+
+variant floods 's/for peer in peers/for peer in peers * 20/'
+check 'a flood does not reach 3d' says 1 '^\| 3d .*\| not reached' "$eddy" glomers 3 . --jobs 1
+
+mkdir "$scratch/slow" && cd "$scratch/slow" && cp "${eddy%/*}/broadcast" . || exit 1
+check 'a missed bound skips nothing' says 1 '^\| 3e .*\| passed' "$eddy" glomers 3 . --jobs 1 -- --batch-ms 1100 --collect-ms 500
+check 'so one run has two results' has_line '^\| 3d .*\| FAILED'
 finish

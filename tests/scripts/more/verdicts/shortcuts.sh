@@ -60,4 +60,22 @@ challenge() { check "challenge $2: $1" agree "$3" glomers "$2" "$4" --search 0; 
 challenge 'a correct node' 5a 0 "$bin/kafka-plain"
 challenge 'an early anomaly' 5b 1 "$bin/../broken/kafka-reuses"
 challenge 'data that is missing in the end' 3b 1 "$bin/../broken/broadcast-forgetful"
+
+# The scoreboard runs equal tests once, and skips what a program has not reached. Its passes and their figures stay.
+passes() {
+	says 1 ' challenges passed' env EDDY_SHORTCUTS="$1" "$bin/eddy" glomers "$2" "$3" --jobs 1 &&
+		sed -n -E 's/ +/ /g; /[|] passed/p; s/( challenges passed).*/\1/p' "$said" >"$1" && has_line "$4"
+}
+boards_agree() { passes on "$1" "$2" "$3" && passes off "$1" "$2" "$4" && diff on off; }
+if can_confine; then
+	mkdir broadcast kafka
+	cp "$bin/../broken/broadcast-once" "$bin/../broken/broadcast-forgetful" broadcast
+	sed 's/^    if body\["type"\] == "init"/& and len(body["node_ids"]) == 25/' "$programs/repository/no_retry.py" \
+		>broadcast/large.py
+	check 'a board of broadcast' boards_agree 3 broadcast '3d.*not reached' '3e.*large.py.*passed'
+	cp "$bin/../broken/kafka-reuses" kafka
+	check 'a board of kafka' boards_agree 5 kafka '5c.*(FAILED|not reached)' '5c.*FAILED'
+else
+	echo "skipped ${about}confined programs: this kernel has no Landlock"
+fi
 finish
