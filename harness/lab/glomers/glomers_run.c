@@ -203,8 +203,9 @@ drop_last(struct batch *b)
 {
 	struct job *needless = &b->runs[--b->needed].job;
 
-	needless->limit_ms = -1; /* the pool ends it as overdue */
-	if (needless->state == JOB_WAITING)
+	if (needless->state == JOB_RUNNING)
+		child_stop(&needless->child);
+	else
 		needless->state = JOB_DONE;
 }
 
