@@ -55,10 +55,11 @@ struct signal_fd;
 
 #define MACHINE_THREADS_MAX 2000
 #define TRACEE_ALARMS_MAX   32
-#define TRACEE_COPIES_MAX   64 /* courier.c keeps the copies of descriptors below this */
-#define SHIM_SITES_MAX      32 /* instructions of a process that shim_sites.c keeps track of */
-#define SHIM_PAGES_MAX      4  /* pages with their trampolines */
-#define MACHINE_START_SEEDS 32 /* so many seeds in a row share the start of a node: see snapshot.c */
+#define TRACEE_COPIES_MAX   64   /* courier.c keeps the copies of descriptors below this */
+#define SLICE_CALLS         1000 /* a thread that never waits gives way after so many calls */
+#define SHIM_SITES_MAX      32   /* instructions of a process that shim_sites.c keeps track of */
+#define SHIM_PAGES_MAX      4    /* pages with their trampolines */
+#define MACHINE_START_SEEDS 32   /* so many seeds in a row share the start of a node: see snapshot.c */
 
 /* Numbers of system calls that older headers lack. They are the same on all processors. */
 #define CALL_CLOSE_RANGE   436
@@ -90,6 +91,20 @@ struct shim_site {
 	uint64_t jump;              /* what stands there; 0: the site is not patched */
 };
 
+/* What eddy has told the shim for one resumption, and what has come of it. */
+struct shim_offer {
+	int calls, waiter_count;
+	uint32_t unread;
+	struct thread *waiters[SHIM_WAITERS_MAX];
+	uint64_t postponed; /* a bit for each signal that came while the thread was in the shim */
+
+	/* The thread that was resumed, and those that have taken over from it. */
+	struct thread *threads[SHIM_HANDOVERS_MAX + 1];
+	struct shim_slice slices[SHIM_HANDOVERS_MAX + 1];
+	int count, taken; /* of these; the scheduler has seen the first `taken` */
+	bool last_asks;   /* all others do */
+};
+
 /* The shim of a process, which the children that it forks share. */
 struct shim {
 	int users;
@@ -97,6 +112,7 @@ struct shim {
 	struct shim_site sites[SHIM_SITES_MAX];
 	uint64_t trampolines[SHIM_PAGES_MAX];
 	size_t site_count, trampoline_pages;
+	struct shim_offer offer;
 };
 
 /* What one of the descriptors 0, 1 and 2 is. */
@@ -177,6 +193,9 @@ struct calibration {
 struct asked {
 	bool waits; /* the thread stands in the shim, and `regs` are not loaded */
 	uint64_t site;
+	bool was_prepared; /* by handover_prepare() */
+	uint64_t context;  /* the address of its struct shim_context; 0: it takes no part in handovers */
+	bool is_displaced; /* it waits, and only that context has its registers */
 	struct shim_question question;
 	struct buffer stores; /* struct shim_record: what the shim is to write to its memory */
 };

@@ -108,6 +108,8 @@ family_executed(struct thread *t)
 	t->tracee->hashes = false;
 	t->tracee->fault_action = (struct fault_action){0};
 	t->calibration = (struct calibration){0};
+	t->asked.was_prepared = false;
+	t->asked.context = 0;
 	t->clear_tid = t->tracee->pages = t->racer.breakpoint = 0;
 	if (thread_resume(t, PTRACE_SYSCALL, 0) != STOP_RETURN)
 		return;

@@ -9,8 +9,6 @@
 
 #if TRACER
 
-#define SLICE_CALLS 1000 /* a thread that never waits gives way after so many calls */
-
 /* ---- descriptors --------------------------------------------------------- */
 
 static bool
@@ -254,7 +252,7 @@ choose(struct machine *m, int64_t *due)
 	}
 	if (m->signalled && (t = signals_interrupt(m)) != NULL)
 		chosen = t;
-	return chosen;
+	return (t = shim_ran_ahead(m)) != NULL ? t : chosen;
 }
 
 /* Returns whether a thread that goes on at this time has set no timer for that. */

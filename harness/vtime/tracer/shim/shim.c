@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <linux/futex.h>
 #include <poll.h>
+#include <signal.h>
 
 #include "harness/vtime/tracer/cpu/cpu.h"
 
@@ -91,6 +92,7 @@ wake(struct shim_call *call, struct shim_memory *memory)
 
 		if (waiter->address == call->args[0] && (waiter->bitset & bitset) != 0) {
 			waiter->bitset = 0;
+			waiter->woken_in = memory->handovers + 1;
 			memory->alone = 0;
 			woken++;
 		}
@@ -191,6 +193,93 @@ enclose_arguments(struct shim_question *question, const struct shim_call *call)
 	}
 }
 
+/* ---- handing over (handover.h) ----------------------------------------------- */
+
+/* Returns whether the question's last copy is the time at this address, and that is valid and not zero. */
+IN_SHIM static bool
+is_span(const struct shim_question *question, uint64_t address)
+{
+	const struct shim_copy *copy;
+	int64_t parts[2];
+
+	if (question->copy_count == 0)
+		return false;
+	copy = &question->copies[question->copy_count - 1];
+	__builtin_memcpy(parts, copy->bytes, sizeof(parts));
+	return copy->address == address && copy->length == TIME_BYTES && parts[0] >= 0 && parts[1] >= 0 &&
+	       parts[1] < 1000000000 && (parts[0] > 0 || parts[1] > 0);
+}
+
+/* Returns whether eddy would hold the call in the question. For futex(2) it fills in the waiter. */
+IN_SHIM static bool
+must_wait(const struct shim_memory *memory, struct shim_waiter *waiter)
+{
+	const struct shim_question *question = &memory->question;
+	const uint64_t *args = question->call.args;
+	const uint32_t command = (uint32_t)args[1] & ~(uint32_t)FUTEX_CLOCK_REALTIME;
+	uint32_t value;
+
+	waiter->address = args[0];
+	waiter->context = waiter->woken_in = waiter->bitset = 0;
+	waiter->has_run = false;
+	if (question->call.number == SYS_read)
+		return args[0] == 0 && args[2] > 0 && memory->spins == 0;
+	if (question->call.number == SYS_nanosleep)
+		return is_span(question, args[0]);
+	if (question->call.number != SYS_futex || question->copy_count != (args[3] != 0 ? 2 : 1) ||
+	    (args[3] != 0 && (command != FUTEX_WAIT_PRIVATE || !is_span(question, args[3]))))
+		return false;
+	if (command == FUTEX_WAIT_PRIVATE || command == FUTEX_WAIT_BITSET_PRIVATE)
+		waiter->bitset = command == FUTEX_WAIT_PRIVATE ? FUTEX_BITSET_MATCH_ANY : (uint32_t)args[5];
+	__builtin_memcpy(&value, question->copies[0].bytes, sizeof(value));
+	return waiter->bitset != 0 && value == (uint32_t)args[2];
+}
+
+/* The kernel would reset the handler of such a signal if it met a thread that blocks it. */
+IN_SHIM static bool
+blocks_faults(void)
+{
+	const uint64_t faults =
+	    (1 << SIGSEGV | 1 << SIGBUS | 1 << SIGILL | 1 << SIGFPE | 1 << SIGTRAP | 1U << SIGSYS) >> 1;
+	uint64_t blocked = faults;
+
+	shim_kernel(SIG_BLOCK, 0, address_of(&blocked), sizeof(blocked), SYS_rt_sigprocmask);
+	return (blocked & faults) != 0;
+}
+
+/* The waiters are in the scheduler's order, and a thread that waits goes to the end. */
+IN_SHIM static bool
+hand_over(struct shim_memory *memory)
+{
+	struct shim_slice *slice = &memory->slices[memory->handovers];
+	struct shim_waiter *next = memory->waiters;
+	int i = 0;
+
+	if (memory->handover_calls == 0 || memory->handovers >= SHIM_HANDOVERS_MAX || memory->calls_left <= 0 ||
+	    memory->unread > 0 || memory->records_length > memory->handover_room)
+		return false;
+	for (; i < memory->waiter_count && (next->woken_in == 0 || next->has_run); i++)
+		next++;
+	if (i >= memory->waiter_count || next->context == 0 ||
+	    !must_wait(memory, &memory->waiters[memory->waiter_count]) || (memory->handovers == 0 && blocks_faults()))
+		return false;
+	shim_copy(address_of(&slice->question), address_of(&memory->question), sizeof(slice->question));
+	slice->calls_left = memory->calls_left;
+	slice->spins = memory->spins;
+	slice->records_length = memory->records_length;
+	slice->next = (uint32_t)i;
+	memory->handovers++;
+	memory->waiter_count++;
+	memory->load_from = next->context;
+	memory->calls_left = memory->handover_calls;
+	memory->spins = 0;
+	memory->tid = next->tid;
+	memory->is_borrowed = next->has_run = true;
+	return true;
+}
+
+/* ---- the entries ------------------------------------------------------------- */
+
 /* The thread stops at getppid(2), which no filter of a container refuses. */
 IN_SHIM int
 shim_handle(struct shim_call *call, struct shim_memory *memory)
@@ -203,6 +292,10 @@ shim_handle(struct shim_call *call, struct shim_memory *memory)
 	}
 	enclose_arguments(&memory->question, call);
 	shim_copy(address_of(&memory->question.call), address_of(call), sizeof(*call));
+	if (memory->save_to != 0)
+		shim_copy(memory->save_to + offsetof(struct shim_context, call), address_of(call), sizeof(*call));
+	if (hand_over(memory))
+		return SHIM_SWITCH;
 	memory->state = SHIM_ASKING;
 	call->number = SYS_getppid;
 	return SHIM_STOP;
@@ -211,6 +304,12 @@ shim_handle(struct shim_call *call, struct shim_memory *memory)
 IN_SHIM int
 shim_take_answer(struct shim_call *call, struct shim_memory *memory)
 {
+	if (memory->is_borrowed) {
+		memory->save_to = memory->load_from;
+		shim_copy(address_of(call), memory->load_from + offsetof(struct shim_context, call), sizeof(*call));
+		call->result = 0;
+		return SHIM_RETURN;
+	}
 	shim_copy(address_of(call), address_of(&memory->question.call), sizeof(*call));
 	for (uint64_t at = 0; at < memory->records_length;) {
 		const struct shim_record *record = (const struct shim_record *)(memory->records + at);

@@ -1,5 +1,5 @@
 /* The ways into the shim and out of it on arm64 (shim.h), and the patches that lead there. */
-#include "harness/vtime/tracer/machine.h"
+#include "handover.h"
 
 #if TRACER && defined(__aarch64__)
 
@@ -147,5 +147,23 @@ cpu_plan_patch(const struct cpu_site *site, struct cpu_patch *patch)
 	patch->changes[patch->count++] =
 	    (struct cpu_change){site->address, {branch(site->address, site->trampoline), LENGTH}};
 	return true;
+}
+
+/* ---- this processor has no handovers --------------------------------------- */
+
+uint64_t
+handover_stop_address(const struct thread *)
+{
+	return 0;
+}
+
+void
+handover_move_vectors(pid_t, pid_t, const struct shim_context *)
+{
+}
+
+void
+handover_take_registers(struct user_regs_struct *, const struct shim_context *)
+{
 }
 #endif

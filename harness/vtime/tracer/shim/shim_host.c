@@ -1,18 +1,11 @@
 /* eddy's side of the memory that it shares with the shim (shim.h). */
 #include "shim_host.h"
+#include "handover.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "harness/vtime/tracer/time/virtual_time.h"
 
 #if TRACER
 #include <sys/param.h>
-
-/* What eddy has told the shim for one resumption. */
-struct offer {
-	int calls, waiter_count;
-	uint32_t unread;
-	struct thread *waiters[SHIM_WAITERS_MAX];
-	uint64_t postponed; /* a bit for each signal that came while the thread was in the shim */
-};
 
 static struct shim_memory *
 memory_of(const struct thread *t)
@@ -100,6 +93,8 @@ shim_leave(struct thread *t)
 		if (!thread_write(t, record.place, bytes, record.length))
 			asked->question.call.result = -EFAULT;
 	cpu_load(t->tid, &t->regs, &ignored);
+	if (asked->is_displaced)
+		handover_restore(t);
 	thread_set(t, CPU_PC, asked->site + cpu.call.length);
 	thread_set(t, CPU_NUMBER, (uint64_t)t->call);
 	if (t->answered)
@@ -110,12 +105,11 @@ shim_leave(struct thread *t)
 
 /* Returns false if the question makes no sense. */
 static bool
-take_question(struct thread *t, const struct shim_memory *memory)
+take_question(struct thread *t, const struct shim_question *question)
 {
 	struct asked *asked = &t->asked;
-	const struct shim_question *question = &asked->question;
 
-	asked->question = memory->question;
+	asked->question = *question;
 	asked->site = shim_site_of(t->tracee->shim, question->call.origin);
 	if (asked->site == 0 || question->copy_count > SHIM_COPIES_MAX)
 		return false;
@@ -144,7 +138,7 @@ offer_answer(const struct thread *t, struct shim_memory *memory)
 }
 
 static void
-offer_waiters(const struct thread *t, struct shim_memory *memory, struct offer *offer)
+offer_waiters(const struct thread *t, struct shim_memory *memory, struct shim_offer *offer)
 {
 	struct thread *other;
 
@@ -152,11 +146,14 @@ offer_waiters(const struct thread *t, struct shim_memory *memory, struct offer *
 	TAILQ_FOREACH (other, &t->machine->threads, link) {
 		if (other->state != THREAD_HELD || other->tracee != t->tracee || other->hold.bitset == 0)
 			continue;
-		if (offer->waiter_count == SHIM_WAITERS_MAX) {
+		if (offer->waiter_count == SHIM_WAITERS_MAX - SHIM_HANDOVERS_MAX) {
 			offer->waiter_count = -1;
 			break;
 		}
-		memory->waiters[offer->waiter_count] = (struct shim_waiter){other->hold.futex, other->hold.bitset};
+		memory->waiters[offer->waiter_count] = (struct shim_waiter){.address = other->hold.futex,
+		    .context = handover_context(other),
+		    .bitset = other->hold.bitset,
+		    .tid = other->id};
 		offer->waiters[offer->waiter_count++] = other;
 	}
 	memory->waiter_count = offer->waiter_count;
@@ -164,7 +161,7 @@ offer_waiters(const struct thread *t, struct shim_memory *memory, struct offer *
 
 /* The last call of a slice stops the thread. */
 static void
-make_offer(struct thread *t, struct shim_memory *memory, struct offer *offer)
+make_offer(struct thread *t, struct shim_memory *memory, struct shim_offer *offer)
 {
 	memory->state = SHIM_IDLE;
 	memory->records_length = 0;
@@ -181,7 +178,9 @@ make_offer(struct thread *t, struct shim_memory *memory, struct offer *offer)
 	memory->tid = t->id;
 	memory->alone = machine_is_alone(t);
 	offer_waiters(t, memory, offer);
+	handover_offer(t, memory);
 	offer->postponed = 0;
+	offer->count = offer->taken = 0;
 }
 
 /* ---- signals ------------------------------------------------------------- */
@@ -206,7 +205,7 @@ is_behind_call(const struct thread *t, uint64_t address)
  * the thread goes on without the signal.
  */
 static bool
-absorbs(struct thread *t, struct shim_memory *memory, struct offer *offer, int signal)
+absorbs(struct thread *t, struct shim_memory *memory, struct shim_offer *offer, int signal)
 {
 	const uint64_t code = t->tracee->pages + PAGES_SHIM;
 	const uint64_t copy = shim_address(t, (uintptr_t)shim_copy),
@@ -226,7 +225,7 @@ absorbs(struct thread *t, struct shim_memory *memory, struct offer *offer, int s
 		memory->records_length = 0;
 		return false;
 	}
-	if (is_fault(signal) || (memory->state == SHIM_IDLE && next - code >= PAGES_SPARE_CODE - PAGES_SHIM))
+	if (is_fault(signal) || (memory->state == SHIM_IDLE && next - code >= PAGES_CONTEXTS - PAGES_SHIM))
 		return false;
 	offer->postponed |= UINT64_C(1) << (signal - 1);
 	return true;
@@ -235,59 +234,96 @@ absorbs(struct thread *t, struct shim_memory *memory, struct offer *offer, int s
 /* ---- when it has stopped ------------------------------------------------- */
 
 static void
-take_output(struct machine *m, const struct shim_memory *memory)
+take_output(struct machine *m, const struct shim_memory *memory, size_t at, size_t end)
 {
-	const size_t length = memory->state != SHIM_ANSWERED ? MIN(memory->records_length, SHIM_RECORDS_MAX) : 0;
 	struct shim_record record;
 	const char *bytes;
-	size_t at = 0;
 
-	while ((bytes = next_record(memory->records, length, &at, &record)) != NULL)
+	while ((bytes = next_record(memory->records, MIN(end, SHIM_RECORDS_MAX), &at, &record)) != NULL)
 		streams_print(m, record.place == STDOUT_FILENO ? STDOUT_FILENO : STDERR_FILENO, bytes, record.length);
 }
 
+/* Takes over the effects of the next slice, which is the thread's, and its question. */
 static void
-take_effects(struct thread *t, const struct shim_memory *memory, const struct offer *offer)
+take_slice(struct thread *t, const struct shim_memory *memory, struct shim_offer *offer)
 {
-	const int answered = offer->calls - MIN(MAX(memory->calls_left, 0), offer->calls);
+	const int index = offer->taken++, calls = index == 0 ? offer->calls : SLICE_CALLS - 1;
+	const struct shim_slice *slice = &offer->slices[index];
+	const int answered = calls - MIN(MAX(slice->calls_left, 0), calls);
 
-	for (int signal = 1; offer->postponed != 0 && signal < NSIG; signal++)
-		if ((offer->postponed >> (signal - 1) & 1) != 0)
-			t->machine->signalled |= syscall(SYS_tkill, t->tid, signal) == 0;
+	t->asked.waits = (offer->taken < offer->count || offer->last_asks) && take_question(t, &slice->question);
+	t->asked.is_displaced = t->asked.waits && offer->count > 1;
+	take_output(t->machine, memory, index > 0 ? slice[-1].records_length : 0, slice->records_length);
 	if (answered == 0)
 		return;
 	t->slice -= answered;
-	t->spins = MIN(MAX(memory->spins, 0), MAX(t->spins, 1));
+	t->spins = MIN(MAX(slice->spins, 0), MAX(t->spins, 1));
 	t->calibration.getcpus = t->naps = 0;
-	streams_consumed(t->machine, offer->unread - MIN(memory->unread, offer->unread));
-	take_output(t->machine, memory);
+	if (index == 0)
+		streams_consumed(t->machine, offer->unread - MIN(memory->unread, offer->unread));
 	for (int i = 0; i < offer->waiter_count; i++)
-		if (memory->waiters[i].bitset == 0)
+		if (memory->waiters[i].woken_in == (uint32_t)offer->taken)
 			futex_release(offer->waiters[i]);
+}
+
+/* Notes the slices that have ended with this stop. Returns the stop of the thread that was resumed. */
+static int
+collect(struct thread *t, struct shim_memory *memory, struct shim_offer *offer, int stop)
+{
+	offer->last_asks = stop == STOP_CALL && memory->state == SHIM_ASKING;
+	stop = handover_collect(t, memory, offer, stop);
+	offer->slices[offer->count - 1] = (struct shim_slice){.question = memory->question,
+	    .calls_left = memory->calls_left,
+	    .spins = memory->spins,
+	    .records_length = memory->state != SHIM_ANSWERED ? memory->records_length : 0};
+	for (int signal = 1; offer->postponed != 0 && signal < NSIG; signal++)
+		if ((offer->postponed >> (signal - 1) & 1) != 0)
+			t->machine->signalled |= syscall(SYS_tkill, t->tid, signal) == 0;
+	return stop;
+}
+
+static int
+run_with_shim(struct thread *t, struct shim_memory *memory, int request, int signal)
+{
+	struct shim_offer *offer = &t->tracee->shim->offer;
+	int stop;
+
+	if (shim_ran_ahead(t->machine) == t) {
+		take_slice(t, memory, offer);
+		if (t->asked.waits)
+			return STOP_CALL;
+	}
+	make_offer(t, memory, offer);
+	stop = thread_resume(t, request, signal);
+	while (stop < NSIG && absorbs(t, memory, offer, stop))
+		stop = thread_resume(t, request, 0);
+	stop = collect(t, memory, offer, stop);
+	take_slice(t, memory, offer);
+	return stop;
 }
 
 int
 shim_resume(struct thread *t, int request, int signal)
 {
 	struct shim_memory *memory = memory_of(t);
-	struct offer offer;
 	int stop;
 
-	if (memory != NULL)
-		make_offer(t, memory, &offer);
-	else
+	if (memory == NULL)
 		streams_unpark(t->machine);
-	stop = thread_resume(t, request, signal);
-	if (memory != NULL) {
-		while (stop < NSIG && absorbs(t, memory, &offer, stop))
-			stop = thread_resume(t, request, 0);
-		t->asked.waits = stop == STOP_CALL && memory->state == SHIM_ASKING && take_question(t, memory);
-		take_effects(t, memory, &offer);
-		streams_unpark(t->machine);
-	}
+	stop = memory != NULL ? run_with_shim(t, memory, request, signal) : thread_resume(t, request, signal);
+	streams_unpark(t->machine);
 	if (stop >= NSIG && !t->asked.waits)
 		thread_load(t);
 	return stop;
+}
+
+/* Only a machine with one process has handovers. */
+struct thread *
+shim_ran_ahead(const struct machine *m)
+{
+	const struct shim *shim = TAILQ_EMPTY(&m->threads) ? NULL : TAILQ_FIRST(&m->threads)->tracee->shim;
+
+	return shim != NULL && shim->offer.taken < shim->offer.count ? shim->offer.threads[shim->offer.taken] : NULL;
 }
 
 bool

@@ -13,6 +13,8 @@
  * is a signal, `call` and `args` are loaded.
  */
 int shim_resume(struct thread *, int request, int signal);
+/* Returns the thread that the scheduler must resume next, since it has already run (handover.h), or NULL. */
+struct thread *shim_ran_ahead(const struct machine *);
 /* If the thread stands in the shim, puts it at its own instruction, in the same call and with `regs` loaded. */
 void shim_leave(struct thread *);
 /* Do the work of thread_read() and thread_write() if the shim has sent a copy of that memory, or else return false. */

@@ -2,6 +2,7 @@
  * Finds the instructions at which a process often stops, and makes them jump to the shim (shim.h). The first one brings
  * the shim into the process. Whatever fails here only leaves the process as slow as it was.
  */
+#include "handover.h"
 #include "harness/os/shortcuts.h"
 #include "harness/vtime/tracer/processes/processes.h"
 #include "harness/vtime/tracer/time/virtual_time.h"
@@ -71,7 +72,7 @@ install(struct thread *t, struct shim *shim)
 	const size_t size = (uintptr_t)shim_end - (uintptr_t)shim_begin;
 	int fd;
 
-	if (size > PAGES_SPARE_CODE - PAGES_SHIM || !thread_patch(t, pages + PAGES_SHIM, shim_begin, size) ||
+	if (size > PAGES_CONTEXTS - PAGES_SHIM || !thread_patch(t, pages + PAGES_SHIM, shim_begin, size) ||
 	    !thread_write(t, pages + PAGES_ROOM, name, sizeof(name)) ||
 	    (fd = (int)thread_inject(t, SYS_memfd_create, (uint64_t[6]){pages + PAGES_ROOM})) < 0)
 		return false;
@@ -194,8 +195,12 @@ shim_consider(struct thread *t)
 	struct tracee *tracee = t->tracee;
 	struct shim_site *site;
 
-	if (t->asked.waits || tracee->unpatchable || t->machine->starting || t->machine->scout != NULL ||
-	    observer != NULL || has_races(t->machine) || !shortcuts_are_allowed() || !is_worthwhile(t))
+	if (t->asked.waits) {
+		handover_prepare(t);
+		return;
+	}
+	if (tracee->unpatchable || t->machine->starting || t->machine->scout != NULL || observer != NULL ||
+	    has_races(t->machine) || !shortcuts_are_allowed() || !is_worthwhile(t))
 		return;
 	if (tracee->shim == NULL) {
 		tracee->shim = memory_zero(sizeof(*tracee->shim));

@@ -1,20 +1,36 @@
 /* The ways into the shim and out of it on x86-64 (shim.h), and the patches that lead there. */
-#include "harness/vtime/tracer/machine.h"
+#include "handover.h"
+#include "harness/vtime/tracer/processes/processes.h"
+#include "shim_host.h"
 
 #if TRACER && defined(__x86_64__)
+#include <elf.h>
+#include <sys/auxv.h>
+#include <sys/uio.h>
 
 #define IN_PAGES(offset) "__start_" SHIM_SECTION " - " CPU_TEXT(PAGES_SHIM) " + " CPU_TEXT(offset) "(%rip)"
+
+#define SAVE_TO   IN_PAGES(PAGES_SHARED + 16)
+#define LOAD_FROM IN_PAGES(PAGES_SHARED + 24)
+static_assert(offsetof(struct shim_memory, save_to) == 16 && offsetof(struct shim_memory, load_from) == 24);
+
+/* One of the `registers` of the struct shim_context at rdi. */
+#define REGISTER(index) CPU_TEXT(SHIM_VECTOR_BYTES) " + 8 * " #index "(%rdi)"
+#define FLAGS           "72(%rsp)"
+/* What xsave keeps: x87, SSE, AVX, AVX-512, protection keys and APX. */
+#define VECTOR_PARTS 0x802e7
 
 /*
  * A system call may change rcx and r11, and no other register but rax. A trampoline comes with the address of its own
  * `syscall` in rcx, and a jump back to the program follows that. The pushes make a struct shim_call.
  */
 /* clang-format off */
-#define CALL_WITH_FRAME(function) \
+#define FRAME \
 	"	mov %rsp, " IN_PAGES(PAGES_SAVED_STACK) "\n" \
 	"	lea " IN_PAGES(PAGES_STACK) ", %rsp\n" \
 	"	pushfq\n" \
-	"	push %rcx; push %r9; push %r8; push %r10; push %rdx; push %rsi; push %rdi; push %rax; push %rax\n" \
+	"	push %rcx; push %r9; push %r8; push %r10; push %rdx; push %rsi; push %rdi; push %rax; push %rax\n"
+#define CALL(function) \
 	"	mov %rsp, %rdi\n" \
 	"	lea " IN_PAGES(PAGES_SHARED) ", %rsi\n" \
 	"	call " #function "\n"
@@ -22,18 +38,41 @@
 	"	pop %r11; pop %rax; pop %rdi; pop %rsi; pop %rdx; pop %r10; pop %r8; pop %r9; pop %rcx\n" \
 	"	popfq\n" \
 	"	mov " IN_PAGES(PAGES_SAVED_STACK) ", %rsp\n"
+#define SAVE_CONTEXT \
+	"	mov $" CPU_TEXT(VECTOR_PARTS) ", %eax; xor %edx, %edx; xsave64 (%rdi)\n" \
+	"	mov %rbx, " REGISTER(0) "; mov %rbp, " REGISTER(1) "; mov %r12, " REGISTER(2) "\n" \
+	"	mov %r13, " REGISTER(3) "; mov %r14, " REGISTER(4) "; mov %r15, " REGISTER(5) "\n" \
+	"	mov " IN_PAGES(PAGES_SAVED_STACK) ", %rax; mov %rax, " REGISTER(6) "\n" \
+	"	mov " FLAGS ", %rax; mov %rax, " REGISTER(7) "\n" \
+	"	rdfsbase %rax; mov %rax, " REGISTER(8) "; rdgsbase %rax; mov %rax, " REGISTER(9) "\n"
+#define LOAD_CONTEXT \
+	"	mov $" CPU_TEXT(VECTOR_PARTS) ", %eax; xor %edx, %edx; xrstor64 (%rdi)\n" \
+	"	mov " REGISTER(0) ", %rbx; mov " REGISTER(1) ", %rbp; mov " REGISTER(2) ", %r12\n" \
+	"	mov " REGISTER(3) ", %r13; mov " REGISTER(4) ", %r14; mov " REGISTER(5) ", %r15\n" \
+	"	mov " REGISTER(6) ", %rax; mov %rax, " IN_PAGES(PAGES_SAVED_STACK) "\n" \
+	"	mov " REGISTER(7) ", %rax; mov %rax, " FLAGS "\n" \
+	"	mov " REGISTER(8) ", %rax; wrfsbase %rax; mov " REGISTER(9) ", %rax; wrgsbase %rax\n"
 
 __asm__(".pushsection " SHIM_SECTION ", \"ax\"\n"
-	".globl shim_entry, shim_copy, shim_copy_failed, shim_kernel\n"
-	".hidden shim_entry, shim_copy, shim_copy_failed, shim_kernel, __start_" SHIM_SECTION "\n"
+	".globl shim_entry, shim_stop, shim_copy, shim_copy_failed, shim_kernel\n"
+	".hidden shim_entry, shim_stop, shim_copy, shim_copy_failed, shim_kernel, __start_" SHIM_SECTION "\n"
 	"shim_entry:\n"
-	CALL_WITH_FRAME(shim_handle)
+	FRAME
+	CALL(shim_handle)
 	"	cmp $" CPU_TEXT(SHIM_PASS) ", %eax\n"
 	"	jb 1f\n"
 	"	je 2f\n"
+	"	mov %eax, %esi\n"
+	"	mov " SAVE_TO ", %rdi; test %rdi, %rdi; jz 3f\n"
+	SAVE_CONTEXT
+	"3:	cmp $" CPU_TEXT(SHIM_SWITCH) ", %esi; je 4f\n"
 	RESTORE
-	"	syscall\n"
-	CALL_WITH_FRAME(shim_take_answer)
+	"shim_stop: syscall\n"
+	FRAME
+	"4:	mov " LOAD_FROM ", %rdi; test %rdi, %rdi; jz 5f\n"
+	LOAD_CONTEXT
+	"5:\n"
+	CALL(shim_take_answer)
 	"1:\n"
 	RESTORE
 	"	mov %r11, %rax\n"
@@ -61,6 +100,42 @@ __asm__(".pushsection " SHIM_SECTION ", \"ax\"\n"
 	"	ret\n"
 	".popsection");
 /* clang-format on */
+
+extern const char shim_stop[];
+
+/* ---- contexts ------------------------------------------------------------ */
+
+constexpr unsigned long HAS_BASE_INSTRUCTIONS = 2; /* HWCAP2_FSGSBASE */
+constexpr size_t XSTATE_MAX = 16384;               /* bytes */
+
+uint64_t
+handover_stop_address(const struct thread *t)
+{
+	return (getauxval(AT_HWCAP2) & HAS_BASE_INSTRUCTIONS) != 0 ? shim_address(t, (uintptr_t)shim_stop) : 0;
+}
+
+/* The kernel takes only a whole set, and says how long that is. */
+void
+handover_move_vectors(pid_t from, pid_t to, const struct shim_context *context)
+{
+	char bytes[XSTATE_MAX];
+	struct iovec set = {bytes, sizeof(bytes)};
+
+	thread_ptrace(PTRACE_GETREGSET, from, NT_X86_XSTATE, (uintptr_t)&set);
+	if (context != NULL)
+		memcpy(bytes, context->vectors, sizeof(context->vectors));
+	thread_ptrace(PTRACE_SETREGSET, to, NT_X86_XSTATE, (uintptr_t)&set);
+}
+
+void
+handover_take_registers(struct user_regs_struct *regs, const struct shim_context *context)
+{
+	unsigned long long *const places[] = {&regs->rbx, &regs->rbp, &regs->r12, &regs->r13, &regs->r14, &regs->r15,
+	    &regs->rsp, &regs->eflags, &regs->fs_base, &regs->gs_base};
+
+	for (size_t i = 0; i < sizeof(places) / sizeof(*places); i++)
+		*places[i] = context->registers[i];
+}
 
 /* ---- patches ------------------------------------------------------------- */
 

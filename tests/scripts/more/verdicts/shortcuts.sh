@@ -55,6 +55,18 @@ short='--node-count 2 --time-limit 2 --rate 10'
 	same 'one with a memory error' 255 echo "$programs/checked/mistakes.c" $short --seeds 5 -- --mistake hands_over_borrowed
 }
 
+# Threads hand over to each other. The program ends with a hash of all that its threads have seen.
+relays() {
+	says 255 ' relayed$' env EDDY_SHORTCUTS="$1" "$bin/eddy" sim echo ./relay --node-count 1 --log-stderr --minimise=false \
+		-- ${2:+"$2"} && grep -o '[0-9a-f]* relayed$' "$said" | sort -u >"$1"
+}
+relays_agree() { relays on 'with few stops' && relays off && cmp on off; }
+${CC:-cc} -O2 -pthread -o relay "$programs/vtime/relay.c" -lm
+check 'threads that wake each other' relays_agree
+if has go && CGO_ENABLED=0 GOCACHE="$bin/../go-cache" go build -o node-in-go "$programs/labs/glomers/node.go"; then
+	same 'a program in Go' 0 g-counter ./node-in-go --node-count 2 --time-limit 2 --rate 100 --seeds 3 -- g-counter
+fi
+
 # A challenge is first tried briefly, and keeps the figures of our node.
 challenge() { check "challenge $2: $1" agree "$3" glomers "$2" "$4" --search 0; }
 challenge 'a correct node' 5a 0 "$bin/kafka-plain"
