@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/emscripten.sh
 eddy=$build/bin/eddy
 rounds=5 # of what is repeated
-parts="machine counts paired length dead siblings store echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands class gradebook sandbox messages"
+parts="machine counts paired length dead siblings store echo start saturation delivered simulation traced servers processors large raft checkers histories linearizable journal pages costs click source commands scoreboard class gradebook sandbox messages"
 
 # ---- help -------------------------------------------------------------------
 
@@ -481,6 +481,11 @@ part_linearizable() {
 part_commands() {
 	heading "The commands that users type"
 	tests/bench/commands.sh
+}
+
+part_scoreboard() {
+	heading "The scoreboard of a repository"
+	tests/bench/scoreboard.sh
 }
 
 part_source() {
