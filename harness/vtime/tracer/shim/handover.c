@@ -20,7 +20,7 @@ handover_prepare(struct thread *t)
 {
 	const uint64_t pages = t->tracee->pages;
 	const uint64_t args[6] = {SET_SYSCALL_USER_DISPATCH, DISPATCH_ON, pages + PAGES_SHIM,
-	    PAGES_CONTEXTS - PAGES_SHIM, pages + PAGES_SHARED + offsetof(struct shim_memory, is_borrowed)};
+	    PAGES_CONTEXTS - PAGES_SHIM, pages + PAGES_BORROWED};
 	const pid_t number = t->id - t->tracee->id;
 
 	if (t->asked.was_prepared || t->machine->thread_count == 1 || t->machine->tracee_count > 1)
@@ -70,6 +70,7 @@ give_back(const struct thread *lender, const struct thread *borrower, int signal
 {
 	struct thread moved = *lender;
 
+	thread_write(&moved, lender->tracee->pages + PAGES_BORROWED, &(bool){false}, sizeof(bool));
 	thread_load(&moved);
 	if (signal == SIGSYS)
 		thread_set(&moved, CPU_PC, thread_get(&moved, CPU_PC) - cpu.call.length);
@@ -84,14 +85,16 @@ give_back(const struct thread *lender, const struct thread *borrower, int signal
 			syscall(SYS_tkill, borrower->tid, signal);
 }
 
-/* A process that was killed has only the output of its slices. */
+/* A process that was killed has only the output of its slices. One with a wild pointer has no handovers. */
 int
-handover_collect(struct thread *t, struct shim_memory *memory, struct shim_offer *offer, int stop)
+handover_collect(struct thread *t, const struct shim_memory *memory, struct shim_offer *offer, int stop)
 {
-	const uint32_t count = stop != STOP_EXIT ? MIN(memory->handovers, SHIM_HANDOVERS_MAX) : 0;
+	const uint32_t count =
+	    stop != STOP_EXIT && memory->handovers <= SHIM_HANDOVERS_MAX && memory->handover_calls == SLICE_CALLS - 1
+		? memory->handovers
+		: 0;
 	const int offered = offer->waiter_count;
 
-	memory->is_borrowed = false;
 	offer->threads[offer->count++] = t;
 	for (uint32_t i = 0; i < count && offered > 0; i++) {
 		offer->slices[i] = memory->slices[i];

@@ -29,7 +29,7 @@ void handover_offer(const struct thread *, struct shim_memory *);
  * For a thread that has stopped: fills in the offer's `threads`, and all its `slices` but the last. Returns the stop
  * that the thread would have had without a handover.
  */
-int handover_collect(struct thread *, struct shim_memory *, struct shim_offer *, int stop);
+int handover_collect(struct thread *, const struct shim_memory *, struct shim_offer *, int stop);
 /* Gives a displaced thread its vector registers back, and puts the others into its loaded `regs`. */
 void handover_restore(struct thread *);
 

@@ -195,6 +195,12 @@ enclose_arguments(struct shim_question *question, const struct shim_call *call)
 
 /* ---- handing over (handover.h) ----------------------------------------------- */
 
+IN_SHIM static bool *
+is_borrowed(struct shim_memory *memory)
+{
+	return (bool *)((char *)memory - PAGES_SHARED + PAGES_BORROWED);
+}
+
 /* Returns whether the question's last copy is the time at this address, and that is valid and not zero. */
 IN_SHIM static bool
 is_span(const struct shim_question *question, uint64_t address)
@@ -274,7 +280,7 @@ hand_over(struct shim_memory *memory)
 	memory->calls_left = memory->handover_calls;
 	memory->spins = 0;
 	memory->tid = next->tid;
-	memory->is_borrowed = next->has_run = true;
+	next->has_run = true;
 	return true;
 }
 
@@ -294,7 +300,7 @@ shim_handle(struct shim_call *call, struct shim_memory *memory)
 	shim_copy(address_of(&memory->question.call), address_of(call), sizeof(*call));
 	if (memory->save_to != 0)
 		shim_copy(memory->save_to + offsetof(struct shim_context, call), address_of(call), sizeof(*call));
-	if (hand_over(memory))
+	if ((*is_borrowed(memory) = hand_over(memory)))
 		return SHIM_SWITCH;
 	memory->state = SHIM_ASKING;
 	call->number = SYS_getppid;
@@ -304,7 +310,7 @@ shim_handle(struct shim_call *call, struct shim_memory *memory)
 IN_SHIM int
 shim_take_answer(struct shim_call *call, struct shim_memory *memory)
 {
-	if (memory->is_borrowed) {
+	if (*is_borrowed(memory)) {
 		memory->save_to = memory->load_from;
 		shim_copy(address_of(call), memory->load_from + offsetof(struct shim_context, call), sizeof(*call));
 		call->result = 0;

@@ -25,6 +25,7 @@
 #define PAGES_TRAMPOLINES 4096  /* one for each patched instruction that can jump so far */
 #define PAGES_READINGS    8192  /* how often it has read a clock; each reading adds a nanosecond */
 #define PAGES_SAVED_STACK 8200  /* the thread's stack pointer, while it is in the shim */
+#define PAGES_BORROWED    8208  /* a byte: a handover has taken place; the selector of PR_SET_SYSCALL_USER_DISPATCH */
 #define PAGES_ROOM        8256  /* the arguments of a call that eddy has it make */
 #define PAGES_STACK       12288 /* the end of the shim's stack; a goroutine's has no room to spare */
 #define PAGES_PATHS       12288 /* two paths that take the place of those in a call */
@@ -128,7 +129,6 @@ struct shim_memory {
 	int32_t handover_calls;         /* `calls_left` of a thread that takes over; 0: none may */
 	uint32_t handover_room;         /* no thread takes over once `records_length` is above this */
 	uint32_t handovers;             /* so far; each has filled one of `slices` */
-	uint8_t is_borrowed;            /* the selector of PR_SET_SYSCALL_USER_DISPATCH */
 	uint8_t traced[SHIM_CALLS / 8]; /* a bit for each call */
 	struct shim_question question;  /* with SHIM_ANSWERED, `call` has the result */
 	struct shim_waiter waiters[SHIM_WAITERS_MAX];

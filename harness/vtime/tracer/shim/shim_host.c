@@ -268,7 +268,7 @@ take_slice(struct thread *t, const struct shim_memory *memory, struct shim_offer
 
 /* Notes the slices that have ended with this stop. Returns the stop of the thread that was resumed. */
 static int
-collect(struct thread *t, struct shim_memory *memory, struct shim_offer *offer, int stop)
+collect(struct thread *t, const struct shim_memory *memory, struct shim_offer *offer, int stop)
 {
 	offer->last_asks = stop == STOP_CALL && memory->state == SHIM_ASKING;
 	stop = handover_collect(t, memory, offer, stop);
