@@ -115,6 +115,8 @@ bool glomers_run_glance(
  */
 struct glomers_run glomers_run_once(
     const struct entrant *, const struct test_case *, const char *own, const char *folder, const char *not_simulated);
+/* Simulates a test that is likely to pass, for the scoreboard. It stores only the results, unless the run fails. */
+struct glomers_run glomers_run_lean(const struct entrant *, const struct test_case *, const char *folder);
 /*
  * Simulates the marks of a challenge, and then our own node if there is a folder for it, `jobs` at a time. `folders`
  * ends with NULL, and `runs` gets a run for each. All runs behind the first mark that is not passed are stopped and

@@ -150,14 +150,16 @@ static const struct glomers_run *
 take_test(struct marking *m, const struct mark *mark, const char *not_simulated)
 {
 	const struct test_case *test = mark->challenge->marks[mark->count].run;
+	const char *folder = marking_folder(m, mark->challenge, "test", mark->count);
 	const struct glomers_run *known = recall(m, test);
 	struct glomers_run run = mark->runs[mark->count];
 
 	if (known != NULL)
 		return known;
-	if (run.folder == NULL)
-		run = glomers_run_once(
-		    m->entrant, test, NULL, marking_folder(m, mark->challenge, "test", mark->count), not_simulated);
+	if (run.folder == NULL && m->entrant->is_brief && not_simulated == NULL && mark->challenge->glance_s != NULL)
+		run = glomers_run_lean(m->entrant, test, folder); /* it has passed the glance */
+	else if (run.folder == NULL)
+		run = glomers_run_once(m->entrant, test, NULL, folder, not_simulated);
 	return remember(m, test, run.not_simulated != NULL ? run : glomers_run_settle(m->entrant, &run));
 }
 

@@ -26,6 +26,7 @@
 #define SECRET_SEEDS 1000000 /* a secret seed is below this */
 #define REAL_TEST_S  120     /* no challenge takes longer in real time */
 #define UNSEEN       "--minimise=false"
+#define LEAN         UNSEEN " -q --results-only"
 
 /* ---- commands ----------------------------------------------------------------------- */
 
@@ -176,7 +177,8 @@ prepare_test(
     const struct entrant *e, const struct test_case *c, const char *own, const char *folder, const char *not_simulated)
 {
 	struct glomers_run run = prepare(e->submission, words_of_test(e, c, not_simulated == NULL, NULL),
-	    e->is_brief && not_simulated == NULL ? UNSEEN : own, folder, not_simulated != NULL ? REAL_TEST_S : 0);
+	    e->is_brief && not_simulated == NULL && own == NULL ? UNSEEN : own, folder,
+	    not_simulated != NULL ? REAL_TEST_S : 0);
 
 	run.test = c;
 	run.not_simulated = not_simulated;
@@ -290,6 +292,18 @@ glomers_run_once(
 	return execute_alone(e, prepare_test(e, c, own, folder, not_simulated));
 }
 
+/* A run that a limit has ended has no finding that the scoreboard would quote. */
+struct glomers_run
+glomers_run_lean(const struct entrant *e, const struct test_case *c, const char *folder)
+{
+	const struct glomers_run run = glomers_run_once(e, c, shortcuts_are_allowed() ? LEAN : NULL, folder, NULL);
+
+	if (run.record.status == 0 || run.record.timed_out || glomers_has_too_many_messages(&run.record) ||
+	    !shortcuts_are_allowed())
+		return run;
+	return glomers_run_once(e, c, NULL, folder, NULL);
+}
+
 struct glomers_run
 glomers_run_ours(const struct entrant *e, const struct challenge *challenge, const char *folder)
 {
@@ -351,11 +365,10 @@ glomers_run_glance(struct glomers_run *run, const struct entrant *e, const struc
 	if (!shortcuts_are_allowed())
 		return false;
 	c = shortened(e->submission->arena, c, seconds);
-	*run = glomers_run_once(e, c, UNSEEN, folder, NULL);
+	*run = glomers_run_once(e, c, LEAN, folder, NULL);
 	if (!fails_early(e, run))
 		return false;
-	if (!e->is_brief)
-		*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth minimising */
+	*run = glomers_run_once(e, c, NULL, folder, NULL); /* only now it is worth explaining */
 	return fails_early(e, run);
 }
 
