@@ -3,7 +3,7 @@
 # `make bench PARTS=paired`: guards against getting slower than an earlier commit. Both builds do the same job at the
 # same time and on the same processor, so that a noisy machine is as slow for one as for the other. Prints Markdown.
 #
-#	BASELINE=COMMIT		another commit for all rows but `verdicts` and `checked`; built once, in build/baseline/
+#	BASELINE=COMMIT		another commit for the rows of the first table; built once, in build/baseline/
 #	ROUNDS=4		a row that misses its limit is measured again, up to so many times in all
 #	ROWS='NAME...'		only these rows, which are the functions row_NAME below
 #
@@ -155,6 +155,17 @@ row_checked() {
 	compare 'three challenges' 0 run glomers 6 $n/txn-rw-register-plain.c --out STORE
 }
 
+# ---- the edit-and-test loop ---------------------------------------------------------
+
+# The name of the copy differs from that of its struct program, as it does for most users.
+row_loop() {
+	local limit=0.5
+
+	export XDG_CACHE_HOME=$scratch/cache
+	cp "${earlier%/*}/nodes/echo.c" "$scratch/my.c"
+	compare 'a C file is compiled, checked and simulated' 0 run sim echo "$scratch/my.c"
+}
+
 # ---- all of them ------------------------------------------------------------------
 
 # against COMMIT ROW...: prints a table with those of the rows that are wanted.
@@ -186,3 +197,4 @@ done
 against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
 against 2e411051 verdicts
 against 70c6e5df checked
+against fcc935c7 loop
