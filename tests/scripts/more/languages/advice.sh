@@ -36,8 +36,8 @@ check 'another language' says 255 'build it and name the program' unwrapped "$ed
 check 'is not made executable' lacks chmod
 
 cp 'my project/node' sleep && mkdir true
-check 'a program here and in PATH' says 0 'takes \./sleep, and not /.*/sleep' "$eddy" sim echo sleep --time-limit 2
-check 'a folder here and a program in PATH' says 255 'takes /.*/true, since \./true' "$eddy" sim echo true
+check 'a program here and in PATH' says 0 'uses \./sleep, not /.*/sleep' "$eddy" sim echo sleep --time-limit 2
+check 'a folder here and a program in PATH' says 255 'uses /.*/true, since \./true' "$eddy" sim echo true
 
 printf '#!/bin/sh\nsleep 15\nexec "%s/sleep"\n' "$PWD" >slow && chmod +x slow
 check 'a slow start' says 1 'with --init-timeout' "$eddy" glomers 1 ./slow
