@@ -135,8 +135,9 @@ function sentence(text,    words, count, i, line) {
 		if (words[i] ~ /--/)
 			gsub(/-/, "\\-", words[i])
 	line = "\\&" words[1]
+	# In mdoc, each sentence begins on a new line.
 	for (i = 2; i <= count; i++)
-		if (length(line words[i]) > 76) {
+		if (length(line words[i]) > 76 || line ~ /\.$/ && words[i] ~ /^[A-Z]/) {
 			print line
 			line = "\\&" words[i]
 		} else
