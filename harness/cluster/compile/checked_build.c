@@ -13,7 +13,7 @@
 /* Of -fsanitize=undefined, this leaves out the checks of pointers. AddressSanitizer words those errors better. */
 #define SANITIZERS \
 	"-fsanitize=address,bounds,integer-divide-by-zero,shift,signed-integer-overflow,float-cast-overflow,builtin"
-#define WRAPPERS "-DCHECKED_CALLER -include common/checked/checked.h"
+#define WRAPPERS "-DCHECKED_CALLER -include \"$home\"/common/checked/checked.h"
 #define UNTYPED  WRAPPERS " -DCHECKED_WITHOUT_TYPES"
 
 /* A variable that was never set then has the same useless value in each run. Older compilers lack this flag. */
@@ -102,7 +102,7 @@ link_program(const struct c_object *o, const struct attempt *attempt, const char
 		    o->entry, o->entry, c_list_has(&o->imports, "rand") && c_object_calls(o, seeding) == NULL);
 	else
 		c_linking_add_main(&linking, o);
-	buffer_append_string(&linking.glue, "#include \"common/checked/checked_main.h\"\n");
+	buffer_append_string(&linking.glue, "#include <common/checked/checked_main.h>\n");
 	return c_object_link(o, &linking);
 }
 

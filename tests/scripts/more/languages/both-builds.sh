@@ -57,6 +57,11 @@ check "an algorithm's header is found by both" says 0 'the run was checked for m
 printf '#define ANOTHER(name) const struct program name = {}\nANOTHER(second);\n' | cat my.c - >two.c
 check 'a second program that a macro defines is noticed' says 255 'several programs: echo_program second' run sim two.c
 
+mkdir -p common/checked && echo '#error' | tee common/checked/checked.h >common/checked/checked_main.h
+check "headers with the names of eddy's own are ignored" says 0 'the run was checked for memory errors' run sim my.c
+check 'so no check is lost' lacks 'checked without'
+rm -r common
+
 # ---- at the same time -------------------------------------------------------------
 
 # overlaps: the plain build is linked while the checked one is still held in its compiler.
