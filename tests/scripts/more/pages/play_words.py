@@ -134,15 +134,20 @@ def test_a_message_in_the_startup_queue_is_seen_to_wait(page: Page) -> None:
 
 
 def test_the_diagram_notes_the_startup_queue(page: Page) -> None:
-    """n2 hears nothing of n1 at first. If it is killed, what it has queued for n1 is never sent."""
+    """n2 hears nothing of n1 at first. If it is killed, its queue is lost, and after the restart it sends at once."""
     head = "format 2\nrun -w g-counter --node g-counter-plain --node-count 3 --latency 100 --seed 1\nconclude\n"
-    for events, started in (("op 0 0 add 2\n", 0), ("fault 0.65 kill n2\nfault 0.7 restart n2\n", 0.7)):
+
+    def first_row(events: str) -> str:
         with page.playing(written("file", f"{head}{events}end 4\n")):
             page.browser.press("#time", END)
             with page.diagram():
-                row = next(row for row in page.each("#transcript button") if "n2 -> n1" in row)
-                written_at = float(found(r"written at (\S+) s, waited in the startup queue", row))
-                assert started < written_at <= started + 0.6, row
+                return next(row for row in page.each("#transcript button") if "n2 -> n1" in row)
+
+    row = first_row("op 0 0 add 2\n")
+    assert 0 < float(found(r"written at (\S+) s, waited in the startup queue", row)) <= 0.6, row
+    row = first_row("fault 0.65 kill n2\nfault 0.7 restart n2\n")
+    assert "startup queue" not in row, row
+    assert 0.7 < float(found(r"(\S+) s +n2 -> n1", row)) <= 1.3, row
 
 
 if __name__ == "__main__":
