@@ -9,6 +9,9 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 constexpr size_t LARGE = (size_t)8 << 20; /* bytes */
 
@@ -68,4 +71,8 @@ void
 memory_serve_json(void)
 {
 	json_set_alloc_funcs(memory_alloc, free);
+#ifdef __GLIBC__
+	/* A log frees thousands of values at once. Fast bins would merge them only later, when they have left the cache. */
+	mallopt(M_MXFAST, 0);
+#endif
 }
