@@ -48,6 +48,7 @@ measure(const struct test_options *test)
 int
 main(int argc, char *argv[])
 {
+	static const char *const no_budgets[] = {NULL};
 	struct buffer error = {0};
 	struct options options = {0};
 
@@ -55,6 +56,7 @@ main(int argc, char *argv[])
 		errx(2, "usage: length FAULT FLAG...");
 	if (options_parse(&options, COMMAND_SIM, argc - 2, argv + 2, &error) != PARSE_OK)
 		errx(2, "%s", buffer_string(&error));
+	options.test.budgets = no_budgets; /* only a run with a list of budgets counts the stored bytes */
 	if (strcmp(argv[1], "none") == 0 ||
 	    promise_includes(promise_find(options.test.workload, options.test.program_name), argv[1]))
 		measure(&options.test);

@@ -1,8 +1,8 @@
 #!/bin/bash
 #
 # `make bench PARTS=length`: a run that is ten times as long must cost what its job needs, and no more. Every node runs
-# without faults, with kills, and in a partition that lasts for the whole run, as far as it promises to tolerate these.
-# Prints Markdown.
+# without faults, with kills, in a partition that lasts for the whole run, with retries, and with changes of membership,
+# as far as it promises to tolerate these. Prints Markdown.
 #
 #	NODES='NAME...'		only these nodes
 #
@@ -23,6 +23,8 @@ cd "$(dirname "$0")/../.." || exit 1
 flags=(--concurrency 4n --rate 50 --latency 5)
 kills=(--nemesis kill --nemesis-interval 3 -- --data-dir data)
 partition=(--nemesis partition --partitions majority --nemesis-interval 1000000)
+retries=(--nemesis retry --nemesis-interval 3)
+changes=(--nemesis membership --nemesis-interval 3 -- --data-dir data)
 
 # The limits. In a short run nodes have not yet used all their ways to each other, and the processor's caches hold more.
 messages_max=2 bytes_max=3.5 memory_max=1.5 time_max=3
@@ -73,7 +75,11 @@ echo '|---|---|---|---|---|---|---|'
 	calm=${bytes_grown:-1}
 	measure "$node" "$calm" kill "${test[@]}" "${kills[@]}"
 	measure "$node" "$calm" partition "${test[@]}" "${partition[@]}"
+	measure "$node" "$calm" retry "${test[@]}" "${retries[@]}"
+	measure "$node" "$calm" membership "${test[@]}" "${changes[@]}"
 done
 command_line "$build/bench/length none -w WORKLOAD --node NODE --time-limit 20|200 ${flags[*]}"
 command_line "$build/bench/length kill ... ${kills[*]}"
 command_line "$build/bench/length partition ... ${partition[*]}"
+command_line "$build/bench/length retry ... ${retries[*]}"
+command_line "$build/bench/length membership ... ${changes[*]}"
