@@ -36,7 +36,7 @@ cost() {
 
 	set -- "${@:5}"
 	set -- "${@/#BIN/$from/bin}"
-	taskset -c "$processor" "$build/bench/usage" "$file.usage" "$from/bin/eddy" "${@/#STORE/$file.store}" >"$file.output" 2>&1
+	taskset -c "$processor" "$build_path/bench/usage" "$file.usage" "$from/bin/eddy" "${@/#STORE/$file.store}" >"$file.output" 2>&1
 	[ $? -eq "$status" ] || { tail "$file.output" >&2 && return; }
 	rm -rf "$file.store"
 	case $unit in
@@ -102,8 +102,9 @@ real() { compare "\`$1\`, real processes" 0 operation test --bin "BIN/$1" --seed
 row_real() {
 	real echo -w echo --node-count 1 --concurrency 10 --rate 1000000 --time-limit 3
 	real broadcast-flood $flood --recovery 2
-	real lin-kv -w lin-kv --node-count 3 --concurrency 60n --rate 1000000 --time-limit 5
 }
+
+row_raft() { real lin-kv -w lin-kv --node-count 3 --concurrency 60n --rate 1000000 --time-limit 5; }
 
 # ---- checkers ---------------------------------------------------------------------
 
@@ -122,29 +123,30 @@ row_checkers() {
 
 # ---- the Gossip Glomers -----------------------------------------------------------
 
-# verdict LIMIT CHALLENGE WORKLOAD: the first pass of a program in Go, for which eddy also simulates our node.
+# verdict CHALLENGE WORKLOAD: the first pass of a program in Go, for which eddy also simulates our node.
 verdict() {
-	local limit=$1
-
-	compare "the verdict of $2 on a program in Go" 0 run glomers "$2" "$scratch/solver" "$3" --search 0 --jobs 1 --out STORE
+	compare "the verdict of $1 on a program in Go" 0 run glomers "$1" "$scratch/solver" "$2" --search 0 --jobs 1 --out STORE
 }
 
-# That commit simulated one processor. With more, Go wakes two idle threads for each message, and each stops once to
-# sleep again. In 3d these stops cost more than eddy has gained since.
 row_verdicts() {
+	local limit=0.9
+
 	has go && go build -o "$scratch/solver" tests/programs/labs/glomers/node.go || return
-	verdict 1.15 3d broadcast
-	verdict 0.95 5b kafka
+	verdict 3d broadcast
+	verdict 5b kafka
 }
 
-# ---- the tutorial -----------------------------------------------------------------
+# ---- programs in C ----------------------------------------------------------------
 
-# Its passing commands compile a C file, and now also make and run a checked build. The files are those of the
+# In this checkout, the earlier eddy would find our headers before its own, and make a weaker checked build.
+leave_checkout() { cd "$scratch" && export XDG_CACHE_HOME=$scratch/cache; }
+
+# The tutorial's passing commands compile a C file, and also make and run a checked build. The files are those of the
 # earlier commit, since its eddy cannot compile a node that uses a later addition to the headers.
-row_checked() {
-	local limit=2 n=${earlier%/*}/nodes
+row_checked() (
+	local limit=1.1 n=${earlier%/*}/nodes
 
-	export XDG_CACHE_HOME=$scratch/cache
+	leave_checkout || return
 	compare 'one echo node' 0 run sim echo $n/echo.c --node-count 1
 	compare '100 seeds with kills' 0 run sim unique-ids $n/unique-ids.c --node-count 3 --nemesis kill,partition,clock \
 		--seeds 1..100
@@ -153,18 +155,15 @@ row_checked() {
 	can_trace || return 0
 	compare 'the shortest challenge' 0 run glomers 1 $n/echo.c --out STORE
 	compare 'three challenges' 0 run glomers 6 $n/txn-rw-register-plain.c --out STORE
-}
+)
 
-# ---- the edit-and-test loop ---------------------------------------------------------
+# The edit-and-test loop. The name of the copy differs from that of its struct program, as it does for most users.
+row_loop() (
+	local limit=0.65
 
-# The name of the copy differs from that of its struct program, as it does for most users.
-row_loop() {
-	local limit=0.5
-
-	export XDG_CACHE_HOME=$scratch/cache
-	cp "${earlier%/*}/nodes/echo.c" "$scratch/my.c"
-	compare 'a C file is compiled, checked and simulated' 0 run sim echo "$scratch/my.c"
-}
+	leave_checkout && cp "${earlier%/*}/nodes/echo.c" my.c || return
+	compare 'a C file is compiled, checked and simulated' 0 run sim echo ./my.c
+)
 
 # ---- all of them ------------------------------------------------------------------
 
@@ -195,6 +194,4 @@ for name in ${ROWS:-}; do
 	declare -F "row_$name" >/dev/null || { echo "there is no row '$name'" >&2 && exit 1; }
 done
 against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
-against 2e411051 verdicts
-against 70c6e5df checked
-against fcc935c7 loop
+against fcc935c7 raft verdicts checked loop
