@@ -90,13 +90,18 @@ earlier(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-/* A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded. */
+/*
+ * A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded. Without
+ * a proof, the recorded phase lasted until its deadline, and so does that of an exact list.
+ */
 static bool
 is_proven(struct generator *g)
 {
 	if (!list_has_probes(g))
 		return liveness_is_proven(&g->liveness);
-	return list_is_done(g) || (g->liveness.has_cores && liveness_is_complete(&g->liveness));
+	if (list_is_done(g) && (!g->listed.list->is_exact || liveness_is_proven(&g->liveness)))
+		return true;
+	return g->liveness.has_cores && liveness_is_complete(&g->liveness);
 }
 
 /* Begins a phase, whose first probe is due at that time. It asks all nodes that have clients. */

@@ -29,7 +29,7 @@ struct op_list {
 	int64_t end;
 	/*
 	 * As in the run that was recorded, the main phase waits for `end` even if only operations of the liveness phase
-	 * are left, and faults precede the operations of their time.
+	 * are left, faults precede the operations of their time, and a failing liveness phase lasts until its deadline.
 	 */
 	bool is_exact;
 	bool lists_finals; /* the operations of the final phase are listed, too; false: the workload generates them */

@@ -32,6 +32,18 @@ draws_stay() {
 	done
 }
 
+# replays FLAG...: each of six seeds must have the same hash as its recorded scenario.
+replays() {
+	for seed in 1 2 3 4 5 6; do
+		"$eddy" sim -q --minimise-budget 0 --concurrency 2n --rate 30 --time-limit 8 --nemesis-interval 2 "$@" --seed $seed \
+			--record "$scratch/recorded" 2>&1 | grep '^hash' >"$scratch/drawn-hash" || return
+		"$eddy" sim -q --minimise-budget 0 --replay "$scratch/recorded" 2>&1 | grep '^hash' | diff "$scratch/drawn-hash" - || return
+	done
+}
+
+check 'a recorded run repeats, even if retries begin with its first request' replays lin-kv --nemesis retry
+check 'and if its liveness phase fails by prompt refusals' replays lin-kv-primary-backup --node-count 3 \
+	--nemesis kill --spare n0 --liveness 5
 check 'a late copy of a write is caught' says 1 'repeats row' unwrapped raft --node lin-kv-plain \
 	--scenario "$scratch/twice" --store "$scratch/store"
 check 'the shrunk run fails again' expect 1 "$eddy" sim --replay "$scratch/twice"
