@@ -58,7 +58,7 @@ def judges_by_another_model(page: Page) -> None:
     page.browser.click_on("#model-menu [value=strict-serializable]")
     page.await_text("#checked", "history.edn: invalid")
     contains(page.browser.sees("#models")[0], "model is strict-serializable.")
-    contains(page.text("#models"), "keeps read-committed")
+    contains(page.text("#models"), "satisfies read-committed")
     assert page.browser.sees("#model-menu")
     options = page.each("#model-menu option")
     with page.frame("#history-page iframe"):
