@@ -68,7 +68,7 @@ static const struct node_about clocks_catalogue[] = {
 	.state_limit = "32 MiB for the posts that are still in the log, divided equally among the nodes",
 	.play = "--node-count 3",
 	.breaks = {{.assumes = "that no node is killed",
-	    .flags = "--rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
+	    .flags = "--seed 2 --rate 50 --time-limit 10 --nemesis kill --nemesis-interval 2",
 	    .finding = "causal-post-vanished"}},
     },
     {

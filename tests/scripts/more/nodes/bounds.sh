@@ -34,10 +34,15 @@ check 'a spared node is not killed' says 2 'node of --spare' replay '--spare n1'
 check 'a second node is not killed' says 2 'more nodes than --max-down' replay '--max-down 1 --down-gap 0' '5 kill n1' '6 kill n2'
 check 'a kill does not come early' says 2 'time of --down-gap' replay '--max-down 1' '5 kill n1' '6 restart n1' '10 kill n2'
 check 'a misspelt name is refused' says 254 "no node 'n7'" "$eddy" sim echo --node-count 3 --spare n7
+
+spared_survive() { # SEED
+	"$eddy" sim lin-kv --node-count 3 --time-limit 2 --nemesis kill --liveness 30 --core majority,death --spare n0,n2 \
+		--seed "$1" --store "$scratch/survivors" -- --data-dir data &&
+		grep -F ':survivors {:nodes ["n0" "n2"]' "$scratch/survivors/latest/results.edn"
+}
+
 for seed in 1 2 3 4; do
-	check "a lasting death finds the one node that is not spared, seed $seed" says 0 'survivors of a lasting fault agree' \
-		"$eddy" sim lin-kv --node-count 3 --time-limit 2 --nemesis kill --liveness 30 --core majority,death --spare n0,n2 \
-		--seed $seed -- --data-dir data
+	check "a lasting death finds the one node that is not spared, seed $seed" spared_survive $seed
 done
 check 'lin-kv runs with twelve nodes' "$eddy" sim lin-kv --node-count 12 --rate 50 --time-limit 10 --nemesis partition \
 	--nemesis-interval 1

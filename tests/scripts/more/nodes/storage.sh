@@ -46,7 +46,7 @@ for history in "$scratch/dynamo/register" "$scratch/saga/bank"; do
 	check "${history##*/}: a final read that fails" explains 2 'a final read failed' \
 		check --consistency-models eventual "$scratch/failed.edn"
 	grep -v ':final?' "$history/latest/history.edn" >"$scratch/open.edn"
-	check "${history##*/}: no final read" explains 2 ' none' \
+	check "${history##*/}: no final read" explains 2 'a final read failed, or ' \
 		check -w "${history##*/}" --consistency-models eventual "$scratch/open.edn"
 done
 
