@@ -2,8 +2,8 @@
 #
 # `make bench`: measures what the runtime, the simulator, eddy and the checkers
 # cost. Prints each figure with its command, also to build/bench.md. PARTS="NAME..."
-# runs only these parts, which are the functions part_NAME below. The parts "search"
-# and "minimise" take long, and only run if they are named.
+# runs only these parts, which are the functions part_NAME below. The parts "labs",
+# "search" and "minimise" take long, and only run if they are named.
 #
 # Each figure with a limit counts as a check. A limit must hold on any machine, so
 # it is on a count, on memory, or on a ratio of two times in one run. A time by
@@ -644,6 +644,11 @@ part_messages() {
 part_length() {
 	heading "An operation's cost in 200 s against 20 s"
 	tests/bench/length.sh
+}
+
+part_labs() {
+	heading "The labs on retries and membership"
+	tests/bench/labs.sh
 }
 
 part_dead() {
