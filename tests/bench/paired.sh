@@ -95,6 +95,17 @@ row_pages() {
 		--node broken:broadcast-once --nemesis partition --nemesis-interval 3 --rate 250 --minimise-budget 0 --store STORE
 }
 
+stored() { compare "\`$1\` with a store" 0 run sim "$@" --time-limit 20 --seed 1 --store STORE; }
+
+row_store() {
+	local limit=0.95
+
+	stored kafka-plain --node-count 2 --concurrency 2n --rate 1000
+	stored txn-rw-register-plain --node-count 2 --concurrency 2n --rate 1000 --nemesis partition \
+		--consistency-models read-committed
+	stored broadcast-plain --node-count 25 --rate 100 --latency 100
+}
+
 # ---- real processes ---------------------------------------------------------------
 
 real() { compare "\`$1\`, real processes" 0 operation test --bin "BIN/$1" --seed 1 --store STORE "${@:2}"; }
@@ -159,7 +170,7 @@ row_checked() (
 
 # The edit-and-test loop. The name of the copy differs from that of its struct program, as it does for most users.
 row_loop() (
-	local limit=0.65
+	local limit=0.7
 
 	leave_checkout && cp "${earlier%/*}/nodes/echo.c" my.c || return
 	compare 'a C file is compiled, checked and simulated' 0 run sim echo ./my.c
@@ -194,4 +205,4 @@ for name in ${ROWS:-}; do
 	declare -F "row_$name" >/dev/null || { echo "there is no row '$name'" >&2 && exit 1; }
 done
 against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
-against fcc935c7 raft verdicts checked loop
+against fcc935c7 store raft verdicts checked loop
