@@ -72,7 +72,7 @@ memory_serve_json(void)
 {
 	json_set_alloc_funcs(memory_alloc, free);
 #ifdef __GLIBC__
-	/* A log frees thousands of values at once. Fast bins would merge them only later, when they have left the cache. */
+	/* A log frees thousands of values at once. Fast bins would merge them later, when the cache is cold. */
 	mallopt(M_MXFAST, 0);
 #endif
 }

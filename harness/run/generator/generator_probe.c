@@ -91,8 +91,8 @@ earlier(int64_t a, int64_t b)
 }
 
 /*
- * A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded. Without
- * a proof, the recorded phase lasted until its deadline, and so does that of an exact list.
+ * A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded.
+ * Without a proof, the recorded phase lasted until its deadline, and so does that of an exact list.
  */
 static bool
 is_proven(struct generator *g)
