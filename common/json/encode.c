@@ -185,17 +185,16 @@ static void
 elements(struct buffer *buffer, const json_t *array, int depth)
 {
 	size_t count = json_array_size(array);
-	json_t *next[AHEAD];
 
 	for (size_t i = 0; i < count && i < AHEAD; i++)
-		__builtin_prefetch(next[i] = json_array_get(array, i));
+		__builtin_prefetch(json_array_get(array, i));
 	for (size_t i = 0; i < count; i++) {
-		json_t *item = next[i % AHEAD];
+		json_t *item = json_array_get(array, i);
 
 		if (i > 0)
 			buffer_append_char(buffer, ',');
 		if (i + AHEAD < count)
-			__builtin_prefetch(next[i % AHEAD] = json_array_get(array, i + AHEAD));
+			__builtin_prefetch(json_array_get(array, i + AHEAD));
 		if (json_typeof(item) == JSON_INTEGER)
 			encode_integer(buffer, json_integer_value(item));
 		else
