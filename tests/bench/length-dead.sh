@@ -23,7 +23,7 @@ factor=2 slack_kib=128
 allowance() {
 	case $1 in
 	bank-2pc | bank-saga) echo 1024 ;; # a limited backlog, which takes longer than the short run to fill
-	broadcast-bfs | broadcast-mst | kafka) echo "$2" ;; # one message, or one entry of a log, per value
+	broadcast-bfs | broadcast-mst) echo "$2" ;; # one message per value
 	*) echo 0 ;;
 	esac
 }

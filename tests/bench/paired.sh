@@ -170,7 +170,7 @@ row_checked() (
 
 # The edit-and-test loop. The name of the copy differs from that of its struct program, as it does for most users.
 row_loop() (
-	local limit=0.7
+	local limit=0.5
 
 	leave_checkout && cp "${earlier%/*}/nodes/echo.c" my.c || return
 	compare 'a C file is compiled, checked and simulated' 0 run sim echo ./my.c
@@ -204,5 +204,5 @@ against() {
 for name in ${ROWS:-}; do
 	declare -F "row_$name" >/dev/null || { echo "there is no row '$name'" >&2 && exit 1; }
 done
-against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real checkers
-against fcc935c7 store raft verdicts checked loop
+against "${BASELINE:-0ac77010}" c go python node kills cooperative linked pages real raft checkers
+against fcc935c7 store verdicts checked loop

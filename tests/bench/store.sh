@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit 1
 . tests/scripts/lib.sh
 . tests/bench/figures.sh
 pairs=${PAIRS:-9}
-limit=3.25 # the rows `store` of paired.sh are stricter, since noise cancels out there
+limit=1.75
 
 # seconds ARGUMENT...: prints the processor time of a valid simulation, that of the system included.
 seconds() {
