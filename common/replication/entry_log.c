@@ -21,11 +21,21 @@ entry_log_new(size_t key, size_t replaced_min)
 	return log;
 }
 
+static void
+release(struct entry *entry)
+{
+	if (entry->is_text)
+		free(entry->text);
+	else
+		json_decref(entry->json);
+	entry->json = NULL;
+}
+
 void
 entry_log_free(struct entry_log *log)
 {
 	for (size_t i = 0; i < log->count; i++)
-		json_decref(log->entries[i].json);
+		release(&log->entries[i]);
 	free(log->entries);
 	json_decref(log->newest);
 	free(log);
@@ -70,8 +80,7 @@ squeeze(struct entry_log *log)
 void
 entry_log_drop(struct entry_log *log, struct entry *entry)
 {
-	json_decref(entry->json);
-	entry->json = NULL;
+	release(entry);
 	log->replaced++;
 	log->bytes -= entry->bytes + 1;
 }
@@ -164,7 +173,7 @@ entry_log_make_text(struct entry *entry)
 		return;
 	encode_value(&text, entry->json);
 	json_decref(entry->json);
-	entry->json = memory_made(json_stringn_nocheck(text.bytes, text.length));
+	entry->text = memory_copy(text.bytes, text.length);
 	entry->bytes = text.length;
 	entry->is_text = true;
 	buffer_free(&text);
@@ -184,6 +193,6 @@ json_t *
 entry_log_value(const struct entry *entry)
 {
 	if (entry->is_text)
-		return memory_made(decode_json(json_string_value(entry->json), entry->bytes));
+		return memory_made(decode_json(entry->text, entry->bytes));
 	return json_incref(entry->json);
 }

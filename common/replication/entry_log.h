@@ -21,9 +21,12 @@ struct prefix {
 
 struct entry {
 	int64_t place;
-	json_t *json;         /* owned; NULL: a newer entry has replaced it, or it was dropped */
+	union {               /* owned; NULL: a newer entry has replaced it, or it was dropped */
+		json_t *json;
+		char *text;
+	};
 	size_t bytes;         /* of its text */
-	bool is_text;         /* `json` is a string with that text: see entry_log_append_text() */
+	bool is_text;         /* it has only `text`: see entry_log_append_text() */
 	int source;           /* the index of the node that told us, or our own */
 	struct prefix within; /* another log's prefix that contains the entry, if we know one: see prefixes.c */
 };
