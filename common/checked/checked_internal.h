@@ -187,6 +187,9 @@ void checked_callback_wrap(reply_fn **, void **arg, drop_fn **);
 /* Returns the site that has last given a callback this address, or NULL. */
 const char *checked_callback_site(const void *arg);
 
+/* forking.c: if eddy has invited this process to be a fork server, it returns only in each new node. */
+void checked_forking_begin(void);
+
 /* crashes.c: catches fatal signals. */
 void checked_crashes_begin(void);
 /* Ends with an error if the first byte at an address must not be read. It ignores NULL. */

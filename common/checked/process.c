@@ -30,6 +30,7 @@ checked_begin(const char *files, const struct checked_sanitizer *sanitizer, bool
 {
 	if (getenv(CHECKED_TRIAL_VARIABLE) != NULL)
 		_exit(0);
+	checked_forking_begin();
 	checked_process = (struct checked_process){
 	    .files = files, .sanitizer = sanitizer, .stack_top = (char *)__builtin_frame_address(0) + CALLERS_BYTES};
 	finds_leaks = sanitizer != NULL && sees_all;

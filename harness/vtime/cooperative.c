@@ -30,8 +30,7 @@ enum { IN, OUT, ERR, ANSWER, PIPES }; /* ANSWER: the socket of an invitation (fo
 struct cooperative {
 	struct turn_protocol turns; /* first */
 	const struct node_options *options;
-	uint32_t seed;
-	struct random random; /* the stream that a linked node would have */
+	struct fork_seed seed;
 	bool forked;          /* by the fork server; otherwise it is eddy's own child */
 	struct spawned child;
 	pid_t process;              /* child.pid as eddy sees it: a fork server may have a namespace of its own */
@@ -46,15 +45,15 @@ static int placed_count; /* eddy is bound to its processor while any node is */
 
 /* ---- the process --------------------------------------------------------- */
 
+/* The random numbers are those that a linked node would have. */
 static void
-export_random(const uint64_t state[4])
+draw_seed(struct fork_seed *seed, struct guest *guest)
 {
-	char words[4 * sizeof("0123456789abcdef")];
+	const uint64_t *state = guest->random.state;
 
-	snprintf(words, sizeof(words), "%" PRIx64 " %" PRIx64 " %" PRIx64 " %" PRIx64, state[0], state[1], state[2],
-	    state[3]);
-	if (setenv(CHECKED_RANDOM_VARIABLE, words, 1) == -1)
-		memory_exhausted();
+	snprintf(seed->random, sizeof(seed->random), "%" PRIx64 " %" PRIx64 " %" PRIx64 " %" PRIx64, state[0], state[1],
+	    state[2], state[3]);
+	seed->seed = turn_protocol_seed(guest);
 }
 
 static void
@@ -62,9 +61,9 @@ export_seed(const struct cooperative *c)
 {
 	char seed[16];
 
-	if (c->options->as_linked)
-		export_random(c->random.state);
-	snprintf(seed, sizeof(seed), "%" PRIu32, c->seed);
+	if (c->options->as_linked && setenv(CHECKED_RANDOM_VARIABLE, c->seed.random, 1) == -1)
+		memory_exhausted();
+	snprintf(seed, sizeof(seed), "%" PRIu32, c->seed.seed);
 	if (setenv("EDDY_SEED", seed, 1) == -1 || setenv("PYTHONHASHSEED", seed, 1) == -1)
 		memory_exhausted();
 }
@@ -91,7 +90,7 @@ launch(struct cooperative *c, struct buffer *error)
 	enum forking forking = fork_server_state(c->options);
 
 	c->forked = forking == FORKING_SERVED;
-	if (c->forked ? !fork_server_start(&c->child, c->seed, &c->process, error)
+	if (c->forked ? !fork_server_start(&c->child, &c->seed, &c->process, error)
 		      : !spawn_seeded(c, forking == FORKING_UNKNOWN && shortcuts_are_allowed(), error))
 		return false;
 	c->pipes[OUT].fd = c->child.out;
@@ -257,8 +256,7 @@ cooperative_start(struct guest *guest, struct buffer *error)
 	struct cooperative *c = memory_zero(sizeof(*c));
 
 	c->options = guest->node.options;
-	c->random = guest->random;
-	c->seed = turn_protocol_seed(guest);
+	draw_seed(&c->seed, guest);
 	for (int i = 0; i < PIPES; i++)
 		c->pipes[i] = (struct pollfd){.fd = -1, .events = i == IN ? POLLOUT : POLLIN};
 	if (!launch(c, error)) {
@@ -297,8 +295,7 @@ observed_start(struct guest *guest, struct buffer *error)
 	struct cooperative *c = memory_zero(sizeof(*c));
 
 	c->options = guest->node.options;
-	c->random = guest->random;
-	c->seed = turn_protocol_seed(guest);
+	draw_seed(&c->seed, guest);
 	export_seed(c);
 	if ((c->machine = machine_start(guest, error)) != NULL)
 		return c;

@@ -20,6 +20,7 @@ static const char fork_server_py[] = {
 struct connection {
 	struct spawned process;
 	int socket;
+	size_t seed_bytes; /* how much of a struct fork_seed its nodes read */
 };
 
 static struct {
@@ -67,6 +68,7 @@ fork_server_state(const struct node_options *options)
 
 	buffer_append(&program, options->bin, strlen(options->bin) + 1);
 	buffer_append_char(&program, options->no_files ? '-' : '+');
+	buffer_append_char(&program, options->as_linked ? '-' : '+');
 	for (char *const *arg = options->args; arg != NULL && *arg != NULL; arg++)
 		buffer_append(&program, *arg, strlen(*arg) + 1);
 	for (const char *const *variable = options->env; variable != NULL && *variable != NULL; variable++)
@@ -109,7 +111,7 @@ fork_server_invite(struct spawned *process, const struct node_options *options, 
 bool
 fork_server_take_answer(const struct spawned *process, int socket)
 {
-	const struct connection connection = {*process, socket};
+	struct connection connection = {.process = *process, .socket = socket};
 	int32_t greeting;
 
 	if (recv(socket, &greeting, sizeof(greeting), MSG_DONTWAIT) != (ssize_t)sizeof(greeting)) {
@@ -124,6 +126,7 @@ fork_server_take_answer(const struct spawned *process, int socket)
 	}
 	if (server.owner != getpid())
 		atexit(fork_server_end); /* it runs before the handlers of spawn(), which would kill the process */
+	connection.seed_bytes = greeting == FORK_AS_LINKED ? sizeof(struct fork_seed) : sizeof(uint32_t);
 	server.owner = getpid();
 	server.state = FORKING_SERVED;
 	server.connection = connection;
@@ -160,7 +163,7 @@ ask(enum fork_kind kind, pid_t node, const int pipes[FORK_PIPES], int32_t *answe
 }
 
 bool
-fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct buffer *error)
+fork_server_start(struct spawned *node, const struct fork_seed *seed, pid_t *process, struct buffer *error)
 {
 	int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
 	bool opened = os_pipe(in) && os_pipe(out) && os_pipe(err);
@@ -174,13 +177,13 @@ fork_server_start(struct spawned *node, uint32_t seed, pid_t *process, struct bu
 	 */
 	if (started) {
 		*process = fcntl(in[0], F_GETOWN);
-		started = write(in[1], &seed, sizeof(seed)) == (ssize_t)sizeof(seed);
+		started = write(in[1], seed, server.connection.seed_bytes) == (ssize_t)server.connection.seed_bytes;
 	}
 	if (!opened)
 		trouble_note_shortage(errno, "cannot start a node");
 	if (!started)
 		buffer_printf(error, "cannot start %s: %s", server.program.bytes,
-		    opened ? "the interpreter that forks it has ended" : strerror(errno));
+		    opened ? "the process that forks it has ended" : strerror(errno));
 	for (int i = 0; i < FORK_PIPES && ours[i] != -1; i++) {
 		close(theirs[i]);
 		started ? fcntl(ours[i], F_SETFL, O_NONBLOCK) : close(ours[i]);

@@ -9,40 +9,22 @@
  * The labs' sandbox accepts the invitation for a program in any language (harness/lab/sandbox_server.h). For that the
  * invitation also has the path of eddy itself, in EDDY_FORK_PROGRAM.
  *
+ * The checked build of a linked node accepts it, too (common/checked/forking.c).
+ *
  * A process of eddy has at most one server, and does not use that of its parent.
  */
 #ifndef FORK_SERVER_H
 #define FORK_SERVER_H
 
-#include <sys/socket.h>
-
+#include "common/checked/fork_protocol.h"
 #include "harness/cluster/process/spawn.h"
 #include "harness/cluster/server.h"
 
-/* ---- the protocol, as in fork_server.py ------------------------------------ */
-
-#define FORK_SOCKET  3 /* the server's descriptor */
-#define FORK_PIPES   3 /* stdin, stdout and stderr */
-#define FORK_RUNNING (-1)
-
-/* Each answer is an int32_t. */
-enum fork_kind {
-	FORK_START, /* the node's number */
-	FORK_POLL,  /* its status as of waitpid(2), or FORK_RUNNING */
-	FORK_KILL,  /* any number, once it has ended */
+/* What a node would otherwise find in its environment, as it is written to the node. */
+struct fork_seed {
+	uint32_t seed;                  /* EDDY_SEED */
+	char random[FORK_RANDOM_BYTES]; /* CHECKED_RANDOM_VARIABLE */
 };
-
-struct fork_request {
-	int32_t kind, node;
-};
-
-/* The control message of FORK_START. The node then reads its seed from its stdin, as a uint32_t. */
-union fork_pipes {
-	struct cmsghdr header;
-	char room[CMSG_SPACE(sizeof(int[FORK_PIPES]))];
-};
-
-/* ---- eddy's side ----------------------------------------------------------- */
 
 enum forking { FORKING_UNKNOWN, FORKING_DECLINED, FORKING_SERVED };
 
@@ -58,10 +40,10 @@ int fork_server_invite(struct spawned *, const struct node_options *, struct buf
 bool fork_server_take_answer(const struct spawned *, int socket);
 
 /*
- * Has the server start a node with this EDDY_SEED. Sets `pid` and the pipes, or returns false with a line in `error`.
+ * Has the server start a node with this seed. Sets `pid` and the pipes, or returns false with a line in `error`.
  * `pid` is the server's number for the node. *process gets its id as eddy sees it, or at most 0 if that is unknown.
  */
-bool fork_server_start(struct spawned *, uint32_t seed, pid_t *process, struct buffer *error);
+bool fork_server_start(struct spawned *, const struct fork_seed *, pid_t *process, struct buffer *error);
 /* Returns whether such a node has ended, with its status as of waitpid(2). Its process group is then gone, too. */
 bool fork_server_has_ended(pid_t, int *status);
 /* Kills such a node and its process group. */

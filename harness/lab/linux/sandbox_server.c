@@ -3,7 +3,6 @@
 
 #include <err.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <linux/capability.h>
 #include <sched.h>
 #include <stdio.h>
@@ -11,14 +10,13 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "array.h"
+#include "common/checked/fork_protocol.h"
 #include "harness/os/os.h"
-#include "harness/vtime/fork_server.h"
 
 enum { CPU, THREADS, DATA, ADDRESS, TMP, NUMBERS }; /* the arguments before the command */
 
@@ -27,13 +25,13 @@ struct sandbox {
 	pid_t init, node;
 };
 
-struct sandbox_server {
+static struct {
 	long long numbers[NUMBERS];
 	char **command;
 	int own_pids; /* a descriptor of the server's PID namespace */
 	struct sandbox *sandboxes;
 	size_t count, capacity;
-};
+} server;
 
 /* Returns the result of a system call, or exits if the call has failed. */
 static int
@@ -75,11 +73,11 @@ set_limit(int resource, long long most)
 
 /* The user namespace comes last. It then owns none of the others, so the node cannot undo a mount. */
 static void
-isolate(const struct sandbox_server *server)
+isolate(void)
 {
 	char tmp[64];
 
-	snprintf(tmp, sizeof(tmp), "mode=1777,size=%lld", server->numbers[TMP]);
+	snprintf(tmp, sizeof(tmp), "mode=1777,size=%lld", server.numbers[TMP]);
 	must(setsid(), "setsid"); /* a signal to a process group crosses namespaces */
 	must(unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET), "unshare");
 	must(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, ""), "/proc");
@@ -88,15 +86,15 @@ isolate(const struct sandbox_server *server)
 	    "/dev/pts");
 	must(unshare(CLONE_NEWUSER), "unshare");
 	drop_capabilities();
-	set_limit(RLIMIT_CPU, server->numbers[CPU]);
-	set_limit(RLIMIT_NPROC, server->numbers[THREADS]);
-	set_limit(RLIMIT_DATA, server->numbers[DATA]);
-	set_limit(RLIMIT_AS, server->numbers[ADDRESS]);
+	set_limit(RLIMIT_CPU, server.numbers[CPU]);
+	set_limit(RLIMIT_NPROC, server.numbers[THREADS]);
+	set_limit(RLIMIT_DATA, server.numbers[DATA]);
+	set_limit(RLIMIT_AS, server.numbers[ADDRESS]);
 }
 
 /* As fork(2), but the child is in a new PID namespace, behind an init. */
 static pid_t
-fork_node(struct sandbox_server *server)
+fork_node(void)
 {
 	struct sandbox sandbox;
 
@@ -105,82 +103,24 @@ fork_node(struct sandbox_server *server)
 		be_init();
 	if ((sandbox.node = must(fork(), "fork")) == 0)
 		return 0;
-	must(setns(server->own_pids, CLONE_NEWPID), "setns");
-	ARRAY_GROW(server->sandboxes, server->count, server->capacity);
-	server->sandboxes[server->count++] = sandbox;
+	must(setns(server.own_pids, CLONE_NEWPID), "setns");
+	ARRAY_GROW(server.sandboxes, server.count, server.capacity);
+	server.sandboxes[server.count++] = sandbox;
 	return sandbox.node;
 }
 
 /* A namespace ends with its init, which then waits until the node has been reaped. */
 static void
-end_sandbox(struct sandbox_server *server, pid_t node)
+end_sandbox(pid_t node, bool)
 {
-	for (size_t i = 0; i < server->count; i++)
-		if (server->sandboxes[i].node == node) {
-			kill(server->sandboxes[i].init, SIGKILL);
+	for (size_t i = 0; i < server.count; i++)
+		if (server.sandboxes[i].node == node) {
+			kill(server.sandboxes[i].init, SIGKILL);
 			waitpid(node, NULL, 0); /* it fails if the caller has reaped the node */
-			waitpid(server->sandboxes[i].init, NULL, 0);
-			server->sandboxes[i] = server->sandboxes[--server->count];
+			waitpid(server.sandboxes[i].init, NULL, 0);
+			server.sandboxes[i] = server.sandboxes[--server.count];
 			return;
 		}
-}
-
-/* ---- requests ---------------------------------------------------------------- */
-
-static _Noreturn void
-be_node(const struct sandbox_server *server, const int pipes[FORK_PIPES])
-{
-	uint32_t seed;
-	char text[16];
-
-	for (int i = 0; i < FORK_PIPES; i++)
-		must(dup2(pipes[i], i), "dup2");
-	os_close_from(FORK_PIPES, false);
-	if (read(STDIN_FILENO, &seed, sizeof(seed)) != (ssize_t)sizeof(seed))
-		_exit(1);
-	snprintf(text, sizeof(text), "%" PRIu32, seed);
-	must(setenv("EDDY_SEED", text, 1), "setenv");
-	isolate(server);
-	_exit(must(execv(server->command[0], server->command), server->command[0]));
-}
-
-static pid_t
-start_node(struct sandbox_server *server, const struct cmsghdr *rights)
-{
-	int pipes[FORK_PIPES];
-	pid_t node;
-
-	if (rights == NULL || rights->cmsg_len != CMSG_LEN(sizeof(pipes)))
-		_exit(1);
-	memcpy(pipes, CMSG_DATA(rights), sizeof(pipes));
-	if ((node = fork_node(server)) == 0)
-		be_node(server, pipes);
-	fcntl(pipes[0], F_SETOWN, node);
-	for (int i = 0; i < FORK_PIPES; i++)
-		close(pipes[i]);
-	return node;
-}
-
-/* Waits for a request, and returns the answer. Exits if eddy has closed the socket. */
-static int32_t
-take_request(struct sandbox_server *server)
-{
-	struct fork_request request;
-	union fork_pipes control;
-	struct msghdr message = {.msg_iov = &(struct iovec){&request, sizeof(request)},
-	    .msg_iovlen = 1,
-	    .msg_control = &control,
-	    .msg_controllen = sizeof(control)};
-	int status = SIGKILL;
-
-	if (recvmsg(FORK_SOCKET, &message, 0) != (ssize_t)sizeof(request))
-		_exit(0);
-	if (request.kind == FORK_START)
-		return start_node(server, CMSG_FIRSTHDR(&message));
-	if (request.kind == FORK_POLL && waitpid(request.node, &status, WNOHANG) == 0)
-		return FORK_RUNNING;
-	end_sandbox(server, request.node);
-	return status;
 }
 
 /* ---- the server's start ------------------------------------------------------ */
@@ -216,26 +156,23 @@ enter_namespaces(void)
 
 /* Exits unless a node can be isolated. */
 static void
-rehearse(struct sandbox_server *server)
+rehearse(void)
 {
-	pid_t node = fork_node(server);
+	pid_t node = fork_node();
 	int status;
 
 	if (node == 0) {
-		isolate(server);
+		isolate();
 		_exit(0);
 	}
 	if (waitpid(node, &status, 0) == -1 || status != 0)
 		_exit(1);
-	end_sandbox(server, node);
+	end_sandbox(node, true);
 }
 
 _Noreturn void
 sandbox_server_main(int count, char *arguments[])
 {
-	struct sandbox_server server = {0};
-	int32_t answer = 0; /* any number accepts the invitation */
-
 	for (int i = 0; i < NUMBERS; i++)
 		if (count <= NUMBERS || (server.numbers[i] = strtonum(arguments[i], 1, INT64_MAX, NULL)) == 0)
 			errx(1, SANDBOX_SERVER_FLAG " is for the labs' confine.sh: use eddy lab --confine sandbox");
@@ -243,8 +180,10 @@ sandbox_server_main(int count, char *arguments[])
 	os_close_from(FORK_SOCKET + 1, false);
 	enter_namespaces();
 	server.own_pids = must(open("/proc/self/ns/pid", O_RDONLY), "/proc/self/ns/pid");
-	rehearse(&server);
-	while (send(FORK_SOCKET, &answer, sizeof(answer), MSG_NOSIGNAL) != -1)
-		answer = take_request(&server);
-	_exit(0);
+	rehearse();
+	if (!fork_protocol_serve(&(struct fork_service){.fork = fork_node, .end = end_sandbox}))
+		_exit(0);
+	os_close_from(FORK_PIPES, false);
+	isolate();
+	_exit(must(execv(server.command[0], server.command), server.command[0]));
 }
