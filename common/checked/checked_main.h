@@ -60,11 +60,25 @@ int checked_on_unseeded(void);
 #endif
 
 #if MEMORY_WATCHED
-#include <sanitizer/asan_interface.h>
-
-/* gcc has no header for these. */
+/* The compiler that builds eddy may lack the sanitizers' headers, and gcc has none for the last two. */
+void __asan_poison_memory_region(const volatile void *, size_t);
+int __asan_address_is_poisoned(const volatile void *);
+const char *__asan_locate_address(void *, char *, size_t, void **, size_t *);
+size_t __asan_get_alloc_stack(void *, void **, size_t, int *);
+size_t __asan_get_free_stack(void *, void **, size_t, int *);
+void *__asan_get_current_fake_stack(void);
+void *__asan_addr_is_in_fake_stack(void *, void *, void **, void **);
+void __asan_set_error_report_callback(void (*)(const char *));
+const char *__asan_get_report_description(void);
+void *__asan_get_report_address(void);
+void __sanitizer_symbolize_pc(void *, const char *, char *, size_t);
+void __sanitizer_set_report_fd(void *);
 int __sanitizer_install_malloc_and_free_hooks(void (*)(const volatile void *, size_t), void (*)(const volatile void *));
 void __ubsan_get_current_report_data(const char **, const char **, const char **, unsigned *, unsigned *, char **);
+
+/* The sanitizers call these. */
+const char *__asan_default_options(void);
+void __ubsan_on_report(void);
 
 #define CHECKED_OPTIONS                                                                                \
 	"detect_leaks=0:handle_segv=0:handle_sigbus=0:handle_sigfpe=0:use_sigaltstack=0:"              \

@@ -1,7 +1,7 @@
 # eddy, and those of its parts that need rules of their own.
 
 $(BUILD)/bin/eddy: $(BUILD)/obj/harness/main.o $(BUILD)/gen/version.o $(name_form_o) $(BUILD)/libharness.a \
-	$(BUILD)/libcommon.a | $(BUILD)/libeddy.a $(BUILD)/libeddy-common.a
+	$(BUILD)/libcommon.a | $(BUILD)/libeddy.a $(BUILD)/libeddy-common.a $(BUILD)/checked-main.o
 	$(mkdir)
 	$(call say,LD,$@)$(link) $(utf8proc_libs)
 
@@ -22,6 +22,10 @@ $(BUILD)/libeddy.a: harness/make/simulator_library.sh $(BUILD)/libharness.a
 	$(call say,AR,$@)$(simulator_library) $^ $@
 $(BUILD)/libeddy-common.a: $(BUILD)/libcommon.a
 	$(call say,AR,$@)cp $< $@ && $(if $(sanitizers),:,{ ! command -v $(firstword $(STRIP)) >/dev/null || $(STRIP) -S $@; })
+
+# It is linked with a user's node, so it gets none of the flags with which eddy itself is checked or debugged.
+$(BUILD)/checked-main.o: common/runtime/usual_checked_main.c $(BUILD)/config.mk
+	$(call say,CC,$<)$(CC) $(STD) -w $(CPPFLAGS) $(pkg_cflags) $(old_relocations) -fPIE -MMD -MP -c -o $@ $<
 
 $(BUILD)/obj/harness/main.o $(harness_o): $(BUILD)/config.mk $(precompiled)
 

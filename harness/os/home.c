@@ -20,6 +20,7 @@ static const struct {
     [HOME_NODE_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libcommon.a"},
     [HOME_LEAN_LIBRARY] = {"/lib/libeddy-common.a", NULL, "/libeddy-common.a"},
     [HOME_HARNESS_LIBRARY] = {"/lib/libeddy.a", NULL, "/libeddy.a"},
+    [HOME_CHECKED_MAIN] = {"/lib/eddy/checked-main.o", NULL, "/checked-main.o"},
     [HOME_SYMBOLS] = {"/lib/eddy/eddy-symbols", NULL, "/eddy-symbols"},
 };
 

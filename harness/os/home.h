@@ -15,6 +15,7 @@ enum home_part {
 	HOME_NODE_LIBRARY,    /* lib/libeddy-common.a, build/libcommon.a */
 	HOME_LEAN_LIBRARY,    /* lib/libeddy-common.a, build/libeddy-common.a: the same without debug information */
 	HOME_HARNESS_LIBRARY, /* lib/libeddy.a, build/libeddy.a */
+	HOME_CHECKED_MAIN,    /* lib/eddy/checked-main.o, build/checked-main.o */
 	HOME_SYMBOLS,         /* lib/eddy/eddy-symbols, build/eddy-symbols */
 	HOME_PARTS,
 };

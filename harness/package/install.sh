@@ -71,6 +71,7 @@ install_programs() {
 # eddy's own builds take libeddy-common.a, since the harness calls the runtime's private functions.
 install_libraries() {
 	install -m 644 "$build/libeddy-common.a" "$build/libeddy.a" "$to/lib"
+	install -m 644 "$build/checked-main.o" "$to/lib/eddy"
 	harness/package/node_library.sh "$to/lib/libeddy-common.a" "$to/lib/libeddy-node.a"
 }
 
@@ -143,7 +144,7 @@ install_pkg_config() {
 # link, where it would otherwise run without the checks' beginning.
 install_checked() {
 	sanitizers=-fsanitize=address,bounds,integer-divide-by-zero,shift,signed-integer-overflow,float-cast-overflow,builtin
-	$COMPILE -c -o "$to/lib/eddy/checked.o" common/runtime/library_checked_main.c || return
+	$COMPILE -c -o "$to/lib/eddy/checked.o" common/runtime/library_checked_main.c
 	rm -f "$to/lib/libeddy-checked.a"
 	$AR qcs "$to/lib/libeddy-checked.a" "$to/lib/eddy/checked.o"
 	rm "$to/lib/eddy/checked.o"
@@ -166,4 +167,4 @@ install_headers
 install_data
 install_manual
 install_pkg_config
-install_checked || echo 'install.sh: there is no eddy-node-checked, since the compiler lacks the sanitizers' >&2
+install_checked

@@ -30,6 +30,14 @@
 #define SECTIONS      "symbols -f sysv"
 #endif
 
+#ifdef __ELF__
+#define KNOWS_ASSEMBLER true
+#else
+#define KNOWS_ASSEMBLER false
+#endif
+#define ASSEMBLY_BEGINNING ".section .note.GNU-stack,\"\",%progbits\n.data\n"
+#define ASSEMBLY_POINTER   ".balign 8\n.globl %s\n%s: .dc.a %s\n"
+
 static const char *
 quoted(const struct c_object *o, const char *path)
 {
@@ -248,7 +256,7 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];
-		const char *command = c_program_command(p, "%s %s %s -MMD -MF %s -c -o %s %s", c_object_compiler(p),
+		const char *command = c_program_command(p, "%s %s %s -pipe -MMD -MF %s -c -o %s %s", c_object_compiler(p),
 		    flags, macro, quoted(o, rules), part, c_program_input(p, source));
 
 		status = tool_run(&o->tool, command, "does not compile");
@@ -348,10 +356,25 @@ c_object_redirect(const struct c_object *o, const char *const *functions, const 
 void
 c_linking_define(struct c_linking *l, const char *name, const char *text)
 {
-	buffer_printf(&l->glue, "__attribute__((used, retain)) const char *const %s = ", name);
+	struct buffer literal = {};
+
+	buffer_append_char(&literal, '"');
 	for (const char *c = text; c != NULL && *c != '\0'; c++)
-		buffer_printf(&l->glue, "\"\\%o\"", (unsigned char)*c);
-	buffer_append_string(&l->glue, text != NULL ? "\"\";\n" : "0;\n");
+		buffer_printf(&literal, "\\%03o", (unsigned char)*c);
+	buffer_append_char(&literal, '"');
+	buffer_printf(&l->constants, "__attribute__((used, retain)) const char *const %s = %s;\n", name,
+	    text != NULL ? buffer_string(&literal) : "0");
+	buffer_printf(&l->assembly, ASSEMBLY_POINTER "1: .asciz %s\n", name, name, text != NULL ? "1f" : "0",
+	    buffer_string(&literal));
+	buffer_free(&literal);
+}
+
+void
+c_linking_define_program(struct c_linking *l, const char *name, const struct c_object *o)
+{
+	buffer_printf(&l->constants, "extern const struct program %s;\nconst struct program *const %s = &%s;\n",
+	    o->entry, name, o->entry);
+	buffer_printf(&l->assembly, ASSEMBLY_POINTER, name, name, o->entry);
 }
 
 void
@@ -365,6 +388,12 @@ c_linking_add_main(struct c_linking *l, const struct c_object *o)
 		    o->entry, o->entry);
 }
 
+enum home_part
+c_object_test_library(const struct c_object *o)
+{
+	return o->program->uses_algorithms ? HOME_NODE_LIBRARY : HOME_LEAN_LIBRARY;
+}
+
 const char *
 c_linking_runtime(struct arena *arena, enum home_part library)
 {
@@ -372,7 +401,24 @@ c_linking_runtime(struct arena *arena, enum home_part library)
 	    arena, TOOLCHAIN_SANITIZERS " %s %s", tool_quote(arena, home_path(library)), TOOLCHAIN_LIBS);
 }
 
+/* Writes the constants and the glue, and frees them. Returns false if the file cannot be written. */
+static bool
+write_glue(struct c_linking *l, bool as_assembly, const char *path)
+{
+	FILE *out = fopen(path, "w");
+
+	if (out != NULL)
+		fprintf(out, "%s%s", as_assembly ? ASSEMBLY_BEGINNING : buffer_string(&l->constants),
+		    buffer_string(as_assembly ? &l->assembly : &l->glue));
+	buffer_free(&l->constants);
+	buffer_free(&l->assembly);
+	buffer_free(&l->glue);
+	return out != NULL && fclose(out) == 0;
+}
+
 /*
+ * Constants alone need no compiler, which takes three times as long as the assembler.
+ *
  * On macOS debug information stays in the object, which is removed. With -g the compiler saves it in OUTPUT.dSYM, since
  * the command also has a source. g++ only adds its library if the object comes before that.
  */
@@ -380,19 +426,16 @@ int
 c_object_link(const struct c_object *o, struct c_linking *l)
 {
 	const struct c_program *p = o->program;
-	const char *glue = arena_printf(p->arena, "%s/glue.c", o->folder), *output = l->output, *command;
-	FILE *out = fopen(glue, "w");
+	const char *glue = arena_printf(p->arena, "%s/glue", o->folder), *output = l->output, *command;
+	const bool as_assembly = KNOWS_ASSEMBLER && l->is_temporary && l->glue.length == 0;
 
-	if (out != NULL)
-		fputs(buffer_string(&l->glue), out);
-	buffer_free(&l->glue);
-	if (out == NULL || fclose(out) != 0)
+	if (!write_glue(l, as_assembly, glue))
 		return tool_fail(EXIT_CRASH, "%s: %s", glue, strerror(errno));
 	if (output[0] != '/')
 		output = arena_printf(p->arena, "%s/%s", c_program_real_name(p->arena, "."), output);
-	command = arena_printf(p->arena, "%s -w -std=gnu2x %s -o %s %s -x c - -x none%s $jansson_folders %s <%s",
-	    c_object_compiler(p), l->flags, quoted(o, output), quoted(o, o->path), p->libraries, l->libraries,
-	    quoted(o, glue));
+	command = arena_printf(p->arena, "%s -w -std=gnu2x %s -o %s %s -x %s - -x none%s $jansson_folders %s <%s",
+	    c_object_compiler(p), l->flags, quoted(o, output), quoted(o, o->path), as_assembly ? "assembler" : "c",
+	    p->libraries, l->libraries, quoted(o, glue));
 	if (l->is_temporary)
 		command = tool_link_quickly(p->arena, command, l->has_harness);
 	return tool_run(&o->tool, c_program_command(p, "%s", command),

@@ -51,12 +51,20 @@ struct c_linking {
 	const char *output;
 	bool is_temporary; /* so the fastest linker will do */
 	bool has_harness;
+	struct buffer constants, assembly; /* private: the same constants in C and for the assembler */
 };
 
-/* Adds a constant with a text or NULL to the glue. */
+/* Adds a constant with a text or NULL. The glue may use it. */
 void c_linking_define(struct c_linking *, const char *name, const char *text);
+/* Adds a constant that points to the object's struct program. */
+void c_linking_define_program(struct c_linking *, const char *name, const struct c_object *);
 /* Adds the main() that the object may lack. */
 void c_linking_add_main(struct c_linking *, const struct c_object *);
+/*
+ * Returns the runtime's library for a build that only serves a test. Its debug information takes a third of the link,
+ * and is only of use to a node that is built on one of the algorithms.
+ */
+enum home_part c_object_test_library(const struct c_object *);
 /* Returns the libraries of a node on eddy's runtime, beginning with this one. */
 const char *c_linking_runtime(struct arena *, enum home_part library);
 /* Links, and frees the glue. The name of the folder stays out of the program, so each build gives the same bytes. */

@@ -9,6 +9,7 @@
 #include "c_origin.h"
 #include "common/checked/checked_lines.h"
 #include "harness/exit.h"
+#include "harness/os/file_read.h"
 
 /* Of -fsanitize=undefined, this leaves out the checks of pointers. AddressSanitizer words those errors better. */
 #define SANITIZERS \
@@ -79,30 +80,48 @@ checked_build_has_sanitizer(const char *binary)
 	return has;
 }
 
+/* Adds checked_main.h. For the usual node, eddy comes with its object file; the sandbox of a lab lacks that. */
+static void
+add_main(struct c_linking *l, const struct c_object *o, const struct attempt *attempt)
+{
+	struct arena *arena = o->program->arena;
+	const bool has_hooks = attempt->kind == CHECKED_KIND_RUNTIME;
+	const bool is_unseeded = c_list_has(&o->imports, "rand") && c_object_calls(o, seeding) == NULL;
+	const char *usual = home_path(HOME_CHECKED_MAIN);
+
+	if (has_hooks && attempt->sanitizers[0] != '\0' && !is_unseeded && file_is_regular(usual)) {
+		l->libraries = arena_printf(arena, "%s %s", tool_quote(arena, usual), l->libraries);
+		return;
+	}
+	buffer_append_string(&l->glue, "#define CHECKED_FILES checked_files\n#define CHECKED_SEES_ALL checked_sees_all\n");
+	if (has_hooks)
+		buffer_printf(
+		    &l->glue, "#define CHECKED_PROGRAM checked_program\n#define CHECKED_UNSEEDED %d\n", is_unseeded);
+	else
+		c_linking_add_main(l, o);
+	buffer_append_string(&l->glue, "#include <common/checked/checked_main.h>\n");
+}
+
 /* Without its hooks, the runtime keeps pointers where no search for leaks finds them. */
 static int
 link_program(const struct c_object *o, const struct attempt *attempt, const char *output)
 {
 	struct arena *arena = o->program->arena;
 	const bool has_hooks = attempt->kind == CHECKED_KIND_RUNTIME;
+	const bool sees_all = c_object_calls(o, hiding_pointers) == NULL && has_hooks == o->program->uses_runtime;
 	struct c_linking linking = {
 	    .flags = arena_printf(arena, "-g -O0 -I\"$home\" %s " TOOL_CC_FIXED_ADDRESS, attempt->sanitizers),
-	    .libraries = c_linking_runtime(arena, HOME_NODE_LIBRARY),
+	    .libraries = c_linking_runtime(arena, c_object_test_library(o)),
 	    .output = output,
 	    .is_temporary = true};
 
 	c_linking_define(&linking, "checked_kind", arena_printf(arena, "%s%d", kind_prefix(arena), attempt->kind));
 	c_linking_define(
 	    &linking, "checked_files", arena_printf(arena, "%s\n", c_list_join(arena, &o->program->files, "\n")));
-	buffer_printf(&linking.glue, "#define CHECKED_FILES checked_files\n#define CHECKED_SEES_ALL %d\n",
-	    c_object_calls(o, hiding_pointers) == NULL && has_hooks == o->program->uses_runtime);
+	c_linking_define(&linking, "checked_sees_all", sees_all ? "yes" : NULL);
 	if (has_hooks)
-		buffer_printf(&linking.glue,
-		    "extern const struct program %s;\n#define CHECKED_PROGRAM (&%s)\n#define CHECKED_UNSEEDED %d\n",
-		    o->entry, o->entry, c_list_has(&o->imports, "rand") && c_object_calls(o, seeding) == NULL);
-	else
-		c_linking_add_main(&linking, o);
-	buffer_append_string(&linking.glue, "#include <common/checked/checked_main.h>\n");
+		c_linking_define_program(&linking, "checked_program", o);
+	add_main(&linking, o, attempt);
 	return c_object_link(o, &linking);
 }
 

@@ -220,17 +220,11 @@ path_of_self(struct build *b)
 	return path;
 }
 
-/*
- * The built-in nodes bring all algorithms into a simulator, and their debug information takes a third of the link. It
- * is only of use to a node that is built on one of them.
- */
 static const char *
 simulator_libraries(struct build *b)
 {
-	const bool is_lean = b->output == NULL && !b->program.uses_algorithms;
-
 	return arena_printf(&b->arena, "%s %s", tool_quote(&b->arena, home_path(HOME_HARNESS_LIBRARY)),
-	    c_linking_runtime(&b->arena, is_lean ? HOME_LEAN_LIBRARY : HOME_NODE_LIBRARY));
+	    c_linking_runtime(&b->arena, b->output == NULL ? c_object_test_library(&b->object) : HOME_NODE_LIBRARY));
 }
 
 /* With -g, a temporary simulator would leave a folder behind on macOS. A fixed address makes it quicker to link. */
@@ -245,9 +239,7 @@ link_simulator(struct build *b)
 	    .has_harness = true};
 	int status;
 
-	buffer_printf(&linking.glue,
-	    "extern const struct program %s;\nconst struct program *const node_source_program = &%s;\n",
-	    b->object.entry, b->object.entry);
+	c_linking_define_program(&linking, "node_source_program", &b->object);
 	c_linking_define(&linking, "version_of_eddy", version_of_eddy);
 	c_linking_define(&linking, "node_source_path", b->word);
 	c_linking_define(&linking, "node_source_maker", is_temporary ? path_of_self(b) : NULL);
