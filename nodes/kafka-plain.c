@@ -299,23 +299,37 @@ start(struct node *n)
 	node_every(n, BATCH_MS, send_batches, NULL, NULL);
 }
 
+/* Returns the end of a log, and its committed offset. */
+static json_t *
+describe_log(json_t *log, json_t *committed)
+{
+	const size_t shown = 10, count = json_array_size(log), first = count > shown ? count - shown : 0;
+	json_t *entries = json_array();
+
+	for (size_t i = first; i < count; i++)
+		json_array_append(entries, json_array_get(log, i));
+	return json_pack("{s:o, s:I, s:I}", "entries", entries, "first", (json_int_t)first, "committed",
+	    committed != NULL ? json_integer_value(committed) : -1);
+}
+
 /* Describes the state for the report of a simulated run. */
 static json_t *
 describe(struct node *n)
 {
 	const struct kafka *k = node_state(n);
-	json_t *logs = json_object(), *owners = json_object(), *log;
+	const size_t shown = 4, count = json_object_size(k->logs);
+	json_t *newest = json_object(), *owners = json_object(), *log;
 	const char *key;
+	size_t left = count;
 
 	json_object_foreach (k->logs, key, log) {
-		json_t *committed = json_object_get(k->committed, key);
-
-		json_object_set_new(logs, key,
-		    json_pack("{s:O, s:i, s:I}", "entries", log, "first", 0, "committed",
-			committed != NULL ? json_integer_value(committed) : -1));
+		if (left-- > shown)
+			continue;
+		json_object_set_new(newest, key, describe_log(log, json_object_get(k->committed, key)));
 		json_object_set_new(owners, key, json_string(node_peer(n, owner_of(n, key))));
 	}
-	return json_pack("{s:o, s:o}", "logs", logs, "owners", owners);
+	return json_pack("{s:o, s:I, s:o}", "logs", newest, "logs_omitted",
+	    (json_int_t)(count - json_object_size(newest)), "owners", owners);
 }
 
 static const struct route routes[] = {
