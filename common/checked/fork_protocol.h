@@ -33,7 +33,7 @@ union fork_pipes {
 
 struct fork_service {
 	int32_t greeting;
-	pid_t (*fork)(void);     /* as fork(2), but it does not return after a failure */
+	pid_t (*fork)(void);                     /* as fork(2), but it does not return after a failure */
 	void (*end)(pid_t node, bool is_reaped); /* leaves nothing of a node, and waits for that */
 };
 

@@ -21,7 +21,7 @@ struct prefix {
 
 struct entry {
 	int64_t place;
-	union {               /* owned; NULL: a newer entry has replaced it, or it was dropped */
+	union { /* owned; NULL: a newer entry has replaced it, or it was dropped */
 		json_t *json;
 		char *text;
 	};

@@ -31,7 +31,7 @@ struct cooperative {
 	struct turn_protocol turns; /* first */
 	const struct node_options *options;
 	struct fork_seed seed;
-	bool forked;          /* by the fork server; otherwise it is eddy's own child */
+	bool forked; /* by the fork server; otherwise it is eddy's own child */
 	struct spawned child;
 	pid_t process;              /* child.pid as eddy sees it: a fork server may have a namespace of its own */
 	int status;                 /* as of waitpid(2), if it has ended by itself */

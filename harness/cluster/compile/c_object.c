@@ -256,8 +256,8 @@ compile_sources(struct c_object *o, const char *flags, const char *macro)
 	for (size_t i = 0; status == 0 && i < p->sources.count; i++) {
 		const char *part = quoted(o, arena_printf(p->arena, "%s/%zu.o", o->folder, i));
 		const char *source = *flags != '\0' ? c_program_path(p, p->sources.items[i]) : p->sources.items[i];
-		const char *command = c_program_command(p, "%s %s %s -pipe -MMD -MF %s -c -o %s %s", c_object_compiler(p),
-		    flags, macro, quoted(o, rules), part, c_program_input(p, source));
+		const char *command = c_program_command(p, "%s %s %s -pipe -MMD -MF %s -c -o %s %s",
+		    c_object_compiler(p), flags, macro, quoted(o, rules), part, c_program_input(p, source));
 
 		status = tool_run(&o->tool, command, "does not compile");
 		if (status != 0)

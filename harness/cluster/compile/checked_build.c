@@ -93,7 +93,8 @@ add_main(struct c_linking *l, const struct c_object *o, const struct attempt *at
 		l->libraries = arena_printf(arena, "%s %s", tool_quote(arena, usual), l->libraries);
 		return;
 	}
-	buffer_append_string(&l->glue, "#define CHECKED_FILES checked_files\n#define CHECKED_SEES_ALL checked_sees_all\n");
+	buffer_append_string(
+	    &l->glue, "#define CHECKED_FILES checked_files\n#define CHECKED_SEES_ALL checked_sees_all\n");
 	if (has_hooks)
 		buffer_printf(
 		    &l->glue, "#define CHECKED_PROGRAM checked_program\n#define CHECKED_UNSEEDED %d\n", is_unseeded);
