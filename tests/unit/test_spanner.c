@@ -318,6 +318,25 @@ others_finish_what_a_dead_node_has_begun(void **state)
 	assert_in_range(happened, 1, runs - 1);
 }
 
+/* Four of Raft's longest time-outs would take 16 s. */
+static void
+slow_round_trips_do_not_prolong_a_dead_nodes_locks(void **state)
+{
+	for (int node = 0; node < w.count; node++) {
+		insist(1, 1);
+		w.latency_min_ms = w.latency_max_ms = RAFT_TIMEOUT_MAX_MS / 4;
+		world_run(&w, 60000);
+		w.latency_min_ms = w.latency_max_ms = LATENCY_MS;
+		ask_all_keys(node, 2);
+		world_run(&w, 5 * LATENCY_MS / 2);
+		world_kill(&w, node);
+		world_run(&w, 3 * RAFT_TIMEOUT_MAX_MS);
+		assert_no_records((node + 1) % w.count);
+		end(state);
+		begin(state);
+	}
+}
+
 static void
 only_nodes_vote(void **state)
 {
@@ -343,6 +362,7 @@ main(void)
 	    TEST(what_is_malformed_changes_nothing),
 	    TEST(truetime_contains_the_time_and_differs_between_nodes),
 	    TEST(others_finish_what_a_dead_node_has_begun),
+	    TEST(slow_round_trips_do_not_prolong_a_dead_nodes_locks),
 	    TEST(only_nodes_vote),
 	};
 

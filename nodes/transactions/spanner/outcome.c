@@ -8,6 +8,8 @@
  * The coordinator forgets a commit only when all participants have applied it. After that it answers "aborted", which
  * does no harm: no group has a record that could be aborted.
  */
+#include <sys/param.h>
+
 #include "ordinal.h"
 #include "spanner_internal.h"
 
@@ -113,14 +115,18 @@ spanner_resolve(struct spanner *sp, const struct transaction *txn)
 
 /* ---- recovery -------------------------------------------------------------- */
 
-/* Returns a record whose client is probably gone, or NULL. If the client is only slow, it has to try again. */
+/*
+ * Returns a record whose client is probably gone, or NULL. If the client is only slow, it has to try again. After a
+ * pause, Raft's time-out may stay at several seconds. But no request is worth more waiting than its deadline.
+ */
 static struct record *
 find_stale(const struct group *group, int64_t now_ms)
 {
 	const struct lock_table *locks = &group->state.locks;
+	const int64_t stale_ms = MIN(STALE_TIMEOUTS * raft_timeout_ms(group->raft), NODE_DEADLINE_MS);
 
 	for (size_t i = 0; i < locks->count; i++)
-		if (now_ms - locks->records[i].since_ms >= STALE_TIMEOUTS * raft_timeout_ms(group->raft))
+		if (now_ms - locks->records[i].since_ms >= stale_ms)
 			return &locks->records[i];
 	return NULL;
 }
