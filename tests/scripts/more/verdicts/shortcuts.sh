@@ -52,6 +52,9 @@ short='--node-count 2 --time-limit 2 --rate 10'
 	# The checked build.
 	{ echo '/* A copy. */' && cat "$nodes/g-counter-plain.c"; } >g-counter-plain.c
 	same 'a correct node in C' 0 g-counter ./g-counter-plain.c $short --seeds 5
+	{ echo '/* A copy. */' && cat "$nodes/consensus/lin-kv.c"; } >lin-kv.c
+	same 'one whose forked processes draw random numbers' 0 lin-kv ./lin-kv.c --node-count 3 --time-limit 4 --rate 10 \
+		--nemesis kill --nemesis-interval 1 --seeds 3 --checked --cooperative --as-linked -- --data-dir data
 	same 'one with a memory error' 255 echo "$programs/checked/mistakes.c" $short --seeds 5 -- --mistake hands_over_borrowed
 }
 
