@@ -12,8 +12,7 @@
 #include "checked_internal.h"
 #include "fork_protocol.h"
 
-/* The sanitizer's handlers for fork(2) write to megabytes of its locks. A process with one thread needs none of that.
- */
+/* The sanitizer's handlers for fork(2) write to megabytes of locks, which a single thread does not need. */
 #if defined(__GLIBC__) && __GLIBC_MINOR__ >= 34
 #define fork() _Fork()
 #endif

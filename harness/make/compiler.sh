@@ -11,8 +11,8 @@ builds_eddy() {
 		'#error' '#endif' | "$@" -std=c23 -E -x c - >/dev/null 2>&1
 }
 
-# A copy of one of our nodes needs no more of C23 than this. GCC has it since version 14, and no other compiler knows the
-# first flag, which takes a fifth of the time.
+# A copy of one of our nodes needs no more of C23 than this. GCC has had it since version 14. Only GCC answers
+# -dumpfullversion, and that takes a fifth of the time of a compilation.
 builds_nodes() {
 	case $("$@" -dumpfullversion 2>/dev/null) in 1[4-9].* | [2-9][0-9].*) return ;; esac
 	printf '%s\n' '#include <stdckdint.h>' 'constexpr int limit = 1;' | "$@" -std=gnu2x -fsyntax-only -x c - >/dev/null 2>&1
