@@ -107,7 +107,7 @@ __ubsan_on_report(void)
 }
 
 static void
-on_report(const char *text)
+on_report(const char *text __attribute__((unused)))
 {
 	checked_on_bad_access(__asan_get_report_description(), __asan_get_report_address());
 }

@@ -27,7 +27,7 @@ become_node(const int pipes[FORK_PIPES])
 
 /* Returns 0 in the node. */
 static pid_t
-start_node(const struct fork_service *service, const struct cmsghdr *rights)
+start_node(const struct fork_service *service, struct cmsghdr *rights)
 {
 	int pipes[FORK_PIPES];
 	pid_t node;

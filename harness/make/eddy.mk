@@ -25,7 +25,7 @@ $(BUILD)/libeddy-common.a: $(BUILD)/libcommon.a
 
 # It is linked with a user's node, so it gets none of the flags with which eddy itself is checked or debugged.
 $(BUILD)/checked-main.o: common/runtime/usual_checked_main.c $(BUILD)/config.mk
-	$(call say,CC,$<)$(CC) $(STD) -w $(CPPFLAGS) $(pkg_cflags) $(old_relocations) -fPIE -MMD -MP -c -o $@ $<
+	$(call say,CC,$<)$(CC) $(STD) $(warnings) $(CPPFLAGS) $(pkg_cflags) $(old_relocations) -fPIE -MMD -MP -c -o $@ $<
 
 $(BUILD)/obj/harness/main.o $(harness_o): $(BUILD)/config.mk $(precompiled)
 
