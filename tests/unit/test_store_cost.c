@@ -17,16 +17,16 @@ simulate_stored(struct run *run, const char *flags)
 	assert_int_equal(run_exit_status(run), 0);
 }
 
-/* A single node of these programs is right, and describes all its values: many megabytes in all. */
+/* A single node of this program is right, and describes all its values: many megabytes in all. */
 static void
 test_a_growing_state_is_described_less_often(void **state)
 {
 	static const struct {
 		const char *flags;
-		size_t least_bytes; /* only states that have changed are kept, and most polls change nothing */
+		size_t least_bytes; /* only states that have changed are kept, and reads change nothing */
 	} tests[] = {
 	    {"-w txn-list-append --node broken:txn-torn --rate 400 --time-limit 12", 4 << 20},
-	    {"-w kafka --node kafka-plain --max-writes-per-key 1 --rate 400 --time-limit 12", 2 << 20},
+	    {"-w txn-list-append --node broken:txn-torn --max-txn-length 1 --rate 400 --time-limit 12", 2 << 20},
 	};
 
 	(void)state;
@@ -48,7 +48,7 @@ static void
 test_omitted_items_count_too(void **state)
 {
 	static const char *const nodes[] = {"txn-list-append --node txn-list-append",
-	    "txn-rw-register --node txn-rw-register-plain", "kafka --node kafka"};
+	    "txn-rw-register --node txn-rw-register-plain", "kafka --node kafka", "kafka --node kafka-plain"};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(nodes) / sizeof(nodes[0]); i++) {

@@ -5,17 +5,15 @@ import sys
 from pathlib import Path
 from typing import Any
 
-WHOLE_LOGS = {"kafka-plain"}  # the nodes that let the page trim their logs
-
 
 def as_list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [value]
 
 
-def check_log(log: dict[str, Any], node: str) -> None:
+def check_log(log: dict[str, Any]) -> None:
     assert set(log) <= {"entries", "first", "committed", "labels"}, "a log has a further member"
     assert isinstance(log["entries"], list), "a log has no list of entries"
-    assert len(log["entries"]) <= 10 or node in WHOLE_LOGS, "a log is long"
+    assert len(log["entries"]) <= 10, "a log is long"
     assert all(isinstance(log.get(name, 0), int) for name in ("first", "committed")), "an index is no integer"
     assert all(isinstance(label, str) for label in log.get("labels", {}).values()), "a label is no text"
     for entry in log["entries"]:
@@ -30,24 +28,24 @@ def check_ring(view: dict[str, Any]) -> None:
         assert all(name in view["ring"] for name in as_list(view[arrow])), "an arrow leaves the ring"
 
 
-def check_value(value: Any, node: str) -> None:
+def check_value(value: Any) -> None:
     if isinstance(value, list):
         for item in value:
-            check_value(item, node)
+            check_value(item)
     elif isinstance(value, dict):
         if "entries" in value:
-            check_log(value, node)
+            check_log(value)
         elif "ring" in value:
             check_ring(value)
         else:
-            check_value(list(value.values()), node)
+            check_value(list(value.values()))
 
 
-def check_state(state: Any, node: str) -> None:
+def check_state(state: Any) -> None:
     assert isinstance(state, dict) and state, "the state is no object with members"
     role = state.get("role", "")
     assert isinstance(role, str) and len(role) <= 14, "the role is no short text"
-    check_value(state, node)
+    check_value(state)
 
 
 def check_store(store: str) -> None:
@@ -57,7 +55,7 @@ def check_store(store: str) -> None:
         sys.exit(f"{store}: no node has reported a state")
     for state in states:
         try:
-            check_state(state, Path(store).stem)
+            check_state(state)
         except AssertionError as error:
             sys.exit(f"{store}: {error}: {json.dumps(state)}")
 
