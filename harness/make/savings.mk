@@ -16,8 +16,6 @@ cold	:= $(patsubst %,harness/%/%,cli cluster/compile lab options run/outside she
 savings	 = $(if $(filter $(hot),$<),,$(if $(filter $(cold),$<)$(sanitizers),-Og,-O1))
 # People debug nodes and the runtime. Of eddy's own code, a debugger only learns the functions and lines.
 savings	+= $(if $(filter harness/% workloads/%,$<),$(DEBUG_INFO:-g=-g1))
-# Nothing unwinds eddy's own frames while it runs, and a static program reads all tables for that each time it starts.
-savings	+= $(if $(filter harness/% workloads/%,$<),$(if $(sanitizers),,-fno-asynchronous-unwind-tables))
 savings	+= -pipe
 # gcc parses the usual system headers only once, if they come first. Other compilers just include them.
 precompiled = $(BUILD)/gen/usual_headers.h.gch
