@@ -186,7 +186,7 @@ elements(struct buffer *buffer, const json_t *array, int depth)
 {
 	size_t count = json_array_size(array);
 
-	for (size_t i = 0; i < count && i < AHEAD; i++)
+	for (size_t i = 0; count > AHEAD && i < AHEAD; i++)
 		__builtin_prefetch(json_array_get(array, i));
 	for (size_t i = 0; i < count; i++) {
 		json_t *item = json_array_get(array, i);
