@@ -533,22 +533,24 @@ part_pages() {
 	command_line "$build/bench/pages ${usual[*]} --store DIR"
 }
 
+# The two commands take turns, so that a change in the machine's speed affects both.
 part_costs() {
-	local flags=(kafka kafka-isr --node-count 3 --concurrency 2n --rate 1000) seconds sent times=() messages=()
+	local flags=(kafka kafka-isr --node-count 3 --concurrency 2n --rate 1000) seconds messages=() ratio short long
 
 	heading "Costs" # the messages of this node do not grow with the run
 	table "processor time of \`eddy why\` for a valid run, without the replay for its lines"
 	for seconds in 6 60; do
-		"$eddy" sim "${flags[@]}" --time-limit $seconds --store "$scratch/store" >"$scratch/output"
-		sent=$(sed -n 's/.* \([0-9]*\) messages .* simulated$/\1/p' "$scratch/output")
-		times+=("$(for _ in $(seq "$rounds"); do
-			EDDY_SOURCE=off usage "$eddy" why "$scratch/store/latest" && calc '%.3f\n' "$(field 1) + $(field 2)"
-		done | median)")
-		messages+=("$sent")
-		row "$sent messages" "${times[-1]}" s
+		"$eddy" sim "${flags[@]}" --time-limit $seconds --store "$scratch/store-$seconds" >"$scratch/output"
+		messages+=("$(sed -n 's/.* \([0-9]*\) messages .* simulated$/\1/p' "$scratch/output")")
 	done
-	row "ten times as many cost" "$(calc %.1f "10 * ${times[1]} / ${messages[1]} / (${times[0]} / ${messages[0]})")" \
-		"times as much" '<=' 15
+	read -r ratio short long < <(for _ in $(seq "$rounds"); do
+		EDDY_SOURCE=off usage "$eddy" why "$scratch/store-6/latest" && short=$(spent) &&
+			EDDY_SOURCE=off usage "$eddy" why "$scratch/store-60/latest" && long=$(spent) &&
+			calc '%.1f %.3f %.3f\n' "10 * $long / ${messages[1]} / ($short / ${messages[0]}), $short, $long"
+	done | median)
+	row "${messages[0]} messages" "$short" s
+	row "${messages[1]} messages" "$long" s
+	row "ten times as many cost" "$ratio" "times as much" '<=' 15
 	command_line "$eddy sim ${flags[*]} --time-limit 6|60 --store DIR; EDDY_SOURCE=off $eddy why DIR/latest"
 }
 

@@ -8,7 +8,7 @@ export PYTHONDONTWRITEBYTECODE=1
 export GOCACHE="$build_path/go-cache"
 # A version manager's wrapper around Python takes longer than a whole run.
 if python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null); then
-	mkdir "$scratch/path" && ln -s "$python" "$scratch/path/python3" && PATH=$scratch/path:$PATH
+	mkdir -p "$scratch/path" && ln -sf "$python" "$scratch/path/python3" && PATH=$scratch/path:$PATH
 fi
 
 # sim FLAG...: five nodes of a set, through 20 virtual seconds of partitions.
