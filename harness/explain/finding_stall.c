@@ -206,7 +206,7 @@ finding_of_never(struct finding *finding, const struct evidence *evidence, bool 
 	return true;
 }
 
-/* See harness/run/judge/survivors.h. */
+/* See harness/run/questions/survivors.h. */
 static bool
 find_survivors(struct finding *finding, const struct evidence *evidence)
 {

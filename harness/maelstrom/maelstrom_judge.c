@@ -8,7 +8,7 @@
 #include "harness/run/judge/judge.h"
 #include "harness/run/judge/no_reply.h"
 #include "harness/run/judge/refusals.h"
-#include "harness/run/judge/reminders.h"
+#include "harness/run/questions/reminders.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/sentence.h"
 #include "maelstrom_run.h"

@@ -102,7 +102,7 @@ tried_count_test(struct tried *tried, const struct history *history, const struc
 	tried->overlapping = count_overlapping(history->ops, MIN(final_from, end));
 }
 
-/* Conflicts may defeat every operation of a subkind, so only retries (retries.h) can blame the program for those. */
+/* Conflicts may defeat every operation of a subkind, so only rechecks (rechecks.h) can blame the program for those. */
 static void
 count_blame(struct tried *tried, const struct run *run, const struct test_options *o)
 {

@@ -3,9 +3,9 @@
 #define RUN_INTERNAL_H
 
 #include "harness/cluster/cluster.h"
-#include "harness/run/judge/inspection.h"
-#include "harness/run/judge/reminders.h"
-#include "harness/run/judge/retries.h"
+#include "harness/run/questions/inspection.h"
+#include "harness/run/questions/rechecks.h"
+#include "harness/run/questions/reminders.h"
 #include "harness/run/store/state_log.h"
 #include "judged_messages.h"
 #include "run.h"
@@ -27,7 +27,7 @@ struct test {
 	struct cluster_options cluster_options;
 	struct inspection inspection;
 	struct reminders reminders;
-	struct retries retries;
+	struct rechecks rechecks;
 	struct judged_messages messages;
 	size_t restarts, faults_counted; /* see run_work_so_far() */
 	struct run *aside;     /* gets what happens in an inspection that is off the record; NULL: there is none */

@@ -1,4 +1,4 @@
-/* What eddy asks the nodes after the last operation: the inspection, reminders, and retries of refusals. */
+/* What eddy asks the nodes after the last operation: the inspection, reminders, and rechecks of refusals. */
 #include "run_internal.h"
 
 #include <string.h>
@@ -68,7 +68,7 @@ await_replies(struct test *test)
 }
 
 static void
-retry_refusals(struct test *test)
+recheck_refusals(struct test *test)
 {
 	struct run *run = test->run;
 	struct refusal_series *series;
@@ -83,7 +83,7 @@ retry_refusals(struct test *test)
 	check_test_early(test);
 	if (judge_has_failure(run) || judge_never_succeeds(run, test->options))
 		return;
-	retries_begin(&test->retries, &test->clients, test->generator, run, test->options, series);
+	rechecks_begin(&test->rechecks, &test->clients, test->generator, run, test->options, series);
 	run_loop(test);
 }
 
@@ -138,5 +138,5 @@ run_ask_questions(struct test *test)
 {
 	inspect_strictly(test);
 	await_replies(test);
-	retry_refusals(test);
+	recheck_refusals(test);
 }

@@ -159,7 +159,7 @@ judge(struct test *test)
 	} else if (!test->abandoned) {
 		progress_checking(test->progress);
 		run_check_test(test);
-		judge_further(run, test->options, &test->inspection, &test->reminders, test->retries.proof);
+		judge_further(run, test->options, &test->inspection, &test->reminders, test->rechecks.proof);
 		membership_judge(run, test->options);
 		check_budgets(test);
 		if (test->warning != NULL)

@@ -7,7 +7,7 @@
 #include "harness/run/faults/lasting.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/judge/liveness.h"
-#include "harness/run/judge/survivors.h"
+#include "harness/run/questions/survivors.h"
 #include "harness/run/test.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/random.h"
@@ -151,13 +151,13 @@ void reaction_act(struct generator *);
 /* For when the main phase would be over. Returns whether it goes on, with faults that last. */
 bool lasting_prolong(struct generator *);
 
-/* ---- generator_probe.c ---------------------------------------------------------------- */
+/* ---- questions/probes.c ---------------------------------------------------------------- */
 
 void probing_begin(struct generator *); /* also ends the faults that do not last */
 void probing_learn(struct generator *, const struct worker *, const struct op *); /* of a completed operation */
 bool probing_is_over(struct generator *); /* does what is due, and returns whether the phase is over */
 
-/* ---- generator_final.c ---------------------------------------------------------------- */
+/* ---- questions/finals.c ---------------------------------------------------------------- */
 
 void final_begin(void *);
 /* Learns of a completed operation. A worker tries its one final operation again if that has failed. */

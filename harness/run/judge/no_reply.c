@@ -6,10 +6,10 @@
 #include "harness/explain/finding.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/unanswered.h"
+#include "harness/run/questions/reminders.h"
 #include "harness/run/workload/workload.h"
 #include "judge.h"
 #include "liveness.h"
-#include "reminders.h"
 
 #define STOPPED_MIN 5 /* requests without a reply that prove a stop if there were no reminders */
 /* As many dropped requests are systematic if they are at least one operation in this many. */

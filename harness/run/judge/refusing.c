@@ -124,7 +124,7 @@ refusing_find(struct arena *arena, const struct history *history, const struct w
 	for (int i = 0; liveness_kind(workload, i).name != NULL; i++) {
 		const struct subkind kind = liveness_kind(workload, i);
 
-		/* Another node may serve the retries of the cluster's series, so each node's own series follows it. */
+		/* Another node may serve the rechecks of the cluster's series, so each node's own series follows it. */
 		if ((*next = series_of(&s, &kind, NULL)).count >= REFUSING_MIN)
 			next++;
 		for (size_t node = 0; node < nodes; node++)

@@ -17,7 +17,7 @@ struct refusal_series {
 	const char *node;   /* NULL: no node has answered since the first of them */
 	size_t first, last; /* places in the history */
 	size_t count;       /* 0 ends a list */
-	int64_t retried_ns; /* for how long retries (retries.h) have been refused, too */
+	int64_t retried_ns; /* for how long rechecks (rechecks.h) have been refused, too */
 };
 
 /*
@@ -28,7 +28,7 @@ struct refusal_series *refusing_find(
     struct arena *, const struct history *, const struct workload *, const struct check_options *, size_t final_from);
 /* Returns whether an error of this name, which came after this long, is a refusal. */
 bool refusing_counts(const struct workload *, const struct check_options *, const char *error, int64_t waited_ns);
-/* Returns the first series of a list that is long enough to need no retries, or NULL. */
+/* Returns the first series of a list that is long enough to need no rechecks, or NULL. */
 const struct refusal_series *refusing_lasting(
     const struct refusal_series *, const struct history *, const struct check_options *);
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "harness/run/generator/generator_internal.h"
-#include "judge.h"
+#include "harness/run/judge/judge.h"
 #include "memory.h"
 #include "survivors_keys.h"
 

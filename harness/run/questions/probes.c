@@ -1,7 +1,7 @@
 /* The liveness phase: operations until every node has done every kind of them, or until the time is up. */
 #include <sys/param.h>
 
-#include "generator_internal.h"
+#include "harness/run/generator/generator_internal.h"
 
 /* The mean time between operations of this phase, and how many are drawn to find one that is needed. */
 #define PROBE_GAP_NS (20 * MS_NS)

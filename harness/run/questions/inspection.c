@@ -3,10 +3,10 @@
 
 #include <sys/param.h>
 
-#include "followers.h"
 #include "harness/check/fault_free.h"
 #include "harness/run/generator/generator_internal.h"
-#include "judge.h"
+#include "harness/run/judge/followers.h"
+#include "harness/run/judge/judge.h"
 
 /* While the nodes get no further, the pause between two rounds doubles, up to this part of the patience. */
 #define FIRST_PAUSE_NS (100 * MS_NS)

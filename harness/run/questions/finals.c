@@ -1,8 +1,8 @@
 /* The final phase: each worker does one operation, a sequence of its own, an audit, or what is listed. */
 #include <sys/param.h>
 
-#include "generator_internal.h"
 #include "harness/check/final_reads.h"
+#include "harness/run/generator/generator_internal.h"
 
 #define RETRY_NS (2 * S_NS) /* the pause before a final operation that has failed is tried again */
 

@@ -1,18 +1,18 @@
 /*
  * A node may refuse many requests in a row because others are in the way, or because an election takes long. So if a
  * run ends with a series of refusals (refusing.h), a new client repeats its last request, one at a time. The cluster
- * has until a whole settling time after its start is over to serve it. No checker sees these retries.
+ * has until a whole settling time after its start is over to serve it. No checker sees these rechecks.
  */
-#ifndef RETRIES_H
-#define RETRIES_H
+#ifndef RECHECKS_H
+#define RECHECKS_H
 
 #include "harness/cluster/client.h"
+#include "harness/run/judge/refusing.h"
 #include "harness/run/run.h"
-#include "refusing.h"
 
 /* Zero-initialise it. */
-struct retries {
-	const struct refusal_series *proof; /* the series whose retries have all failed; NULL: there is none */
+struct rechecks {
+	const struct refusal_series *proof; /* the series whose rechecks have all failed; NULL: there is none */
 
 	/* Private. */
 	struct loop *loop;
@@ -25,9 +25,9 @@ struct retries {
 };
 
 /* Begins with a list that is not empty. Then run the loop, which this stops in the end. */
-void retries_begin(struct retries *, struct clients *, struct generator *, struct run *, const struct test_options *,
+void rechecks_begin(struct rechecks *, struct clients *, struct generator *, struct run *, const struct test_options *,
     struct refusal_series *);
 /* Closes the client. */
-void retries_end(struct retries *);
+void rechecks_end(struct rechecks *);
 
 #endif

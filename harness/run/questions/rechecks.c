@@ -1,27 +1,27 @@
 /* The client stays open throughout, so that a late reply to it breaks no rule. */
-#include "retries.h"
+#include "rechecks.h"
 
 #include <string.h>
 #include <sys/param.h>
 
 #include "harness/check/fault_free.h"
 #include "harness/run/generator/generator_internal.h"
+#include "harness/run/judge/judge.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/op_error.h"
-#include "judge.h"
 
 #define ROUND_NS S_NS /* in which each node of a series is asked once */
 
 static void try_once(void *);
 
 static int
-node_count(const struct retries *r)
+node_count(const struct rechecks *r)
 {
 	return r->series->node != NULL ? 1 : r->test->cluster.node_count;
 }
 
 static int64_t
-settle_ns(const struct retries *r)
+settle_ns(const struct rechecks *r)
 {
 	const struct check_options options = judge_options(r->test);
 
@@ -30,7 +30,7 @@ settle_ns(const struct retries *r)
 
 /* Some clients take certain errors for results. Of their errors, only the one that has ended the series counts. */
 static bool
-is_served(const struct retries *r, enum answer answer, const struct value *body)
+is_served(const struct rechecks *r, enum answer answer, const struct value *body)
 {
 	const struct check_options options = judge_options(r->test);
 	const struct workload *workload = r->test->workload;
@@ -49,7 +49,7 @@ is_served(const struct retries *r, enum answer answer, const struct value *body)
 static void
 on_answer(void *arg, enum answer answer, const struct value *body)
 {
-	struct retries *r = arg;
+	struct rechecks *r = arg;
 	const int64_t now = loop_now(r->loop);
 
 	if (is_served(r, answer, body)) {
@@ -69,7 +69,7 @@ on_answer(void *arg, enum answer answer, const struct value *body)
 static void
 try_once(void *arg)
 {
-	struct retries *r = arg;
+	struct rechecks *r = arg;
 	const char *node = r->series->node != NULL ? r->series->node : r->test->cluster.nodes[r->tries % node_count(r)];
 
 	r->sent = loop_now(r->loop);
@@ -80,10 +80,10 @@ try_once(void *arg)
 }
 
 void
-retries_begin(struct retries *r, struct clients *clients, struct generator *g, struct run *run,
+rechecks_begin(struct rechecks *r, struct clients *clients, struct generator *g, struct run *run,
     const struct test_options *test, struct refusal_series *all)
 {
-	*r = (struct retries){.loop = clients->loop,
+	*r = (struct rechecks){.loop = clients->loop,
 	    .client = client_open(clients),
 	    .history = &run->history,
 	    .test = test,
@@ -94,7 +94,7 @@ retries_begin(struct retries *r, struct clients *clients, struct generator *g, s
 }
 
 void
-retries_end(struct retries *r)
+rechecks_end(struct rechecks *r)
 {
 	client_close(r->client);
 	r->client = NULL;

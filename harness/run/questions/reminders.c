@@ -6,7 +6,7 @@
 #include "harness/explain/silence.h"
 #include "harness/explain/unanswered.h"
 #include "harness/run/generator/generator_internal.h"
-#include "judge.h"
+#include "harness/run/judge/judge.h"
 
 #define REPEAT_NS S_NS
 #define LOOK_NS   (100 * MS_NS)
