@@ -144,8 +144,6 @@ run_phases(struct test *test)
 		run_inspect_off_record(test);
 	test->full_disk = find_full_disk(&test->cluster_options.node);
 	cluster_stop(test->cluster);
-	reminders_end(&test->reminders);
-	rechecks_end(&test->rechecks);
 	if (test->cluster_options.node.directory != NULL)
 		workdir_remove(test->cluster_options.node.directory);
 	jepsen_log_teardown(test->log);

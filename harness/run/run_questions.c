@@ -32,7 +32,7 @@ inspect_strictly(struct test *test)
 {
 	if (!judging_is_strict(&test->options->check) || !prepare_inspection(test) || judge_has_failure(test->run))
 		return;
-	inspection_begin(&test->inspection, test->generator, &test->run->history);
+	inspection_begin(&test->inspection, &test->run->history);
 	run_loop(test);
 }
 
@@ -63,7 +63,7 @@ await_replies(struct test *test)
 		return;
 	check_test_early(test);
 	if ((!judge_has_failure(run) || test->options->check.choice.fail_on != NULL) &&
-	    reminders_begin(&test->reminders, &test->clients, test->generator, run, test->options))
+	    reminders_begin(&test->reminders, test->generator, run))
 		run_loop(test);
 }
 
@@ -83,7 +83,7 @@ recheck_refusals(struct test *test)
 	check_test_early(test);
 	if (judge_has_failure(run) || judge_never_succeeds(run, test->options))
 		return;
-	rechecks_begin(&test->rechecks, &test->clients, test->generator, run, test->options, series);
+	rechecks_begin(&test->rechecks, test->generator, series);
 	run_loop(test);
 }
 
@@ -121,7 +121,7 @@ run_inspect_off_record(struct test *test)
 	test->states.file = NULL;
 	net_log(test->net, false, false);
 	loop_trace_to(test->loop, NULL);
-	inspection_begin(&test->inspection, test->generator, &aside->history);
+	inspection_begin(&test->inspection, &aside->history);
 	if (may_end_eddy(test->options, run) && rehearsal_fails(rehearse, test))
 		test->warning = "a node crashed or hung while eddy asked for the final state";
 	else

@@ -7,12 +7,11 @@
 #include "harness/run/faults/lasting.h"
 #include "harness/run/faults/nemesis.h"
 #include "harness/run/judge/liveness.h"
+#include "harness/run/questions/asking.h"
 #include "harness/run/questions/survivors.h"
 #include "harness/run/test.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/random.h"
-
-#define NEVER INT64_MAX
 
 /* Lasting faults get so long to do their harm before the liveness phase begins: more than an election takes. */
 #define CORE_SETTLE_NS (5 * S_NS)
@@ -63,10 +62,10 @@ struct generator {
 	struct lasting_progress lasting;
 	struct liveness liveness;
 	struct survivor_check *survivors; /* NULL: there are no survivors to check */
-	enum { ASKING_NOBODY, ASKING_BEFORE_PROBES, ASKING_AFTER_PROBES } asking;
+	enum { STEP_PROBES, STEP_BEFORE_PROBES, STEP_AFTER_PROBES } liveness_step;
+	struct asking asking;
 	struct client_patterns patterns;
 	const struct opening_op *opening; /* the next one; may be NULL */
-	struct inspection *inspection;    /* NULL: none is under way */
 	int probed;                       /* the worker that the liveness phase asks next */
 	uint64_t timer;
 
@@ -154,20 +153,11 @@ bool lasting_prolong(struct generator *);
 /* ---- questions/probes.c ---------------------------------------------------------------- */
 
 void probing_begin(struct generator *); /* also ends the faults that do not last */
-void probing_learn(struct generator *, const struct worker *, const struct op *); /* of a completed operation */
-bool probing_is_over(struct generator *); /* does what is due, and returns whether the phase is over */
+/* For when a step of the phase has asked its last question. Returns whether another step has begun. */
+bool probing_continues(struct generator *);
 
 /* ---- questions/finals.c ---------------------------------------------------------------- */
 
 void final_begin(void *);
-/* Learns of a completed operation. A worker tries its one final operation again if that has failed. */
-void final_learn(struct generator *, struct worker *, const struct op *);
-bool final_is_over(struct generator *); /* as probing_is_over() */
-
-/* ---- inspection.c --------------------------------------------------------------------- */
-
-/* Learns of a completed operation. */
-void inspection_learn(struct generator *, const struct worker *, const struct op *);
-bool inspection_is_over(struct generator *); /* does what is due, and returns whether the inspection is over */
 
 #endif

@@ -33,7 +33,8 @@ generator_trace(struct generator *g)
 		g->options->spectator->recorded(g->options->spectator->arg);
 }
 
-static void
+/* Returns the copy in the history. */
+static const struct op *
 record(struct generator *g, const struct op *op)
 {
 	struct op *kept = history_append(g->history, op);
@@ -41,6 +42,7 @@ record(struct generator *g, const struct op *op)
 	generator_trace(g);
 	loop_mix_number(g->loop, (uint64_t)kept->time);
 	loop_mix_number(g->loop, (uint64_t)kept->type << 32 | (uint32_t)kept->process);
+	return kept;
 }
 
 static void
@@ -67,15 +69,11 @@ completed(void *arg, const struct op *completion)
 
 	op.time = generator_elapsed(g);
 	op.index = -1;
-	record(g, &op);
+	op = *record(g, &op);
 	count_completion(g, worker, &op);
-	if (g->progress.phase == PHASE_LIVENESS)
-		probing_learn(g, worker, &op);
-	if (g->progress.phase == PHASE_FINAL)
-		final_learn(g, worker, &op);
-	if (g->inspection != NULL)
-		inspection_learn(g, worker, &op);
-	else if (g->options->workload->generator.update != NULL && !list_has_finals(g))
+	if (g->asking.source != NULL && g->asking.source->learn != NULL)
+		g->asking.source->learn(g->asking.arg, worker, &op);
+	if (g->progress.phase != PHASE_DONE && g->options->workload->generator.update != NULL && !list_has_finals(g))
 		g->options->workload->generator.update(g->state, &g->history->arena, worker->index, &op);
 	reaction_to_answer(g, worker, &op);
 	if (op.type == OP_INFO) {
@@ -113,7 +111,7 @@ keep_op(struct generator *g, const struct worker *worker, const struct op *op)
 	    .extra = op->extra,
 	};
 
-	if (g->options->schedule.recorder != NULL && g->inspection == NULL && g->asking == ASKING_NOBODY)
+	if (g->options->schedule.recorder != NULL && (g->asking.source == NULL || g->asking.source->is_listed))
 		g->options->schedule.recorder->op(g->options->schedule.recorder->arg, &kept);
 }
 

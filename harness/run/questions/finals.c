@@ -68,9 +68,12 @@ conclude(struct generator *g, struct worker *worker)
 	generator_invoke(g, worker, &next, workload->generator.final.flagged);
 }
 
-void
-final_learn(struct generator *g, struct worker *worker, const struct op *op)
+/* A worker tries its one final operation again if that has failed. */
+static void
+learn(void *arg, struct worker *worker, const struct op *op)
 {
+	const struct generator *g = arg;
+
 	if (op->type != OP_OK && test_forbids_refusals(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
 		worker->final_due = op->time + RETRY_NS;
 }
@@ -117,24 +120,25 @@ note_maelstroms_end(struct generator *g)
 	net_find_service_request(g->net, &progress->asker, &progress->service);
 }
 
-/*
- * Does everything that is due. Returns whether the final phase is over. A busy worker may have more to do afterwards.
- */
-bool
-final_is_over(struct generator *g)
+static int64_t
+ask(void *arg)
 {
+	struct generator *g = arg;
+
 	note_maelstroms_end(g);
 	for (;;) {
 		int64_t when;
 		int place = next_final(g, &when);
 
 		if (is_cut_off(g, when))
-			return g->free_count == g->options->concurrency || generator_wake_at(g, NEVER);
+			return NEVER;
 		if (when > generator_elapsed(g))
-			return generator_wake_at(g, g->progress.started + when);
+			return when;
 		conclude(g, generator_take(g, place));
 	}
 }
+
+static const struct question_source finals = {.ask = ask, .learn = learn, .is_listed = true};
 
 void
 final_begin(void *arg)
@@ -145,5 +149,6 @@ final_begin(void *arg)
 	g->progress.phase = PHASE_FINAL;
 	g->progress.final_from = g->history->count;
 	g->first_cutoff = g->final_cutoff = limit_s > 0 ? generator_elapsed(g) + limit_s * S_NS : NEVER;
+	asking_begin(g, &finals, g, 0);
 	generator_advance(g);
 }

@@ -13,12 +13,11 @@
 #ifndef INSPECTION_H
 #define INSPECTION_H
 
+#include "asking.h"
 #include "harness/run/run.h"
 #include "harness/run/workload/rules.h"
 
 #define INSPECTION_ROUNDS_MAX 400 /* a node may show a long log message by message */
-
-struct generator;
 
 /* Zero-initialise it. Times are on the clock of the history. */
 struct inspection {
@@ -39,15 +38,15 @@ struct inspection {
 	int64_t caught_up;        /* when that error, or the one that has failed the test, was gone */
 
 	/* The rounds. */
+	struct generator *generator;
 	struct check_options options;
 	size_t from;     /* for each review */
 	bool has_failed; /* whether the checker has found a fault already */
 	int rounds;
-	int64_t due, pause_ns; /* when the present round begins, and the pause that it has waited for */
-	int64_t deadline;      /* a round from then on that gets no further is the last one */
-	uint64_t least_wrong;  /* the least that was wrong since the last review without an error; 0: nothing */
-	uint64_t least_open;   /* the same for its questions */
-	int64_t progressed;    /* when either has last fallen */
+	struct pace pace;
+	uint64_t least_wrong; /* the least that was wrong since the last review without an error; 0: nothing */
+	uint64_t least_open;  /* the same for its questions */
+	int64_t progressed;   /* when either has last fallen */
 	enum {
 		DOUBT_NONE,
 		DOUBT_OPEN,        /* an error has outlasted the recovery */
@@ -68,7 +67,7 @@ bool inspection_prepare(struct inspection *, struct generator *, bool has_failed
  * Begins to ask them. The generator calls its `done` again at the end. The operations go to `history`, which is the
  * run's or a copy of it.
  */
-void inspection_begin(struct inspection *, struct generator *, struct history *);
+void inspection_begin(struct inspection *, struct history *);
 /* Frees its review. */
 void inspection_free(struct inspection *);
 

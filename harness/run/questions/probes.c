@@ -84,12 +84,6 @@ draw_due(struct generator *g)
 	return NEVER;
 }
 
-static int64_t
-earlier(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /*
  * A list does not say where the first of two phases ends. That one ends with its proof, as it did when recorded.
  * Without a proof, the recorded phase lasted until its deadline, and so does that of an exact list.
@@ -104,12 +98,60 @@ is_proven(struct generator *g)
 	return g->liveness.has_cores && liveness_is_complete(&g->liveness);
 }
 
+/* Operations in flight are waited for, since they may still fail. */
+static int64_t
+ask(void *arg)
+{
+	struct generator *g = arg;
+
+	for (;;) {
+		const int64_t now = loop_now(g->loop), listed = list_is_given(g) ? list_due(g) : NEVER,
+			      drawn = draw_due(g), due = MIN(MIN(listed, drawn), g->cutoff);
+
+		if (now >= g->cutoff || is_proven(g))
+			return NEVER;
+		if (due > now)
+			return due - g->progress.started;
+		if (listed <= now)
+			list_invoke(g, generator_take(g, list_place(g, false)), false);
+		else
+			probe(g);
+	}
+}
+
+/* The next probe comes later than this completion, so that a recorded list keeps their order. */
+static void
+learn(void *arg, struct worker *worker, const struct op *op)
+{
+	struct generator *g = arg;
+
+	liveness_learn(&g->liveness, &g->history->arena, worker->node, op);
+	if (g->due <= loop_now(g->loop))
+		g->due = loop_now(g->loop) + 1;
+}
+
+static int64_t
+end_round(void *arg)
+{
+	struct generator *g = arg;
+	const bool has_encore =
+	    !g->liveness.has_cores && !list_is_given(g) && is_proven(g) && liveness_encore(&g->liveness, g->history);
+
+	return has_encore ? 0 : NEVER;
+}
+
+static const struct question_source probes = {.ask = ask, .learn = learn, .end_round = end_round, .is_listed = true};
+
+/* ---- the steps of the phase ------------------------------------------------ */
+
 /* Begins a phase, whose first probe is due at that time. It asks all nodes that have clients. */
 static void
 begin_phase(struct generator *g, int64_t start)
 {
 	g->due = start + 1; /* later than the phase before, which is how a recorded list tells them apart */
 	g->cutoff = start + (int64_t)(g->options->schedule.liveness_s * (double)S_NS);
+	g->liveness_step = STEP_PROBES;
+	asking_begin(g, &probes, g, 0);
 	liveness_free(&g->liveness);
 	liveness_begin(&g->liveness, g->options, list_has_probes(g), start);
 	for (int node = 0; node < g->options->cluster.node_count; node++)
@@ -155,7 +197,7 @@ begin_with_survivors(struct generator *g, const struct outage *outage, int64_t s
 	if (survivors == NULL)
 		return false;
 	g->survivors = survivors_begin(g, outage, survivors, MAX(start - g->progress.started, quiet));
-	g->asking = ASKING_BEFORE_PROBES;
+	g->liveness_step = STEP_BEFORE_PROBES;
 	return true;
 }
 
@@ -181,73 +223,26 @@ end_with_cores(struct generator *g)
 		begin_healed(g);
 		return;
 	}
-	g->asking = ASKING_AFTER_PROBES;
+	g->liveness_step = STEP_AFTER_PROBES;
 	survivors_resume(g->survivors);
 }
 
 /* If keys may be read-only, the probes might draw only those, so they are left out. */
-static void
-end_questions(struct generator *g)
+bool
+probing_continues(struct generator *g)
 {
-	const bool is_last = g->asking == ASKING_AFTER_PROBES;
-
-	g->asking = ASKING_NOBODY;
-	if (is_last)
+	g->liveness.ended = loop_now(g->loop);
+	if (g->liveness_step == STEP_PROBES
+		? !g->liveness.has_cores || !is_proven(g) || !liveness_is_proven(&g->liveness)
+		: survivors_have_failed(g->survivors))
+		return false;
+	if (g->liveness_step == STEP_AFTER_PROBES)
 		begin_healed(g);
-	else if (g->options->nemesis.core.read_only)
+	else if (g->liveness_step == STEP_PROBES || g->options->nemesis.core.read_only)
 		end_with_cores(g);
 	else
 		begin_with_cores(g, loop_now(g->loop));
-}
-
-/* The next probe comes later than this completion, so that a recorded list keeps their order. */
-void
-probing_learn(struct generator *g, const struct worker *worker, const struct op *op)
-{
-	if (g->asking != ASKING_NOBODY) {
-		survivors_learn(g->survivors, worker->node);
-		return;
-	}
-	liveness_learn(&g->liveness, &g->history->arena, worker->node, op);
-	if (g->due <= loop_now(g->loop))
-		g->due = loop_now(g->loop) + 1;
-}
-
-/* Operations under way are waited for, since they may still fail. */
-bool
-probing_is_over(struct generator *g)
-{
-	for (;;) {
-		int64_t now = loop_now(g->loop), listed = list_is_given(g) ? list_due(g) : NEVER;
-		int64_t due = earlier(earlier(listed, draw_due(g)), g->cutoff);
-		bool is_idle = g->free_count == g->options->concurrency;
-
-		g->liveness.ended = now;
-		if (g->asking != ASKING_NOBODY) {
-			if (!survivors_are_done(g->survivors))
-				return false;
-			if (survivors_have_failed(g->survivors)) {
-				g->asking = ASKING_NOBODY;
-				return true;
-			}
-			end_questions(g);
-			continue;
-		}
-		if (is_idle && g->liveness.has_cores && is_proven(g) && liveness_is_proven(&g->liveness)) {
-			end_with_cores(g);
-			continue;
-		}
-		if (is_idle && !list_is_given(g) && is_proven(g) && liveness_encore(&g->liveness, g->history))
-			continue;
-		if (now >= g->cutoff || is_proven(g))
-			return is_idle || generator_wake_at(g, NEVER);
-		if (due > now)
-			return generator_wake_at(g, due);
-		if (listed <= now)
-			list_invoke(g, generator_take(g, list_place(g, false)), false);
-		else
-			probe(g);
-	}
+	return true;
 }
 
 void

@@ -1,4 +1,4 @@
-/* The client stays open throughout, so that a late reply to it breaks no rule. */
+/* One client goes through the series in order, until one of them is proven. */
 #include "rechecks.h"
 
 #include <string.h>
@@ -12,28 +12,17 @@
 
 #define ROUND_NS S_NS /* in which each node of a series is asked once */
 
-static void try_once(void *);
-
 static int
 node_count(const struct rechecks *r)
 {
-	return r->series->node != NULL ? 1 : r->test->cluster.node_count;
-}
-
-static int64_t
-settle_ns(const struct rechecks *r)
-{
-	const struct check_options options = judge_options(r->test);
-
-	return fault_free_begin(&options).settle_ns;
+	return r->series->node != NULL ? 1 : r->generator->options->cluster.node_count;
 }
 
 /* Some clients take certain errors for results. Of their errors, only the one that has ended the series counts. */
 static bool
 is_served(const struct rechecks *r, enum answer answer, const struct value *body)
 {
-	const struct check_options options = judge_options(r->test);
-	const struct workload *workload = r->test->workload;
+	const struct workload *workload = r->generator->options->workload;
 	const char *error;
 	bool definite;
 
@@ -41,61 +30,64 @@ is_served(const struct rechecks *r, enum answer answer, const struct value *body
 		return answer == ANSWER_REPLY;
 	error = error_body_name(body, &definite);
 	if (workload->client.expects_error != NULL &&
-	    strcmp(error, op_error_name(&r->history->ops[r->series->last])) != 0)
+	    strcmp(error, op_error_name(&r->generator->history->ops[r->series->last])) != 0)
 		return true;
-	return !refusing_counts(workload, &options, error, loop_now(r->loop) - r->sent);
+	return !refusing_counts(workload, &r->options, error, generator_elapsed(r->generator) - r->sent);
+}
+
+static bool
+is_over(const struct rechecks *r)
+{
+	return r->series->count == 0 || r->proof != NULL;
 }
 
 static void
 on_answer(void *arg, enum answer answer, const struct value *body)
 {
 	struct rechecks *r = arg;
-	const int64_t now = loop_now(r->loop);
+	const int64_t now = generator_elapsed(r->generator), settle_ns = fault_free_begin(&r->options).settle_ns;
 
 	if (is_served(r, answer, body)) {
 		r->tries = 0;
 		r->series++;
-	} else if (r->tries >= REFUSING_MIN * node_count(r) &&
-		   now >= MAX(r->began, r->origin + settle_ns(r)) + settle_ns(r)) {
+	} else if (r->tries >= REFUSING_MIN * node_count(r) && now >= MAX(r->began, settle_ns) + settle_ns) {
 		r->series->retried_ns = now - r->began;
 		r->proof = r->series;
 	}
-	if (r->series->count == 0 || r->proof != NULL)
-		loop_stop(r->loop);
+	r->generator->asking.is_waiting = false;
+	if (is_over(r))
+		generator_advance(r->generator);
 	else
-		loop_at(r->loop, MAX(now, r->sent + ROUND_NS / node_count(r)), try_once, r);
+		asking_wake_at(r->generator, r->sent + ROUND_NS / node_count(r));
 }
 
-static void
-try_once(void *arg)
+static int64_t
+ask(void *arg)
 {
 	struct rechecks *r = arg;
-	const char *node = r->series->node != NULL ? r->series->node : r->test->cluster.nodes[r->tries % node_count(r)];
+	struct generator *g = r->generator;
+	const char *node;
 
-	r->sent = loop_now(r->loop);
+	if (is_over(r) || g->asking.is_waiting)
+		return NEVER;
+	node = r->series->node != NULL ? r->series->node : g->options->cluster.nodes[r->tries % node_count(r)];
+	r->sent = generator_elapsed(g);
 	if (r->tries++ == 0)
 		r->began = r->sent;
-	client_request(r->client, node, &r->history->arena, r->history->ops[r->series->last].refused,
-	    settle_ns(r) / MS_NS, on_answer, r);
+	g->asking.is_waiting = true;
+	client_request(r->client, node, &g->history->arena, g->history->ops[r->series->last].refused,
+	    fault_free_begin(&r->options).settle_ns / MS_NS, on_answer, r);
+	return NEVER;
 }
 
 void
-rechecks_begin(struct rechecks *r, struct clients *clients, struct generator *g, struct run *run,
-    const struct test_options *test, struct refusal_series *all)
+rechecks_begin(struct rechecks *r, struct generator *g, struct refusal_series *all)
 {
-	*r = (struct rechecks){.loop = clients->loop,
-	    .client = client_open(clients),
-	    .history = &run->history,
-	    .test = test,
-	    .series = all,
-	    .origin = run->remarks.origin};
-	generator_heal(g, 0); /* a partition that has dropped nothing so far */
-	loop_after(r->loop, 0, try_once, r);
-}
+	static const struct question_source source = {.ask = ask};
 
-void
-rechecks_end(struct rechecks *r)
-{
-	client_close(r->client);
-	r->client = NULL;
+	*r = (struct rechecks){
+	    .generator = g, .options = judge_options(g->options), .client = asking_open_client(g), .series = all};
+	generator_heal(g, 0); /* a fault that has touched nothing so far */
+	asking_begin(g, &source, r, 0);
+	asking_wake_at(g, 0);
 }

@@ -6,28 +6,23 @@
 #ifndef RECHECKS_H
 #define RECHECKS_H
 
-#include "harness/cluster/client.h"
+#include "asking.h"
 #include "harness/run/judge/refusing.h"
-#include "harness/run/run.h"
 
 /* Zero-initialise it. */
 struct rechecks {
 	const struct refusal_series *proof; /* the series whose rechecks have all failed; NULL: there is none */
 
 	/* Private. */
-	struct loop *loop;
+	struct generator *generator;
+	struct check_options options;
 	struct client *client;
-	struct history *history;
-	const struct test_options *test;
 	struct refusal_series *series; /* the present one */
 	int tries;                     /* for that */
-	int64_t origin, began, sent;   /* on the loop's clock: 0 in the history, the first try, and the latest one */
+	int64_t began, sent;           /* the first try, and the latest one */
 };
 
-/* Begins with a list that is not empty. Then run the loop, which this stops in the end. */
-void rechecks_begin(struct rechecks *, struct clients *, struct generator *, struct run *, const struct test_options *,
-    struct refusal_series *);
-/* Closes the client. */
-void rechecks_end(struct rechecks *);
+/* Begins with a list that is not empty. The generator calls its `done` again at the end. */
+void rechecks_begin(struct rechecks *, struct generator *, struct refusal_series *);
 
 #endif

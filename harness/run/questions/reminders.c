@@ -1,4 +1,4 @@
-/* Each reminder has a client of its own, which stays open, so that a late reply to it breaks no rule. */
+/* Each reminder has a client of its own. Its answer is noticed at the next look. */
 #include "reminders.h"
 
 #include <sys/param.h>
@@ -13,9 +13,9 @@
 
 struct reminder {
 	struct reminders *all;
-	size_t index;          /* of its operation; the history may move while nodes restart */
-	struct client *client; /* NULL: it has been closed */
-	int64_t sent;          /* on the loop's clock */
+	size_t index; /* of its operation; the history may move while nodes restart */
+	struct client *client;
+	int64_t sent;
 	bool is_waiting, is_answered;
 };
 
@@ -61,22 +61,21 @@ has_open_request(const struct reminders *all, int64_t now)
 {
 	const struct history *h = all->history;
 
-	for (size_t i = h->count; i-- > 0 && all->origin + h->ops[i].time + all->wait_ns > now;) {
-		const struct op *op = &h->ops[i];
+	for (size_t i = h->count; i-- > 0 && h->ops[i].time + all->wait_ns > now;) {
+		const struct overdue *o = h->ops[i].overdue;
+		const int64_t sent = o != NULL ? o->sent - all->generator->progress.started : 0;
 
-		if (op->overdue != NULL && op->overdue->reply == NULL && op->overdue->sent + all->wait_ns > now &&
-		    op->overdue->sent >= all->open_from)
+		if (o != NULL && o->reply == NULL && sent + all->wait_ns > now && sent >= all->open_from)
 			return true;
 	}
 	return false;
 }
 
-static void
-look(void *arg)
+static int64_t
+ask(void *arg)
 {
 	struct reminders *all = arg;
-	struct loop *loop = all->clients->loop;
-	const int64_t now = loop_now(loop);
+	const int64_t now = generator_elapsed(all->generator);
 	bool goes_on = has_open_request(all, now);
 
 	for (struct reminder *r = all->items; r < all->items + all->count; r++) {
@@ -86,28 +85,26 @@ look(void *arg)
 		repeat(r, now);
 		goes_on = true;
 	}
-	if (goes_on)
-		loop_after(loop, LOOK_NS, look, all);
-	else
-		loop_stop(loop);
+	return goes_on ? now + LOOK_NS : NEVER;
 }
 
 /* Under --fail-on no-reply a single request without an excuse is enough, so reminders would only add rows. */
 static void
-add_reminders(struct reminders *all, const struct run *run, const struct test_options *test, int64_t now)
+add_reminders(struct reminders *all, const struct run *run, int64_t now)
 {
 	struct arena *arena = &all->history->arena;
 	const struct silence_tail *tails = silence_tails(arena, all->history);
 	size_t count = 0;
 
-	while ((test->check.choice.fail_on == NULL || run->first_fault_ns != INT64_MAX) && tails[count].count > 0)
+	while ((all->generator->options->check.choice.fail_on == NULL || run->first_fault_ns != INT64_MAX) &&
+	       tails[count].count > 0)
 		count++;
 	all->items = arena_zero(arena, (count + 1) * sizeof(*all->items));
 	for (size_t i = 0; i < count; i++)
 		if (tails[i].last->refused != NULL)
 			all->items[all->count++] = (struct reminder){.all = all,
 			    .index = (size_t)(tails[i].last - all->history->ops),
-			    .client = client_open(all->clients),
+			    .client = asking_open_client(all->generator),
 			    .sent = now};
 }
 
@@ -124,47 +121,29 @@ settled_at(const struct history *h, const struct check_options *options)
 				       : 0;
 }
 
-static void
-end_faults(struct reminders *all, struct generator *g, const struct check_options *options)
-{
-	int64_t settled;
-
-	if (silence_tails(&all->history->arena, all->history)->count > 0)
-		generator_heal(g, 0);
-	settled = settled_at(all->history, options);
-	all->open_from = settled != INT64_MAX ? all->origin + settled : INT64_MAX;
-}
-
 bool
-reminders_begin(struct reminders *all, struct clients *clients, struct generator *g, struct run *run,
-    const struct test_options *test)
+reminders_begin(struct reminders *all, struct generator *g, const struct run *run)
 {
-	const struct check_options options = judge_options(test);
-	const int64_t now = loop_now(clients->loop);
+	static const struct question_source source = {.ask = ask};
+	const struct check_options options = judge_options(g->options);
+	const int64_t now = generator_elapsed(g);
 
-	*all = (struct reminders){.clients = clients,
-	    .history = &run->history,
-	    .origin = run->remarks.origin,
-	    .wait_ns = silence_wait_ns(&run->history, &options)};
-	if (run->first_fault_ns != INT64_MAX)
-		end_faults(all, g, &options);
-	if (all->open_from == INT64_MAX)
+	*all =
+	    (struct reminders){.generator = g, .history = g->history, .wait_ns = silence_wait_ns(g->history, &options)};
+	if (run->first_fault_ns != INT64_MAX) {
+		if (silence_tails(&g->history->arena, g->history)->count > 0)
+			generator_heal(g, 0);
+		all->open_from = settled_at(g->history, &options);
+	}
+	if (all->open_from == NEVER)
 		return false;
 	all->until = MAX(now, all->open_from) + all->wait_ns;
-	add_reminders(all, run, test, now);
+	add_reminders(all, run, now);
 	if (all->count == 0 && !has_open_request(all, now))
 		return false;
-	loop_after(clients->loop, LOOK_NS, look, all);
+	asking_begin(g, &source, all, 0);
+	asking_wake_at(g, now + LOOK_NS);
 	return true;
-}
-
-void
-reminders_end(struct reminders *all)
-{
-	for (struct reminder *r = all->items; r != NULL && r < all->items + all->count; r++) {
-		client_close(r->client);
-		r->client = NULL;
-	}
 }
 
 enum reminded

@@ -7,27 +7,24 @@
 #ifndef REMINDERS_H
 #define REMINDERS_H
 
-#include "harness/cluster/client.h"
+#include "asking.h"
 #include "harness/run/run.h"
 
 struct reminder;
 
 /* Zero-initialise it. */
 struct reminders {
-	struct clients *clients;
+	struct generator *generator;
 	struct history *history;
 	struct reminder *items;
 	size_t count;
-	int64_t origin, wait_ns; /* the loop's time at 0 in the history, and silence_wait_ns() */
-	int64_t open_from;       /* an earlier request may have been lost in a fault, so nobody waits for its reply */
-	int64_t until;           /* on the loop's clock */
+	int64_t wait_ns;   /* silence_wait_ns() */
+	int64_t open_from; /* an earlier request may have been lost in a fault, so nobody waits for its reply */
+	int64_t until;     /* when the reminders end */
 };
 
-/* Returns whether there is anything to wait for. Then run the loop, which this stops in the end. */
-bool reminders_begin(
-    struct reminders *, struct clients *, struct generator *, struct run *, const struct test_options *);
-/* Closes the clients. The outcome stays in the history's arena. */
-void reminders_end(struct reminders *);
+/* Returns whether there is anything to wait for. Then the generator calls its `done` again at the end. */
+bool reminders_begin(struct reminders *, struct generator *, const struct run *);
 
 /* Returns what has become of the reminders for the last operation of a tail. */
 enum reminded { REMINDED_NEVER, REMINDED_IN_VAIN, REMINDED_AND_ANSWERED };

@@ -24,7 +24,7 @@
 /* The client of one survivor. Times are on the clock of the history. */
 struct asker {
 	size_t key; /* it has finished the keys before this one */
-	int64_t due, pause_ns;
+	struct pace pace;
 	int failures; /* of its current question */
 	size_t first_failure;
 	size_t pages; /* the reads of its current log */
@@ -43,10 +43,9 @@ struct survivor_check {
 	bool is_writing;
 	void (*plan_writes)(struct survivor_check *); /* for when the survivors agree; NULL: the step ends then */
 	int rounds;
-	int64_t round_began, pause_ns;
+	struct pace pace; /* of the rounds */
 	uint64_t least_wrong;
 	size_t item_count;
-	int64_t progressed; /* when one of these two last changed */
 
 	struct review review;
 	bool has_failed; /* the review says how */
@@ -56,12 +55,6 @@ static int
 node_count_of(const struct survivor_check *s)
 {
 	return s->effects.outage.node_count;
-}
-
-static int64_t
-longer_pause(const struct survivor_check *s, int64_t pause_ns)
-{
-	return MAX(MIN(2 * pause_ns, s->patience_ns / PAUSE_MAX_PART), FIRST_PAUSE_NS);
 }
 
 static void
@@ -77,9 +70,11 @@ renew_review(struct survivor_check *s)
 static void
 begin_round(struct survivor_check *s, int64_t time)
 {
-	s->round_began = time;
+	s->pace.due = time;
 	for (int node = 0; node < node_count_of(s); node++)
-		s->askers[node] = (struct asker){.due = time + (1 + node) * MS_NS};
+		s->askers[node] = (struct asker){
+		    .pace = {
+			.due = time + (1 + node) * MS_NS, .least_ns = s->pace.least_ns, .most_ns = s->pace.most_ns}};
 }
 
 static void
@@ -100,7 +95,7 @@ begin_reading(struct survivor_check *s, int64_t time)
 	survivors_note(&s->effects);
 	s->is_writing = false;
 	s->rounds = 0;
-	s->pause_ns = 0;
+	s->pace.pause_ns = 0;
 	s->least_wrong = UINT64_MAX;
 	s->pages_max = s->effects.history->count;
 	plan_reads(s, time);
@@ -216,38 +211,40 @@ judge_round(struct survivor_check *s)
 	if (++s->rounds < ROUNDS_MAX && (all < s->least_wrong || e->item_count > s->item_count)) {
 		s->least_wrong = all;
 		s->item_count = e->item_count;
-		s->progressed = generator_elapsed(s->generator);
+		s->pace.deadline = generator_elapsed(s->generator) + s->patience_ns;
 	}
 	return all > 0;
 }
 
-/* Returns whether another round follows. */
-static bool
-end_round(struct survivor_check *s)
+static int64_t
+end_round(void *arg)
 {
+	struct survivor_check *s = arg;
 	const int64_t now = generator_elapsed(s->generator);
 
+	if (s->has_failed)
+		return NEVER;
 	if (s->is_writing && insist_on_writes(s)) {
 		begin_round(s, now);
 	} else if (s->is_writing) {
 		begin_reading(s, now);
 	} else if (!judge_round(s)) {
 		if (s->plan_writes == NULL)
-			return false;
+			return NEVER;
 		begin_writing(s);
-	} else if (s->round_began - s->progressed < s->patience_ns) {
-		s->pause_ns = longer_pause(s, s->pause_ns);
-		plan_reads(s, now + s->pause_ns);
+	} else if (pace_repeat(&s->pace, now)) {
+		plan_reads(s, s->pace.due);
 	} else {
 		s->has_failed = true;
+		return NEVER;
 	}
-	return !s->has_failed;
+	return s->pace.due;
 }
 
 /* ---- questions ------------------------------------------------------------- */
 
 static void
-ask(struct survivor_check *s, int node, const struct checked_key *key)
+ask_key(struct survivor_check *s, int node, const struct checked_key *key)
 {
 	struct generator *g = s->generator;
 	struct key_request request = {.arena = &g->history->arena, .key = key->key, .offset = key->views[node].offset};
@@ -279,32 +276,26 @@ advance(struct survivor_check *s, int node)
 		if (e->keys[asker->key].views[node].ask == ASK_NOTHING) {
 			asker->key++;
 			asker->pages = 0;
-		} else if (asker->due > generator_elapsed(s->generator)) {
-			return asker->due;
+		} else if (asker->pace.due > generator_elapsed(s->generator)) {
+			return asker->pace.due;
 		} else {
-			ask(s, node, &e->keys[asker->key]);
+			ask_key(s, node, &e->keys[asker->key]);
 		}
 	}
 	return NEVER;
 }
 
-bool
-survivors_are_done(struct survivor_check *s)
+static int64_t
+ask(void *arg)
 {
-	struct generator *g = s->generator;
+	int64_t due = NEVER;
 
-	do {
-		int64_t due = generator_elapsed(g) < s->round_began ? s->round_began : NEVER;
+	for (int node = 0; node < node_count_of(arg); node++) {
+		const int64_t next = advance(arg, node);
 
-		for (int node = 0; node < node_count_of(s); node++) {
-			const int64_t next = advance(s, node);
-
-			due = MIN(due, next);
-		}
-		if (due < NEVER || g->free_count < g->options->concurrency)
-			return generator_wake_at(g, due < NEVER ? g->progress.started + due : NEVER);
-	} while (!s->has_failed && end_round(s));
-	return true;
+		due = MIN(due, next);
+	}
+	return due;
 }
 
 /* The pauses are random, so that requests which have collided do not meet again. */
@@ -313,35 +304,41 @@ learn_failure(struct survivor_check *s, struct asker *asker, const struct op *op
 {
 	const struct history *history = s->effects.history;
 
-	if (asker->failures++ == 0)
-		asker->first_failure = history->count - 1;
-	asker->pause_ns = longer_pause(s, asker->pause_ns);
-	asker->due += (int64_t)random_below(&s->random, (uint64_t)asker->pause_ns);
-	if (s->has_failed || op_partner(history, op)->time - history->ops[asker->first_failure].time < s->patience_ns)
+	if (s->has_failed)
 		return;
+	if (asker->failures++ == 0) {
+		asker->first_failure = history->count - 1;
+		asker->pace.deadline = op->time + s->patience_ns;
+	}
+	asker->pace.due = op_partner(history, op)->time;
+	if (pace_repeat(&asker->pace, op->time)) {
+		asker->pace.due = op->time + MS_NS + (int64_t)random_below(&s->random, (uint64_t)asker->pace.pause_ns);
+		return;
+	}
 	s->has_failed = true;
 	renew_review(s);
 	survivors_tell_stuck(
 	    &s->review, &s->effects.keys[asker->key], asker->first_failure, history->count - 1, asker->failures);
 }
 
-void
-survivors_learn(struct survivor_check *s, int node)
+static void
+learn(void *arg, struct worker *worker, const struct op *op)
 {
+	struct survivor_check *s = arg;
+	const int node = worker->node;
 	struct effects *e = &s->effects;
 	struct asker *asker = &s->askers[node];
 	struct key_view *view = &e->keys[asker->key].views[node];
-	const struct op *op = &e->history->ops[e->history->count - 1];
 	const bool is_answer = liveness_is_answer(s->generator->options->workload, op);
 	const int64_t offset = view->offset;
 
-	asker->due = op->time + MS_NS;
 	if (!is_answer && view->ask != ASK_WRITE_ONCE) {
 		learn_failure(s, asker, op);
 		return;
 	}
 	asker->failures = 0;
-	asker->pause_ns = 0;
+	asker->pace.due = op->time + MS_NS;
+	asker->pace.pause_ns = 0;
 	if (view->ask == ASK_READ)
 		survivors_note_read(e, asker->key, node);
 	else if (is_answer)
@@ -351,6 +348,8 @@ survivors_learn(struct survivor_check *s, int node)
 	if (view->offset == offset || asker->pages++ > s->pages_max)
 		view->ask = ASK_NOTHING;
 }
+
+static const struct question_source source = {.ask = ask, .learn = learn, .end_round = end_round};
 
 /* ---- beginning and end ----------------------------------------------------- */
 
@@ -369,9 +368,11 @@ survivors_begin(struct generator *g, const struct outage *outage, const bool *su
 	s->effects.options.nodes = o->cluster.nodes;
 	s->askers = memory_zero((size_t)outage->node_count * sizeof(*s->askers));
 	s->patience_ns = (int64_t)(o->schedule.liveness_s * (double)S_NS);
+	s->pace = (struct pace){.least_ns = FIRST_PAUSE_NS, .most_ns = s->patience_ns / PAUSE_MAX_PART};
 	random_seed(&s->random, o->seed, "survivors", 0);
 	s->plan_writes = plan_one_write;
 	begin_reading(s, time);
+	asking_begin(g, &source, s, time);
 	return s;
 }
 
@@ -380,6 +381,7 @@ survivors_resume(struct survivor_check *s)
 {
 	s->plan_writes = plan_all_writes;
 	begin_reading(s, generator_elapsed(s->generator));
+	asking_begin(s->generator, &source, s, s->pace.due);
 }
 
 bool

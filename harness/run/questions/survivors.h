@@ -23,10 +23,6 @@ struct survivor_check;
 struct survivor_check *survivors_begin(struct generator *, const struct outage *, const bool *survivors, int64_t time);
 /* Begins step 3. */
 void survivors_resume(struct survivor_check *);
-/* Does what is due, and returns whether the step is over. */
-bool survivors_are_done(struct survivor_check *);
-/* Learns that the last entry of the history has completed a question to this node. */
-void survivors_learn(struct survivor_check *, int node);
 /* Returns whether the survivors have broken a promise. */
 bool survivors_have_failed(const struct survivor_check *);
 /*
