@@ -11,6 +11,8 @@
 
 #define ENCORES_MAX 20
 
+constexpr int EXTENSIONS_MAX = 8;
+
 static int
 count_words(const char *const *words)
 {
@@ -122,6 +124,21 @@ liveness_encore(struct liveness *l, const struct history *history)
 	for (int i = 0; i < l->options->cluster.node_count * l->kinds; i++)
 		l->cells[i].proven = l->cells[i].excused;
 	return true;
+}
+
+bool
+liveness_extend(struct liveness *l)
+{
+	bool has_unasked = false;
+
+	for (int i = 0; i < l->options->cluster.node_count * l->kinds; i++) {
+		const struct liveness_cell *cell = &l->cells[i];
+
+		if (!cell->proven && cell->tries > 0 && !cell->is_follower)
+			return false;
+		has_unasked |= !cell->proven && cell->tries == 0;
+	}
+	return has_unasked && l->extensions++ < EXTENSIONS_MAX;
 }
 
 /* ---- judging an operation ------------------------------------------------------- */

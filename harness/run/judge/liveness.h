@@ -30,6 +30,7 @@ struct liveness {
 	const bool **cores; /* then, by node: a core that it is in, as core_find() returns it */
 	bool asked_only;    /* a kind that was never tried at a node need not be proven there */
 	int encores;        /* see liveness_encore() */
+	int extensions;     /* see liveness_extend() */
 	uint64_t probes, failures;
 	int64_t began, ended; /* nanoseconds on the run's clock */
 	int64_t last_time;    /* of the last completion, as in the history */
@@ -61,6 +62,12 @@ bool liveness_is_proven(const struct liveness *);
  * times. The proof stands whatever comes of them.
  */
 bool liveness_encore(struct liveness *, const struct history *);
+
+/*
+ * For when the time is up. Returns whether the phase deserves its time again, because all that nodes lack is what they
+ * were never asked, or what they refuse as followers. It does so a limited number of times.
+ */
+bool liveness_extend(struct liveness *);
 
 /* Returns a kind of operation by its number: first `liveness.kinds`, then the subkinds, then a NULL name. */
 struct subkind liveness_kind(const struct workload *, int number);

@@ -130,6 +130,18 @@ learn(void *arg, struct worker *worker, const struct op *op)
 		g->due = loop_now(g->loop) + 1;
 }
 
+/* A node cannot fail for a kind of operation that nobody has asked of it. Returns whether the phase gets more time. */
+static bool
+extend(struct generator *g)
+{
+	const int64_t now = loop_now(g->loop);
+
+	if (now < g->cutoff || (list_has_probes(g) && list_is_done(g)) || !liveness_extend(&g->liveness))
+		return false;
+	g->cutoff = now + (int64_t)(g->options->schedule.liveness_s * (double)S_NS);
+	return true;
+}
+
 static int64_t
 end_round(void *arg)
 {
@@ -137,7 +149,7 @@ end_round(void *arg)
 	const bool has_encore =
 	    !g->liveness.has_cores && !list_is_given(g) && is_proven(g) && liveness_encore(&g->liveness, g->history);
 
-	return has_encore ? 0 : NEVER;
+	return has_encore || extend(g) ? 0 : NEVER;
 }
 
 static const struct question_source probes = {.ask = ask, .learn = learn, .end_round = end_round, .is_listed = true};
