@@ -326,6 +326,18 @@ conclude(struct shrinker *m, struct shrunk *minimised, struct shrink_limits limi
 	}
 }
 
+/* A recording may pass although its run has failed, for example if the program is not deterministic. */
+static void
+note_failure(struct shrinker *m, struct shrunk *minimised)
+{
+	if (shrinker_confirm(m))
+		strlcpy(minimised->failure, m->now.failure, sizeof(minimised->failure));
+	else if (m->attempts.rerun->is_cut)
+		minimised->ended = minimised->gave_up = true;
+	else if (m->attempts.obstacle[0] == '\0')
+		strlcpy(m->attempts.obstacle, SHRUNK_PASSES, sizeof(m->attempts.obstacle));
+}
+
 /* ---- beginning and end ------------------------------------------------------------ */
 
 static void
@@ -365,19 +377,20 @@ shrink(struct shrunk *minimised, const struct options *options, const struct cho
 	} else if (recorded && m.now.failure[0] != '\0') {
 		strlcpy(m.attempts.wanted, m.now.failure, sizeof(m.attempts.wanted));
 		attempts_limit_each(&m.attempts, m.now.hash != 0 ? m.now.work : 0);
-		if (failure_ends_run(m.now.failure))
-			shrinker_outlast_failure(&m);
 		if (!limits.is_given && failure_is_flood(m.now.failure))
 			limits.seconds = MIN(limits.seconds, SHRINK_FLOOD_S);
 		m.is_costly = !is_affordable(&m, limits);
 		m.now.parts.options.test.budgets =
 		    budgets_of_failure(m.now.parts.arena, &m.now.parts.options.test, m.now.failure);
 		limits.only_records |= failure_has(m.now.failure, BUDGETS_OF_WHOLE_RUN);
+		if (!limits.only_records && (!m.is_costly || failure_ends_run(m.now.failure)))
+			shrinker_confirm(&m);
 		if (!limits.only_records)
 			shrink_all(&m, minimised, limits);
 		if (!limits.only_records && !minimised->gave_up)
 			conclude(&m, minimised, limits);
-		strlcpy(minimised->failure, m.now.failure, sizeof(minimised->failure));
+		if (!minimised->gave_up)
+			note_failure(&m, minimised);
 		minimised->after = size_of(&m.now.parts);
 	}
 	recorded = recorded && parts_to_scenario(&m.now.parts, &minimised->scenario, error);

@@ -26,6 +26,7 @@ struct run;
 #define SHRINK_FLOOD_S  1.5  /* the budget for a flood or a storm, unless the user gives one: each attempt is costly */
 #define SHRINK_LINE_MAX 1024 /* bytes, with the NUL */
 #define SHRUNK_NO_TIME  "There was no time to shrink this run."
+#define SHRUNK_PASSES   "the recording of this run did not fail in the same way, so there is no scenario"
 
 /* What shrinking may cost. */
 struct shrink_limits {
@@ -59,7 +60,7 @@ struct shrunk_size {
 
 /* The outcome. */
 struct shrunk {
-	char failure[FAILURE_MAX]; /* the signature of the scenario; empty: it does not fail */
+	char failure[FAILURE_MAX]; /* the signature that a run of the scenario has had; empty: none has failed */
 	struct scenario scenario; /* the smallest that still fails; the recorded run if there was no time to minimise */
 	size_t runs;              /* the attempts */
 	bool ended;               /* a limit ended it, so that an even smaller scenario may exist */

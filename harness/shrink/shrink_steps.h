@@ -19,6 +19,7 @@ struct failing {
 	uint64_t hash;              /* of its run */
 	char failure[FAILURE_MAX];  /* the signature of that run */
 	double work;                /* what that run costs */
+	bool is_confirmed;          /* these lists have failed, and not only the run that they were recorded from */
 	bool minimal;               /* shrinker_shrink() has found nothing more to leave out */
 	uint64_t plans_seed;        /* of the adversary that has made its faults (struct nemesis_plan) */
 	struct witnesses witnesses; /* of the run that was recorded */
@@ -90,10 +91,11 @@ struct options shrinker_fair_options(const struct shrinker *);
 /* The same for all of its parts. Free them with parts_free(). */
 struct parts shrinker_fair_parts(const struct shrinker *);
 /*
- * A run that broke off has no recorded end, so its scenario ends with its last operation. If the failure comes later,
- * as from a timer, this lets the scenario last as long as the run would have.
+ * Returns whether the scenario fails, and runs it unless that is known. If the recording of a failure passes, this adds
+ * what the lists leave open: the exact order within an instant, or the end of a run that broke off. If it returns
+ * false, `attempts.rerun` says whether there was no time.
  */
-void shrinker_outlast_failure(struct shrinker *);
+bool shrinker_confirm(struct shrinker *);
 /* Gives a correct node the time to recover again, if the failing one never gets so far. */
 void shrinker_unhurry(struct shrinker *);
 

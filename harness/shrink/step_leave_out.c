@@ -55,6 +55,7 @@ shrinker_take_first(struct shrinker *m, size_t count, attempt_fn *make, void *ar
 	parts_free(&m->now.parts);
 	m->now.parts = parts;
 	m->now.hash = m->attempts.hash;
+	m->now.is_confirmed = true;
 	m->now.minimal = false;
 	m->now.work = m->attempts.last_work;
 	strlcpy(m->now.failure, m->attempts.failure, sizeof(m->now.failure));

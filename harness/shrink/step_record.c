@@ -120,23 +120,36 @@ shrinker_make_fair(struct shrinker *m)
 }
 
 static bool
-fails_again(struct shrinker *m, const struct parts *parts)
+fails_again(struct shrinker *m)
 {
-	rerun_parts(m->attempts.rerun, parts);
-	return failure_is_same(m->attempts.wanted, m->attempts.rerun->failure);
+	struct rerun *rerun = m->attempts.rerun;
+
+	rerun_parts(rerun, &m->now.parts);
+	if ((m->now.is_confirmed = !rerun->is_cut && failure_is_same(m->attempts.wanted, rerun->failure)))
+		strlcpy(m->now.failure, rerun->failure, sizeof(m->now.failure));
+	return m->now.is_confirmed;
 }
 
-void
-shrinker_outlast_failure(struct shrinker *m)
+bool
+shrinker_confirm(struct shrinker *m)
 {
 	struct parts *parts = &m->now.parts;
+	const struct op_list recorded = parts->operations;
 
-	if (parts->operations.end >= 0 || parts->choices.count > 0 || fails_again(m, parts) ||
-	    m->attempts.rerun->is_cut)
-		return;
-	parts->operations.end = MAX(parts->options.test.schedule.time_limit_s * S_NS, parts_last_event(parts));
-	if (!fails_again(m, parts))
-		parts->operations.end = -1;
+	if (m->now.is_confirmed || fails_again(m))
+		return true;
+	if (m->attempts.rerun->is_cut || parts->choices.count > 0)
+		return false;
+	if (recorded.end < 0) { /* the failure may come after the last operation, as from a timer */
+		parts->operations.end = MAX(parts->options.test.schedule.time_limit_s * S_NS, parts_last_event(parts));
+		if (fails_again(m))
+			return true;
+	}
+	parts->operations.is_exact = true;
+	if (fails_again(m))
+		return true;
+	parts->operations = recorded;
+	return false;
 }
 
 void
