@@ -25,8 +25,8 @@
  * op	an operation: its time, the number of its worker, its f, its value, and a
  *	map of its further keys, if any (EDN).
  * final	the same, in the final phase after recovery.
- * end	the earliest end of the main phase. Without this line the main phase
- *	ends with its last operation, or at --time-limit.
+ * end	the earliest end of the main phase, which includes the events of that time.
+ *	Without this line the main phase ends with its last operation, or at --time-limit.
  *	If later operations are listed, for the liveness phase, it also ends with its
  *	last event, unless the word `exactly` follows the time. That word also puts
  *	faults before the operations of the same time, as in a run that draws them.

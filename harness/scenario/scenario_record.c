@@ -18,10 +18,8 @@ void
 scenario_record_first_end(struct buffer *text, const struct test_options *test)
 {
 	const int64_t overtime_s = OVERTIME_S + (test_has_survivors(test) ? SURVIVORS_S : 0);
-	/* A request is affected by retries only if they began before it, even within the same nanosecond. */
-	const bool is_exact = test->schedule.liveness_s > 0 || (test->nemesis.faults & FAULT_BIT(FAULT_RETRY)) != 0;
 
-	scenario_write_end(text, MIN(test->schedule.time_limit_s + overtime_s, SECONDS_MAX) * S_NS, is_exact);
+	scenario_write_end(text, MIN(test->schedule.time_limit_s + overtime_s, SECONDS_MAX) * S_NS, true);
 }
 
 FILE *

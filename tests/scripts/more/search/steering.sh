@@ -95,6 +95,16 @@ check 'an invalid one' records 1 $once --time-limit 9 --nemesis partition
 check 'one of a swarm' records 0 -w lin-kv --node lin-kv --swarm --seed 3
 check 'one that is idle before its liveness phase' records 0 -w members --node members-swim --swarm --seed 5
 check 'one whose faults wait for --core' records 0 -w txn-list-append --node txn-list-append --swarm --seed 31
+last='g-counter-plain --node-count 2 --rate 1 --time-limit 6 --nemesis kill --nemesis-interval 3 --seed 16'
+check 'one whose main phase ends with a fault' records 1 $last
+check 'that fault has the time of the end' has_line "^fault $(awk '$1 == "end" { print $2 }' "$file") start" "$file"
+check 'it is shrunk' says 1 ' 1 of 2 faults: still' "$eddy" sim $last --scenario "$scratch/last"
+check 'to a scenario that fails' expect 1 "$eddy" sim -q --replay "$scratch/last"
+check 'one with a fault and a request at the same instant' records 0 g-counter-retry --seed 936 --node-count 3 \
+	--concurrency 2n --rate 1 --time-limit 4 --nemesis kill --nemesis-interval 1 --transit 0
+check 'one whose nodes are not asked for every kind before --liveness ends' records 0 kafka-plain --seed 6 \
+	--node-count 3 --concurrency 2n --rate 30 --time-limit 8 --nemesis partition --nemesis-interval 2 --liveness 3 \
+	--core majority
 sed 's/exit(0)/abort()/; s/echo_crashes_program/aborts_program/' tests/broken/echo-crashes.c >"$scratch/aborts.c"
 check 'a linked node ends eddy' \
 	expect 134 env EDDY_CHECKED=off "$eddy" sim -w echo --node "$scratch/aborts.c" --record "$file" -- --mistake exit
