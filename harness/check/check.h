@@ -69,7 +69,6 @@ struct check_options {
 	int64_t latency_ms, node_count;
 	double recovery_s;
 	bool is_never_fault_free; /* a scheduler has delayed or dropped messages, and the history does not say where */
-	int64_t harmless_ns;      /* no fault had an effect before this time, whatever the history lists */
 	const char *const *nodes; /* the names of the node_count nodes; NULL: only the history is known */
 	const struct net_stats *net;  /* NULL: messages were not counted, and the results have no :net */
 	const struct trace *messages; /* for a checker that asks for them; NULL: they are not known */

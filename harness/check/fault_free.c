@@ -5,6 +5,7 @@
 #include "harness/value/sentence.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define SETTLE_S     10
 #define SETTLE_S_MAX 1e9
@@ -13,6 +14,7 @@
 struct fault_free
 fault_free_begin(const struct check_options *options)
 {
+	const int64_t first = options->is_never_fault_free ? INT64_MIN : INT64_MAX;
 	double seconds = options->recovery_s > SETTLE_S ? options->recovery_s : SETTLE_S;
 
 	seconds += ROUNDS * (double)options->node_count * (double)options->latency_ms / 1000;
@@ -21,21 +23,12 @@ fault_free_begin(const struct check_options *options)
 	    .ignored = FAULT_BIT(FAULT_DUPLICATE),
 	    .lasting = options->is_never_fault_free ? FOREIGN_FAULT : 0,
 	    .disturbed = options->is_never_fault_free,
-	    .harmless_ns = options->harmless_ns,
+	    .since = {[EXCUSE_SILENCE] = first,
+		[EXCUSE_ERROR] = first,
+		[EXCUSE_LATE_REPLY] = INT64_MAX,
+		[EXCUSE_ANYTHING] = INT64_MAX},
 	    .settle_ns = (int64_t)(seconds * (double)S_NS),
 	};
-}
-
-bool
-fault_free_is_disturbed_by(const struct op *op)
-{
-	const struct fault *fault;
-
-	if (op->process != PROCESS_NEMESIS)
-		return false;
-	if ((fault = fault_of_function(op->f)) != NULL)
-		return strcmp(op->f, fault->start_f) == 0;
-	return fault_stops_one(op->f) || strncmp(op->f, "start-", strlen("start-")) == 0;
 }
 
 const char *
@@ -68,19 +61,39 @@ bit_of(const char *f, bool *ends)
 	return FAULT_BIT(fault - faults);
 }
 
+/* Notes the excuses of an operation that begins a fault, which acted at this time. */
+static void
+note_excuses(struct fault_free *fault_free, const struct fault *fault, bool disturbs, int64_t time)
+{
+	const bool gives[EXCUSES] = {[EXCUSE_SILENCE] = disturbs,
+	    [EXCUSE_ERROR] = true,
+	    [EXCUSE_LATE_REPLY] = fault != NULL && fault->stalls,
+	    [EXCUSE_ANYTHING] = fault == &faults[FAULT_LIE]};
+
+	for (int excuse = 0; excuse < EXCUSES; excuse++)
+		if (gives[excuse])
+			fault_free->since[excuse] = MIN(fault_free->since[excuse], time);
+}
+
 void
 fault_free_note(struct fault_free *fault_free, const struct op *op)
 {
+	const struct value *acted = op_is_client(op) ? NULL : value_get(op->extra, FAULT_ACTED_KEY);
+	const struct fault *fault;
 	unsigned bit;
 	bool ends;
 
-	if (op_is_client(op) || strcmp(op->f, "no-effect") == 0)
+	if (op_is_client(op) || (acted != NULL && acted->type != VALUE_INT) || strcmp(op->f, "no-effect") == 0 ||
+	    strcmp(op->f, "stored") == 0)
 		return;
 	if (strcmp(op->f, "aftermath") == 0) { /* a wipe may come after the end of its fault */
 		fault_free->changed = op->time;
 		return;
 	}
 	bit = bit_of(op->f, &ends);
+	if ((fault = fault_of_function(op->f)) == NULL || strcmp(op->f, fault->start_f) == 0)
+		note_excuses(
+		    fault_free, fault, (fault_free->ignored & bit) == 0, acted != NULL ? acted->integer : op->time);
 	if ((fault_free->ignored & bit) != 0)
 		return;
 	fault_free->lasting = ends ? fault_free->lasting & ~bit : fault_free->lasting | bit;
@@ -88,10 +101,29 @@ fault_free_note(struct fault_free *fault_free, const struct op *op)
 	fault_free->changed = op->time;
 }
 
-bool
-fault_free_is_untouched(const struct fault_free *fault_free, int64_t time)
+struct fault_free
+fault_free_after(const struct history *history, const struct check_options *options)
 {
-	return !fault_free->disturbed || (time >= 0 && time < fault_free->harmless_ns);
+	struct fault_free fault_free = fault_free_begin(options);
+
+	for (size_t i = 0; i < history->count; i++)
+		fault_free_note(&fault_free, &history->ops[i]);
+	return fault_free;
+}
+
+bool
+fault_excuses(const struct fault_free *fault_free, enum excuse excuse, int64_t began, int64_t ended)
+{
+	return fault_free->since[excuse] < INT64_MAX && (ended < 0 || ended >= fault_free->since[excuse]) &&
+	       (excuse != EXCUSE_SILENCE || !fault_free_has_recovered(fault_free, began));
+}
+
+bool
+history_excuses(const struct history *history, enum excuse excuse)
+{
+	const struct fault_free fault_free = fault_free_after(history, &(struct check_options){});
+
+	return fault_excuses(&fault_free, excuse, -1, -1);
 }
 
 bool

@@ -445,6 +445,7 @@ retry(void *arg)
 	client->plan = (struct retry_plan){.attempts_left = client->plan.attempts_left - 1,
 	    .wait_ms = client->timeout_ms / 2,
 	    .next = client->plan.next};
+	net_count_retry(client->all->net);
 	client_repeat(client, next_node(client));
 }
 

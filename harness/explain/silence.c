@@ -115,9 +115,8 @@ tally_of(const struct history *h, const struct check_options *options)
 		fault_free_note(&fault_free, op);
 		if (!is_completion(op) || (!op->timed_out && has_reply(op)))
 			continue;
-		is_untouched = fault_free_is_untouched(&fault_free, op->time);
-		unexcused = is_untouched ||
-			    (fault_free_has_recovered(&fault_free, op->time) && fault_free.changed <= invocation->time);
+		is_untouched = !fault_excuses(&fault_free, EXCUSE_SILENCE, -1, op->time);
+		unexcused = !fault_excuses(&fault_free, EXCUSE_SILENCE, invocation->time, op->time);
 		tally.timeouts++;
 		tally.is_any_untouched |= is_untouched;
 		if (unexcused)

@@ -85,8 +85,9 @@ is_excused(const struct unanswered_walk *walk, const struct op *op, enum unanswe
 	const struct value *protocol = value_get(walk->results, "protocol");
 
 	if (way == UNANSWERED_FORGOTTEN)
-		return !fault_free_has_recovered(&walk->fault_free, op_partner(walk->history, op)->time);
-	return walk->fault_free.disturbed || evidence_number(protocol, "late-replies") > 0 ||
+		return fault_excuses(&walk->fault_free, EXCUSE_SILENCE, op_partner(walk->history, op)->time, op->time);
+	return fault_excuses(&walk->fault_free, EXCUSE_ERROR, -1, op->time) ||
+	       evidence_number(protocol, "late-replies") > 0 ||
 	       has_spoilt_reply(value_get(protocol, "errors"), op->node) ||
 	       has_spoilt_reply(value_get(protocol, "warnings"), op->node);
 }

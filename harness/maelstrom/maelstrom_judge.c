@@ -103,10 +103,6 @@ with_silence(struct maelstrom_run *m, const struct value *results, const struct 
 		return results;
 	m->run.results = results;
 	m->run.verdict = VERDICT_VALID;
-	m->run.first_fault_ns = INT64_MAX;
-	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
-		if (fault_free_is_disturbed_by(op))
-			m->run.first_fault_ns = MIN(m->run.first_fault_ns, op->time);
 	return check_with_workload(
 	    &history->arena, results, no_reply_judge(&m->run, &m->options.test, check, &(struct reminders){0}));
 }

@@ -81,8 +81,6 @@ tell(struct net *net, int64_t now, enum happening what, const struct packet *pac
 {
 	const struct envelope envelope = packet_envelope(packet, dest);
 
-	if (what == HAPPENS_DROP && net->stats.dropped == 0)
-		net->stats.first_drop_ns = now;
 	count(&net->stats, what, packet->between_servers, envelope.length);
 	net->stats.to_services += what == HAPPENS_SEND && packet->between_servers && !dest->is_node;
 	if (what != HAPPENS_SEND && loop_is_traced(net->loop))

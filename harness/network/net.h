@@ -91,7 +91,6 @@ enum net_touch {
 struct net_stats {
 	struct net_count all, clients, servers; /* clients: messages to or from a client */
 	uint64_t dropped;                       /* by partitions and other faults */
-	int64_t first_drop_ns;                  /* when the first of them was, on the loop's clock */
 	uint64_t duplicated;                    /* copies made by faults; they count as received, but not as sent */
 	uint64_t untrue;                        /* made up for liars; they count as sent */
 	uint64_t to_services;                   /* of those that were sent */

@@ -42,6 +42,12 @@ retry_takes(struct endpoint *dest, struct packet *packet)
 }
 
 void
+net_count_retry(struct net *net)
+{
+	net->stats.touched[TOUCH_RETRY]++;
+}
+
+void
 net_hurry_retries(struct net *net)
 {
 	for (struct endpoint *dest = net_next_endpoint(net, NULL); dest != NULL; dest = net_next_endpoint(net, dest)) {

@@ -30,6 +30,8 @@ struct net_retry net_get_retry(struct net *, const char *node);
  * before, and RETRY_MIXED only cancels it.
  */
 void net_hit_next(struct endpoint *client, enum retry_way, int64_t delay_ms);
+/* Counts a request that a client repeats as one that the fault has touched. */
+void net_count_retry(struct net *);
 /* Ends the delays of all such messages now. */
 void net_hurry_retries(struct net *);
 

@@ -106,9 +106,8 @@ tried_count_test(struct tried *tried, const struct history *history, const struc
 static void
 count_blame(struct tried *tried, const struct run *run, const struct test_options *o)
 {
-	struct check_options options = judge_options(o);
+	const struct check_options options = judge_options(o);
 
-	options.harmless_ns = run->first_fault_ns;
 	for (int i = 0; liveness_kind(o->workload, i).name != NULL; i++)
 		if (tried->kinds[i].operations > 0 && tried->kinds[i].successes == 0 &&
 		    liveness_kind(o->workload, i).includes == NULL)

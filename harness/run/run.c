@@ -131,13 +131,13 @@ run_phases(struct test *test)
 	test->run->threaded = has_threads(test);
 	test->run->raced = o->cluster.node.races != RACES_NONE;
 	run_note_workload_failure(test);
-	run_report_silence(test);
 	if (test->generator != NULL) {
 		keep_faults(test);
 		test->run->administration = generator_administration(test->generator);
 		count_left(test);
 		test->run->final_from = generator_progress(test->generator)->final_from;
 	}
+	run_report_silence(test);
 	if (o->cluster.node.checked && !real)
 		end_checked_nodes(test);
 	else

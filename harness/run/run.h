@@ -61,9 +61,8 @@ struct run {
 	const struct fault_event *faults; /* what the nemesis did, in the history's arena: can be replayed as a list */
 	size_t fault_count;
 	uint64_t touching[FAULT_ROWS]; /* by kind: the faults that have touched a message, a node or a write */
-	int64_t first_fault_ns; /* when a fault first had an effect, on the history's clock; INT64_MAX: none had */
-	size_t ops_left, faults_left; /* of a scenario: they never happened, although the run came to its end */
-	size_t final_from;            /* index in the history where the final phase begins; SIZE_MAX: there was none */
+	size_t ops_left, faults_left;  /* of a scenario: they never happened, although the run came to its end */
+	size_t final_from;             /* index in the history where the final phase begins; SIZE_MAX: there was none */
 	struct administration administration; /* under the fault `membership` */
 	struct disk_use disks;                /* in the end; only of a run with budgets */
 	bool threaded;                        /* a traced node has run several threads */

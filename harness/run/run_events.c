@@ -205,11 +205,9 @@ static bool
 on_late(void *arg)
 {
 	struct test *test = arg;
-	const struct fault_list *done = test->generator != NULL ? &generator_nemesis(test->generator)->done : NULL;
-	bool has_stalled = test->options->cluster.node.races != RACES_NONE;
+	const bool has_stalled = test->options->cluster.node.races != RACES_NONE ||
+				 (test->generator != NULL && generator_excuses(test->generator, EXCUSE_LATE_REPLY));
 
-	for (size_t i = 0; done != NULL && !has_stalled && i < done->count; i++)
-		has_stalled = faults[done->events[i].kind].stalls && fault_event_hits(&done->events[i]);
 	test->run->late += has_stalled && !test->options->as_maelstrom;
 	return has_stalled;
 }
@@ -333,7 +331,7 @@ run_report_silence(struct test *test)
 {
 	bool first = true;
 
-	if (test_has_core(test->options) && (test->options->nemesis.faults & FAULT_BIT(FAULT_PARTITION)) != 0)
+	if (test_has_core(test->options) && test->run->touching[FAULT_PARTITION] > 0)
 		return;
 	for (int i = 0; test->generator != NULL && !test->ended && i < test->options->cluster.node_count; i++) {
 		struct generator_answers answers = generator_answers(test->generator, i);

@@ -97,8 +97,6 @@ void run_inspect_off_record(struct test *);
 
 /* ---- run_verdict.c ----------------------------------------------------------------- */
 
-/* Returns when a fault first had an effect, or INT64_MAX. */
-int64_t run_first_fault(const struct test *);
 /* Calls the checkers, unless that has been done. */
 void run_check_test(struct test *);
 /* Completes the results and the verdict, once the nodes have stopped. */

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "controlled_scheduler.h"
+#include "harness/check/fault_free.h"
 #include "harness/cluster/compile/node_source.h"
 #include "harness/cluster/interrupt.h"
 #include "harness/explain/silence.h"
 #include "harness/run/generator/generator.h"
 #include "harness/run/judge/judge.h"
-#include "harness/run/judge/no_reply.h"
 #include "harness/run/workload/workload.h"
 #include "memory.h"
 #include "rehearsal.h"
@@ -41,7 +41,8 @@ static bool
 may_ask_again(const struct test *test)
 {
 	return judging_is_strict(&test->options->check) && test->generator != NULL && !test->ended &&
-	       !test->abandoned && interrupt_of_run() == 0 && test_refusal(test->options) == NULL;
+	       test->options->scheduler == NULL && !test->abandoned && interrupt_of_run() == 0 &&
+	       test_refusal(test->options) == NULL;
 }
 
 /* The figures of the test leave out what follows. */
@@ -53,17 +54,19 @@ check_test_early(struct test *test)
 	run_check_test(test);
 }
 
+/* Silence after a fault proves nothing if that was a lie, or if the test has no rules beyond Jepsen's. */
 static void
 await_replies(struct test *test)
 {
 	struct run *run = test->run;
 
 	if (!may_ask_again(test) || !silence_has_timeouts(&run->history) ||
-	    !no_reply_may_prove(test->options, &run->history, run_first_fault(test)))
+	    history_excuses(
+		&run->history, test->options->schedule.inspects == INSPECTS_ALL ? EXCUSE_ANYTHING : EXCUSE_ERROR))
 		return;
 	check_test_early(test);
 	if ((!judge_has_failure(run) || test->options->check.choice.fail_on != NULL) &&
-	    reminders_begin(&test->reminders, test->generator, run))
+	    reminders_begin(&test->reminders, test->generator))
 		run_loop(test);
 }
 
@@ -73,10 +76,9 @@ recheck_refusals(struct test *test)
 	struct run *run = test->run;
 	struct refusal_series *series;
 
-	if (!may_ask_again(test) || test->options->as_maelstrom || run_first_fault(test) != INT64_MAX)
+	if (!may_ask_again(test) || test->options->as_maelstrom)
 		return;
 	run->final_from = generator_progress(test->generator)->final_from;
-	run->first_fault_ns = INT64_MAX;
 	series = judge_refusal_series(run, test->options);
 	if (series->count == 0)
 		return;

@@ -88,21 +88,6 @@ note_missed_fault(struct run *run, const struct test_options *options)
 		judge_doubt(run, missed);
 }
 
-/* A partition has no effect until it drops a message. A scheduler may delay any message. */
-int64_t
-run_first_fault(const struct test *test)
-{
-	const unsigned dropping = FAULT_BIT(FAULT_PARTITION) | FAULT_BIT(FAULT_LOSS) | FAULT_BIT(FAULT_DROP);
-	const struct fault_list *done = &generator_nemesis(test->generator)->done;
-	const struct net_stats *stats = net_stats(test->net);
-	int64_t first = stats->dropped > 0 ? stats->first_drop_ns - test->run->remarks.origin : INT64_MAX;
-
-	for (size_t i = 0; i < done->count; i++)
-		if (fault_event_hits(&done->events[i]) && (FAULT_BIT(done->events[i].kind) & dropping) == 0)
-			first = MIN(first, done->events[i].time);
-	return test->options->scheduler != NULL ? 0 : first;
-}
-
 void
 run_check_test(struct test *test)
 {
@@ -114,7 +99,6 @@ run_check_test(struct test *test)
 		return;
 	has_trace = test->options->workload->checker.needs_messages && judged_messages_read(&test->messages, &trace);
 	run->final_from = generator_progress(test->generator)->final_from;
-	run->first_fault_ns = run_first_fault(test);
 	judge_run(
 	    run, test->options, generator_liveness(test->generator, &run->history.arena), has_trace ? &trace : NULL);
 	trace_free(&trace);

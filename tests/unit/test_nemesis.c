@@ -4,10 +4,12 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
 
+#include "harness/check/fault_free.h"
 #include "harness/run/faults/nemesis.h"
 
 #define N_MAX 12
@@ -376,6 +378,55 @@ test_heal_without_a_partition(void **state)
 	stop(&world);
 }
 
+/* In each spell of a fault, nodes send messages or stay quiet, as the bits of `busy` say. */
+static void
+assert_marks(enum fault_kind kind, unsigned busy)
+{
+	constexpr int SPELLS = 3;
+	struct fault_target all[5];
+	struct fault_list list = {};
+	struct world world;
+
+	start(&world, 1);
+	for (int node = 0; node < 5; node++)
+		all[node] = (struct fault_target){.node = node, .values = {1000}};
+	for (int i = 0; i < 2 * SPELLS; i++)
+		fault_list_add(&list, &(struct fault_event){.time = i,
+					  .kind = kind,
+					  .start = i % 2 == 0,
+					  .targets = all,
+					  .target_count = i % 2 == 0 ? 5 : 0});
+	nemesis_free(&world.nemesis);
+	init(&world, 1, 0, kind != FAULT_PARTITION ? &list : NULL);
+	world.nemesis.clocked = kind == FAULT_PARTITION ? FAULT_BIT(kind) : 0;
+	for (int i = 0; i < 2 * SPELLS; i++) {
+		nemesis_act(&world.nemesis, i);
+		if (i % 2 == 1 || (busy >> i / 2 & 1) != 0) /* traffic between spells is not theirs */
+			open_ways(&world);
+	}
+	world.nemesis.faults |= FAULT_BIT(kind);
+	nemesis_heal(&world.nemesis, ~0u, 2 * SPELLS);
+	assert_int_equal(world.history.count, 4 * SPELLS + 2);
+	for (size_t i = 0; i < world.history.count; i++) {
+		const struct value *acted = value_get(world.history.ops[i].extra, FAULT_ACTED_KEY);
+
+		assert_int_equal(acted == NULL || acted->type == VALUE_INT, busy >> i / 4 & 1);
+	}
+	assert_int_equal(history_excuses(&world.history, EXCUSE_ERROR), busy != 0);
+	stop(&world);
+	free(list.events);
+}
+
+static void
+test_idle_faults_are_marked(void **)
+{
+	static const enum fault_kind kinds[] = {FAULT_PARTITION, FAULT_LOSS, FAULT_DUPLICATE, FAULT_SLOW};
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+		for (unsigned busy = 0; busy < 8; busy++)
+			assert_marks(kinds[i], busy);
+}
+
 /* Gaps are uniform between 0 and twice the interval, and all kinds of partitions are equally frequent. */
 static void
 test_timing_and_shares(void **state)
@@ -562,6 +613,7 @@ main(void)
 	    cmocka_unit_test(test_every_node_is_chosen),
 	    cmocka_unit_test(test_start_and_stop),
 	    cmocka_unit_test(test_heal_without_a_partition),
+	    cmocka_unit_test(test_idle_faults_are_marked),
 	    cmocka_unit_test(test_timing_and_shares),
 	    cmocka_unit_test(test_targets),
 	    cmocka_unit_test(test_targets_of_any_cluster),

@@ -227,7 +227,8 @@ test_each_fault_has_words_and_an_end(void **state)
 		snprintf(text, sizeof(text), "-w g-set --node g-set --time-limit 20 --nemesis %s --nemesis-interval 1",
 		    faults[kind].name);
 		simulate(&run, text);
-		for (const struct op *op = run.history.ops; op < run.history.ops + run.history.count; op++) {
+		for (struct op *op = run.history.ops; op < run.history.ops + run.history.count; op++) {
+			op->extra = NULL; /* as if each fault had touched something */
 			fault_free_note(&fault_free, op);
 			starts += fault_is_start(op);
 			stops += fault_is_stop(op);

@@ -171,11 +171,12 @@ static void
 perform(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 {
 	nemesis->is_applying = true;
-	touches_before(&nemesis->touches, &nemesis->world, event);
+	touches_before(&nemesis->touches, &nemesis->world, nemesis->history, event, now);
 	if (event->single != NULL)
 		perform_single(nemesis, event, now);
 	else
 		perform_whole(nemesis, event, now);
+	touches_mark(&nemesis->touches, nemesis->history, event, nemesis->streams[event->kind].event != NULL);
 	fault_bounds_note(&nemesis->bounds, event, now, hampering(nemesis) == 0);
 	end_applying(nemesis, now);
 }

@@ -22,6 +22,7 @@
 #define GENERATOR_H
 
 #include "client_patterns.h"
+#include "harness/check/fault_free.h"
 #include "harness/cluster/client.h"
 #include "harness/network/loop.h"
 #include "harness/network/net.h"
@@ -93,6 +94,8 @@ struct generator *generator_start(
 const struct generator_progress *generator_progress(const struct generator *);
 struct generator_answers generator_answers(const struct generator *, int node);
 const struct nemesis *generator_nemesis(const struct generator *);
+/* Returns whether any fault so far gives this excuse. */
+bool generator_excuses(struct generator *, enum excuse);
 /* Calls nemesis_aftermath(). */
 void generator_note_aftermath(struct generator *, const char *text);
 /* Returns how many of the listed operations have not begun. */

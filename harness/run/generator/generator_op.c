@@ -33,12 +33,26 @@ generator_trace(struct generator *g)
 		g->options->spectator->recorded(g->options->spectator->arg);
 }
 
+void
+generator_note_touches(struct generator *g)
+{
+	touches_look(&g->nemesis.touches, &g->nemesis.world, g->history, generator_elapsed(g));
+}
+
+bool
+generator_excuses(struct generator *g, enum excuse excuse)
+{
+	generator_note_touches(g);
+	return history_excuses(g->history, excuse);
+}
+
 /* Returns the copy in the history. */
 static const struct op *
 record(struct generator *g, const struct op *op)
 {
 	struct op *kept = history_append(g->history, op);
 
+	touches_look(&g->nemesis.touches, &g->nemesis.world, g->history, op->time);
 	generator_trace(g);
 	loop_mix_number(g->loop, (uint64_t)kept->time);
 	loop_mix_number(g->loop, (uint64_t)kept->type << 32 | (uint32_t)kept->process);

@@ -80,7 +80,7 @@ followers_exist(const struct run *run, const struct test_options *test)
 	struct run fault_free;
 	bool exist;
 
-	if (run->first_fault_ns == INT64_MAX)
+	if (test->scheduler == NULL && !history_excuses(&run->history, EXCUSE_ERROR))
 		return has_follower(&run->history, test);
 	options = without_faults(test);
 	run_test(&fault_free, &options);

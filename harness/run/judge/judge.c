@@ -3,6 +3,7 @@
 
 #include "failure.h"
 #include "followers.h"
+#include "harness/check/fault_free.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/network/loop.h"
@@ -51,17 +52,6 @@ was_asked(const struct history *history, const char *f)
 	return false;
 }
 
-static bool
-stops_nodes(const struct nemesis_plan *plan)
-{
-	unsigned kinds = plan->faults;
-
-	for (size_t i = 0; plan->list != NULL && i < plan->list->count; i++)
-		if (plan->list->events[i].single != NULL)
-			kinds |= FAULT_BIT(plan->list->events[i].kind);
-	return faults_stall(kinds);
-}
-
 /*
  * Returns whether a kind of operation is missing, and the checker cannot judge without. Either no client has happened
  * to draw it, or nodes were down too much.
@@ -76,7 +66,7 @@ lacks_operations(const struct run *run, const struct test_options *test, const s
 		return false;
 	for (const char *const *f = test->workload->liveness.kinds; f != NULL && *f != NULL; f++)
 		if ((is_drawn && !was_asked(&run->history, *f)) ||
-		    (stops_nodes(&test->nemesis) && !history_has_success(&run->history, *f)))
+		    (!history_has_success(&run->history, *f) && history_excuses(&run->history, EXCUSE_LATE_REPLY)))
 			return true;
 	return false;
 }
@@ -113,14 +103,13 @@ judge_options(const struct test_options *test)
 	return options;
 }
 
-/* The same, with what only the run knows. */
+/* The same, with the names of the nodes. */
 static struct check_options
-options_of_run(const struct run *run, const struct test_options *test)
+options_of_run(const struct test_options *test)
 {
 	struct check_options options = judge_options(test);
 
 	options.nodes = test->cluster.nodes;
-	options.harmless_ns = run->first_fault_ns;
 	return options;
 }
 
@@ -128,7 +117,7 @@ void
 judge_run(struct run *run, const struct test_options *test, const struct value *liveness, const struct trace *messages)
 {
 	struct arena *arena = &run->history.arena;
-	struct check_options options = options_of_run(run, test);
+	struct check_options options = options_of_run(test);
 	struct value *all = value_collection(arena, VALUE_MAP);
 	const struct value *results;
 
@@ -397,7 +386,7 @@ note_excused(struct run *run)
 static void
 note_silence(struct run *run, const struct test_options *test)
 {
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 	struct arena *arena = &run->history.arena;
 	const struct op *first;
 	const char *silence = silence_warning(arena, &run->history, &options, test->cluster.nodes, &first);
@@ -476,7 +465,7 @@ judge_recovery(struct run *run, const struct test_options *test, const struct in
 bool
 judge_never_succeeds(const struct run *run, const struct test_options *test)
 {
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 
 	return !test->as_maelstrom &&
 	       (!test->is_short || (test->schedule.operations == NULL && test->scheduler == NULL)) &&
@@ -486,7 +475,7 @@ judge_never_succeeds(const struct run *run, const struct test_options *test)
 struct refusal_series *
 judge_refusal_series(struct run *run, const struct test_options *test)
 {
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 
 	return refusing_find(&run->history.arena, &run->history, test->workload, &options, run->final_from);
 }
@@ -495,7 +484,7 @@ judge_refusal_series(struct run *run, const struct test_options *test)
 static void
 note_refusing(struct run *run, const struct test_options *test, const struct refusal_series *proof)
 {
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 	const struct value *result = value_get(run->results, "workload");
 	const struct refusal_series *series = proof;
 
@@ -513,7 +502,7 @@ note_refusing(struct run *run, const struct test_options *test, const struct ref
 static void
 demand_proof(struct run *run, const struct test_options *test)
 {
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 	struct arena *arena = &run->history.arena;
 
 	run->results = proof_judge(arena, run->results, &run->history, run->workload, &options);
@@ -530,7 +519,7 @@ judge_further(struct run *run, const struct test_options *test, struct inspectio
     const struct reminders *reminders, const struct refusal_series *refused)
 {
 	const char *chosen = test->check.choice.fail_on;
-	const struct check_options options = options_of_run(run, test);
+	const struct check_options options = options_of_run(test);
 	const bool was_behind =
 	    in->doubt != DOUBT_NONE || (in->has_failed && in->rounds > 0 && run->workload->generator.final.limit_s > 0);
 	const bool has_caught_up = in->outcome == INSPECTION_FINISHED && was_behind && in->review.error_count == 0;

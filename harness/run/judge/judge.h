@@ -23,7 +23,7 @@ bool judge_has_failure(const struct run *);
 bool judge_ignores_a_node(const struct run *);
 /* Returns whether the results of judge_run() prove that a kind of operation never works, and that fails the run. */
 bool judge_never_succeeds(const struct run *, const struct test_options *);
-/* Returns the run's series of refusals (refusing.h). The run needs only `final_from` and `first_fault_ns`. */
+/* Returns the run's series of refusals (refusing.h). The run needs only `final_from`. */
 struct refusal_series *judge_refusal_series(struct run *, const struct test_options *);
 /*
  * Completes the results of judge_run() once the nodes have ended. It adds what Jepsen does not look for: the errors

@@ -27,9 +27,10 @@ struct lost {
 	const struct check_options *options;
 	struct arena *arena;
 	int64_t wait_ns;
-	bool *is_excused;       /* by a fault, for each operation */
-	const struct op *first; /* the one that was invoked first; NULL: there is none */
-	struct value *words;    /* of the signature */
+	struct fault_free faults; /* of the whole history */
+	bool *is_excused;         /* by a fault, for each operation */
+	const struct op *first;   /* the one that was invoked first; NULL: there is none */
+	struct value *words;      /* of the signature */
 };
 
 static const struct value *
@@ -58,30 +59,19 @@ time_asked(const struct lost *lost, const struct op *op)
 	return op_partner(&lost->run->history, op)->time;
 }
 
-bool
-no_reply_may_prove(const struct test_options *test, const struct history *h, int64_t first_fault_ns)
-{
-	if (first_fault_ns == INT64_MAX)
-		return true;
-	for (size_t i = 0; i < h->count; i++)
-		if (!op_is_client(&h->ops[i]) && strcmp(h->ops[i].f, faults[FAULT_LIE].start_f) == 0)
-			return false;
-	return test->scheduler == NULL && test->schedule.inspects == INSPECTS_ALL;
-}
-
+/* If eddy may ask nothing of its own, it cannot tell whether a cluster has recovered. */
 static void
 find_excuses(struct lost *lost)
 {
 	const struct history *h = &lost->run->history;
-	const bool may_recover = no_reply_may_prove(lost->test, h, lost->run->first_fault_ns);
-	struct fault_free fault_free = fault_free_begin(lost->options);
+	const enum excuse excuse = lost->test->schedule.inspects == INSPECTS_ALL ? EXCUSE_SILENCE : EXCUSE_ERROR;
 
+	lost->faults = fault_free_begin(lost->options);
 	lost->is_excused = arena_zero(lost->arena, h->count * sizeof(*lost->is_excused));
 	for (const struct op *op = h->ops; op < h->ops + h->count; op++) {
-		fault_free_note(&fault_free, op);
-		lost->is_excused[op - h->ops] = op->time >= lost->run->first_fault_ns &&
-						!(may_recover && op->pair >= 0 && fault_free.disturbed &&
-						    fault_free_has_recovered(&fault_free, time_asked(lost, op)));
+		fault_free_note(&lost->faults, op);
+		lost->is_excused[op - h->ops] =
+		    op->pair >= 0 && fault_excuses(&lost->faults, excuse, time_asked(lost, op), op->time);
 	}
 }
 
@@ -170,7 +160,7 @@ is_dropped(const struct lost *lost, const struct op *op)
 {
 	const int64_t end = lost->run->duration_ns - lost->run->remarks.origin;
 
-	return op->timed_out && lacks_reply(lost, op) && op->time < lost->run->first_fault_ns &&
+	return op->timed_out && lacks_reply(lost, op) && !fault_excuses(&lost->faults, EXCUSE_ERROR, -1, op->time) &&
 	       end - time_asked(lost, op) >= lost->wait_ns;
 }
 

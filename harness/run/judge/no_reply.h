@@ -22,11 +22,6 @@ struct reminders;
 #define NO_REPLY_SIGNATURE           "workload:" RANKS_NO_REPLY
 #define NO_REPLY_FORGOTTEN_SIGNATURE "workload:" RANKS_NO_REPLY "-from-handler"
 
-/*
- * Returns whether silence can prove anything in a test whose first fault came at this time. It cannot after a lie,
- * under a scheduler, or after a fault in a scenario with `inspect none`.
- */
-bool no_reply_may_prove(const struct test_options *, const struct history *, int64_t first_fault_ns);
 /* Returns the workload's result of a run that has been judged, with this finding if the run has no other failure. */
 const struct value *no_reply_judge(
     struct run *, const struct test_options *, const struct check_options *, const struct reminders *);

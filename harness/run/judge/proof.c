@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "harness/check/fault_free.h"
-#include "harness/network/fault_kinds.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/op_error.h"
 #include "liveness.h"
@@ -20,7 +19,6 @@ is_unhandled(const struct op *op)
 	       op_error_is(op, "not-supported") || op_error_is(op, "malformed-request");
 }
 
-/* A liar's peers may make anything of its messages. */
 uint64_t
 proof_blame(
     const struct history *h, const struct workload *workload, const struct check_options *options, const char *f)
@@ -33,7 +31,7 @@ proof_blame(
 		const struct op *asked = op_partner(h, op);
 
 		fault_free_note(&fault_free, op);
-		if (!op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0)
+		if (fault_excuses(&fault_free, EXCUSE_ANYTHING, -1, op->time))
 			break;
 		if (!op_is_client(op) || op->type == OP_INVOKE || asked == NULL || strcmp(op->f, f) != 0)
 			continue;
@@ -41,8 +39,8 @@ proof_blame(
 			has_answer = true;
 		else if (is_unhandled(op))
 			unhandled++;
-		else if (asked->time >= fault_free.settle_ns && (fault_free_is_untouched(&fault_free, op->time) ||
-								    fault_free_has_recovered(&fault_free, asked->time)))
+		else if (asked->time >= fault_free.settle_ns &&
+			 !fault_excuses(&fault_free, EXCUSE_SILENCE, asked->time, op->time))
 			failures++;
 	}
 	return unhandled * PROOF_BLAME + (has_answer ? 0 : failures);

@@ -9,7 +9,6 @@
 #include "harness/check/fault_free.h"
 #include "harness/check/named_errors.h"
 #include "harness/explain/words.h"
-#include "harness/network/fault_kinds.h"
 #include "harness/run/workload/workload.h"
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
@@ -55,12 +54,11 @@ group_of(struct groups *groups, const char *node, const char *f)
 /* ---- errors ------------------------------------------------------------------------ */
 
 struct refusals {
-	int64_t startup_ns;      /* how long a cluster may need to start */
-	int64_t timeout_ns;      /* an outage that is reported this late is a time-out */
-	struct groups kinds;     /* each with its first success */
-	int64_t harmless_ns;     /* as in check_options */
-	size_t open, operations; /* in flight, and completed */
-	size_t judged;           /* of those: the ones before the first fault, and the refusals after it */
+	struct fault_free faults; /* a cluster may need their settling time to start */
+	int64_t timeout_ns;       /* an outage that is reported this late is a time-out */
+	struct groups kinds;      /* each with its first success */
+	size_t open, operations;  /* in flight, and completed */
+	size_t judged;            /* of those: the ones before the first fault, and the refusals after it */
 	size_t count, occasions;
 	size_t given_up;        /* operations that got an outage after a second or more, once the cluster had started */
 	int64_t first_given_up; /* its index */
@@ -110,8 +108,8 @@ static bool
 is_excused(struct refusals *refusals, const struct op *invocation, const struct op *op)
 {
 	const struct op *success = group_of(&refusals->kinds, "", op->f)->success;
-	bool is_starting =
-	    success == NULL ? invocation->time < refusals->startup_ns : invocation->time - success->time < OUTAGE_NS;
+	bool is_starting = success == NULL ? invocation->time < refusals->faults.settle_ns
+					   : invocation->time - success->time < OUTAGE_NS;
 
 	return is_outage(op) && (is_starting || op->time - invocation->time >= refusals->timeout_ns);
 }
@@ -156,16 +154,12 @@ is_inexplicable(const struct op *op)
 static void
 count_refusals(struct refusals *refusals, const struct history *history, const struct workload *workload)
 {
-	bool has_faults = false, has_lies = false;
-
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct op *invocation = op_partner(history, op);
 
 		if (review_is_question(op)) /* the inspection has its own rule */
 			return;
-		has_faults |= fault_free_is_disturbed_by(op);
-		has_lies |= !op_is_client(op) && strcmp(op->f, faults[FAULT_LIE].start_f) == 0 &&
-			    refusals->harmless_ns <= op->time;
+		fault_free_note(&refusals->faults, op);
 		if (!op_is_client(op) || invocation == NULL)
 			continue;
 		if (op->type == OP_INVOKE) {
@@ -174,9 +168,9 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 		}
 		refusals->open--;
 		refusals->operations++;
-		if (has_lies)
+		if (fault_excuses(&refusals->faults, EXCUSE_ANYTHING, invocation->time, op->time))
 			continue;
-		if (!has_faults || (op->time >= 0 && op->time < refusals->harmless_ns)) {
+		if (!fault_excuses(&refusals->faults, EXCUSE_ERROR, invocation->time, op->time)) {
 			judge_untouched(refusals, workload, invocation, op);
 		} else if (is_inexplicable(op) && !is_allowed(workload, op, true)) {
 			refusals->judged++;
@@ -256,10 +250,8 @@ refusals_judge_errors(struct arena *arena, const struct value *results, const st
     const struct workload *workload, const struct check_options *options, bool decides)
 {
 	const struct value *result = value_get(results, "workload");
-	struct refusals refusals = {.startup_ns = fault_free_begin(options).settle_ns,
-	    .timeout_ns = OUTAGE_NS,
-	    .harmless_ns = options->harmless_ns,
-	    .excuse = fault_free_words(history)};
+	struct refusals refusals = {
+	    .faults = fault_free_begin(options), .timeout_ns = OUTAGE_NS, .excuse = fault_free_words(history)};
 	bool is_systematic;
 
 	/* A node that has waited for more than a round trip may have met a slow message. */

@@ -69,12 +69,10 @@ is_worth_searching(const struct search *s)
 {
 	size_t refusals = 0;
 
-	for (const struct op *op = s->history->ops; op < s->history->ops + s->history->count; op++) {
-		if (fault_free_is_disturbed_by(op) && s->options->harmless_ns != INT64_MAX)
-			return false;
+	for (const struct op *op = s->history->ops; op < s->history->ops + s->history->count; op++)
 		refusals += is_refusal(s, op);
-	}
-	return refusals >= REFUSING_MIN && !s->options->is_never_fault_free;
+	return refusals >= REFUSING_MIN && !s->options->is_never_fault_free &&
+	       !history_excuses(s->history, EXCUSE_ERROR);
 }
 
 static bool

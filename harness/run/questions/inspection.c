@@ -24,15 +24,6 @@
 
 /* ---- whether there is one ------------------------------------------------------------------ */
 
-static bool
-had_liar(const struct nemesis *nemesis)
-{
-	for (size_t i = 0; i < nemesis->done.count; i++)
-		if (nemesis->done.events[i].start && nemesis->done.events[i].kind == FAULT_LIE)
-			return true;
-	return false;
-}
-
 /* It is of no use to ask a liar. Under the name `maelstrom` a test takes no longer than it does there. */
 static bool
 may_ask(const struct generator *g)
@@ -40,7 +31,7 @@ may_ask(const struct generator *g)
 	const struct test_options *o = g->options;
 
 	return test_has_rules(o) && o->scheduler == NULL && (judging_is_strict(&o->check) || !o->called_maelstrom) &&
-	       g->progress.phase == PHASE_DONE && !had_liar(&g->nemesis);
+	       g->progress.phase == PHASE_DONE && !history_excuses(g->history, EXCUSE_ANYTHING);
 }
 
 /* ---- rounds -------------------------------------------------------------------------------- */

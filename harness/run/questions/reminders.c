@@ -90,14 +90,15 @@ ask(void *arg)
 
 /* Under --fail-on no-reply a single request without an excuse is enough, so reminders would only add rows. */
 static void
-add_reminders(struct reminders *all, const struct run *run, int64_t now)
+add_reminders(struct reminders *all, int64_t now)
 {
 	struct arena *arena = &all->history->arena;
 	const struct silence_tail *tails = silence_tails(arena, all->history);
+	const bool reminds =
+	    all->generator->options->check.choice.fail_on == NULL || history_excuses(all->history, EXCUSE_ERROR);
 	size_t count = 0;
 
-	while ((all->generator->options->check.choice.fail_on == NULL || run->first_fault_ns != INT64_MAX) &&
-	       tails[count].count > 0)
+	while (reminds && tails[count].count > 0)
 		count++;
 	all->items = arena_zero(arena, (count + 1) * sizeof(*all->items));
 	for (size_t i = 0; i < count; i++)
@@ -108,39 +109,26 @@ add_reminders(struct reminders *all, const struct run *run, int64_t now)
 			    .sent = now};
 }
 
-/* Returns the time on the history's clock from which no fault excuses anything, or INT64_MAX while one lasts. */
-static int64_t
-settled_at(const struct history *h, const struct check_options *options)
-{
-	struct fault_free fault_free = fault_free_begin(options);
-
-	for (size_t i = 0; i < h->count; i++)
-		fault_free_note(&fault_free, &h->ops[i]);
-	return fault_free.lasting != 0 ? INT64_MAX
-	       : fault_free.disturbed  ? fault_free.changed + fault_free.settle_ns
-				       : 0;
-}
-
 bool
-reminders_begin(struct reminders *all, struct generator *g, const struct run *run)
+reminders_begin(struct reminders *all, struct generator *g)
 {
 	static const struct question_source source = {.ask = ask};
 	const struct check_options options = judge_options(g->options);
 	const int64_t now = generator_elapsed(g);
+	struct fault_free past;
 
 	*all =
 	    (struct reminders){.generator = g, .history = g->history, .wait_ns = silence_wait_ns(g->history, &options)};
-	if (run->first_fault_ns != INT64_MAX) {
-		if (silence_tails(&g->history->arena, g->history)->count > 0)
-			generator_heal(g, 0);
-		all->open_from = settled_at(g->history, &options);
-	}
-	if (all->open_from == NEVER)
+	if (silence_tails(&g->history->arena, g->history)->count > 0)
+		generator_heal(g, 0);
+	if ((past = fault_free_after(g->history, &options)).lasting != 0)
 		return false;
+	all->open_from = past.disturbed ? past.changed + past.settle_ns : 0;
 	all->until = MAX(now, all->open_from) + all->wait_ns;
-	add_reminders(all, run, now);
+	add_reminders(all, now);
 	if (all->count == 0 && !has_open_request(all, now))
 		return false;
+	generator_heal(g, 0); /* a fault that has touched nothing so far */
 	asking_begin(g, &source, all, 0);
 	asking_wake_at(g, now + LOOK_NS);
 	return true;

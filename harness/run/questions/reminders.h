@@ -8,7 +8,6 @@
 #define REMINDERS_H
 
 #include "asking.h"
-#include "harness/run/run.h"
 
 struct reminder;
 
@@ -24,7 +23,7 @@ struct reminders {
 };
 
 /* Returns whether there is anything to wait for. Then the generator calls its `done` again at the end. */
-bool reminders_begin(struct reminders *, struct generator *, const struct run *);
+bool reminders_begin(struct reminders *, struct generator *);
 
 /* Returns what has become of the reminders for the last operation of a tail. */
 enum reminded { REMINDED_NEVER, REMINDED_IN_VAIN, REMINDED_AND_ANSWERED };

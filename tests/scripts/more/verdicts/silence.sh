@@ -41,6 +41,15 @@ check 'one missing reply, where a time-out is allowed' store 0 - skips
 check 'gets its row' has_line '^> .* no reply in 1.0 s'
 
 check 'refusals under a nemesis without a fault' store 1 workload:refused-request refuses 13 --nemesis partition
+# A single node sends nothing to other nodes or to services, and has no disk.
+idle='--nemesis partition,loss,duplicate,slow,service,lag,disk --nemesis-interval 1'
+# shellcheck disable=SC2086
+{
+	check 'faults that touch nothing excuse no error' store 1 workload:refused-request refuses 13 $idle
+	check 'nor a node that stops serving' store 1 workload:always-refused refuses 11 $idle
+	check 'nor one that hangs' store 1 workload:no-reply hangs $idle
+}
+check 'a duplicate that has happened excuses errors' cut_off 0 - refuses 13 --nemesis duplicate
 check 'a partition explains error 13' cut_off 0 - refuses 13
 check 'but not error 10' cut_off 1 workload:refused-request refuses 10
 
