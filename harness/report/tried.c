@@ -123,6 +123,7 @@ tried_of_run(const struct run *run, const struct test_options *o)
 	    .seconds = (double)o->concurrency * (double)o->schedule.time_limit_s,
 	    .waited = count_waited(run, (double)o->schedule.time_limit_s),
 	    .unjudged = run_exit_status(run) == 0 && verdict_of(value_get(run->results, "workload")) != VERDICT_VALID,
+	    .has_links = o->cluster.node_count > 1,
 	    .threaded = run->threaded,
 	    .raced = run->raced,
 	    .uses_services = run->net.to_services > 0,
@@ -132,6 +133,9 @@ tried_of_run(const struct run *run, const struct test_options *o)
 	count_blame(&tried, run, o);
 	for (int kind = 0; kind < FAULT_ROWS; kind++)
 		tried.faults += run->touching[kind];
+	for (const struct fault_event *event = run->faults; event < run->faults + run->fault_count; event++)
+		if (fault_event_hits(event))
+			tried.begun |= FAULT_BIT(event->kind) | faults[event->kind].case_of;
 	return tried;
 }
 
@@ -146,6 +150,8 @@ tried_add(struct tried *sum, const struct tried *more)
 	sum->seconds += more->seconds;
 	sum->waited += more->waited;
 	sum->faults += more->faults;
+	sum->begun |= more->begun;
+	sum->has_links |= more->has_links;
 	sum->threaded |= more->threaded;
 	sum->raced |= more->raced;
 	sum->uses_services |= more->uses_services;

@@ -15,6 +15,8 @@ struct tried {
 	uint64_t overlapping;   /* successes before the final phase that were open together with another success */
 	double seconds, waited; /* of all workers in the main phase, and what time-outs took of these */
 	uint64_t faults;        /* that have touched something (touches.h) */
+	uint64_t begun;         /* the kinds (FAULT_BIT) of the faults that have begun at some node or link */
+	bool has_links;         /* some run had more than one node */
 	bool threaded, raced;   /* as in struct run, of any */
 	bool uses_services;     /* some node has sent a message to one */
 	struct tried_kind {

@@ -12,12 +12,18 @@
 #define OVERTIME_S  30 /* operations under way at the time limit prolong the main phase, and so does --core */
 #define SURVIVORS_S 50 /* two deaths with their repairs add less than this (generator_lasting.c) */
 
+/* With --max-down, the three kinds that take nodes down each wait for their turn, and the last one needs its time. */
+constexpr int BOUNDED_TURNS = 4;
+
 static struct buffer old_copy; /* of the one file that is being recorded */
 
 void
 scenario_record_first_end(struct buffer *text, const struct test_options *test)
 {
-	const int64_t overtime_s = OVERTIME_S + (test_has_survivors(test) ? SURVIVORS_S : 0);
+	const struct nemesis_plan *plan = &test->nemesis;
+	const double turn_s = plan->limits.max_down > 0 ? plan->limits.gap_s + 2 * plan->interval_s : 0;
+	const int64_t overtime_s =
+	    OVERTIME_S + (test_has_survivors(test) ? SURVIVORS_S : 0) + (int64_t)(BOUNDED_TURNS * turn_s);
 
 	scenario_write_end(text, MIN(test->schedule.time_limit_s + overtime_s, SECONDS_MAX) * S_NS, true);
 }

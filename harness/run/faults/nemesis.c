@@ -266,6 +266,8 @@ schedule(struct nemesis *nemesis, const struct fault_event *event, int64_t now)
 	struct random *random = &nemesis->streams[event->kind].random;
 	int64_t due;
 
+	if (event->start)
+		nemesis->streams[event->kind].last_start = now;
 	if (event->kind == FAULT_KILL && nemesis->aim.is_at_recovery) {
 		nemesis->streams[FAULT_KILL].due = aim_pass_recovery(&nemesis->aim, event, now);
 		return;
@@ -302,6 +304,17 @@ begin_rest(struct nemesis *nemesis, enum fault_kind waiting, int64_t now)
 	}
 }
 
+/* Returns the kind that gets its turn after a rest: the one that is due, and has not begun for the longest time. */
+static enum fault_kind
+longest_waiting(const struct nemesis *nemesis, enum fault_kind first, int64_t now)
+{
+	for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++)
+		if ((nemesis->clocked & FAULTS_DOWNING & FAULT_BIT(kind)) != 0 && nemesis->streams[kind].due <= now &&
+		    nemesis->streams[kind].last_start < nemesis->streams[first].last_start)
+			first = kind;
+	return first;
+}
+
 /* Returns whether the next event of a kind would take nodes down too early, and then puts it off. */
 static bool
 must_rest(struct nemesis *nemesis, enum fault_kind kind, int64_t now)
@@ -314,8 +327,29 @@ must_rest(struct nemesis *nemesis, enum fault_kind kind, int64_t now)
 	if (down != 0)
 		nemesis->streams[kind].due = MAX(now, nemesis->streams[__builtin_ctz(down)].due) + 1;
 	else
-		begin_rest(nemesis, kind, now);
+		begin_rest(nemesis, longest_waiting(nemesis, kind, now), now);
 	return true;
+}
+
+/* Returns when a kind that the clock starts has first begun, or else when it is due. */
+static int64_t
+first_start(const struct nemesis *nemesis, enum fault_kind kind)
+{
+	for (size_t i = 0; i < nemesis->done.count; i++)
+		if (nemesis->done.events[i].kind == kind)
+			return nemesis->done.events[i].time;
+	return nemesis->streams[kind].due;
+}
+
+int64_t
+nemesis_needed_until(const struct nemesis *nemesis, int64_t time_limit_ns)
+{
+	int64_t until = 0;
+
+	for (enum fault_kind kind = 0; kind < FAULT_KINDS && nemesis->bounds.gap_ns > 0; kind++)
+		if ((nemesis->clocked & FAULTS_DOWNING & FAULT_BIT(kind)) != 0)
+			until = MAX(until, first_start(nemesis, kind) + MIN(time_limit_ns, nemesis->bounds.gap_ns));
+	return until;
 }
 
 /* Takes the next event of the list, within the bounds. Returns false if nothing is left of it. */
@@ -469,6 +503,9 @@ nemesis_init(struct nemesis *nemesis, const struct fault_world *world, const str
 		nemesis->faults |= FAULT_BIT(list->events[i].kind);
 	aim_init(&nemesis->aim, &nemesis->world, seed);
 	fault_bounds_init(&nemesis->bounds, &plan->limits, world, seed, &history->arena);
+	/* Otherwise some faults would begin at once, and the first rest would end them in the same instant. */
+	if (nemesis->bounds.gap_ns > 0 && (nemesis->clocked & FAULTS_DOWNING) != 0)
+		begin_rest(nemesis, (enum fault_kind)__builtin_ctz(nemesis->clocked & FAULTS_DOWNING), 0);
 	choose_liars(nemesis, plan);
 	nemesis->outage = outage_none(world->node_count, nemesis->liars, &history->arena);
 }

@@ -51,6 +51,7 @@ struct nemesis {
 	struct {
 		struct random random;
 		int64_t due;                     /* when the next event of this kind happens */
+		int64_t last_start;              /* when the clock last started it; 0 before that */
 		const struct fault_event *event; /* the fault that lasts now, or NULL */
 	} streams[FAULT_ROWS];
 	const struct fault_list *list; /* the plan's, or else `ordered` */
@@ -88,6 +89,12 @@ int64_t nemesis_due(const struct nemesis *);
  * event off, or have forbidden it.
  */
 bool nemesis_act(struct nemesis *, int64_t now);
+/*
+ * The rests before nodes go down could use up a short run. Returns the time until which the main phase must last, so
+ * that each such fault begins, and is followed by --down-gap or the time limit, whichever is less. Without rests it is
+ * 0. It grows whenever a fault is put off again.
+ */
+int64_t nemesis_needed_until(const struct nemesis *, int64_t time_limit_ns);
 /* Performs the kill that waits for a call of its node (aim.h), if there is one. Call it before healing, too. */
 void nemesis_end_wait(struct nemesis *, int64_t now);
 /* Draws no more faults by the clock, and orders the events of core_draw() for this time. */

@@ -183,6 +183,30 @@ totals_fail_together(const struct totals *totals)
 	       tried_proves_failure(&totals->tried);
 }
 
+static const char *
+untested_line(struct totals *totals)
+{
+	return arena_printf(&totals->arena,
+	    "no seed has tested --nemesis %s, since no such fault began at any node: raise --seeds or --time-limit, or "
+	    "leave more nodes open to faults\n",
+	    totals->untested);
+}
+
+/* A named fault that began in no seed was not tested. But a single node has no partition that could be tested. */
+static void
+judge_faults(struct totals *totals, FILE *warnings)
+{
+	const uint64_t tested = totals->tried.begun | (totals->tried.has_links ? 0 : FAULT_BIT(FAULT_PARTITION));
+
+	for (int kind = 0; kind < FAULT_KINDS; kind++)
+		if ((totals->subject->faults & ~tested & FAULT_BIT(kind)) != 0)
+			totals->untested = words_join(&totals->arena, totals->untested, ",", faults[kind].name);
+	if (totals->untested == NULL)
+		return;
+	totals->status = verdict_exit_status(VERDICT_UNKNOWN);
+	fputs(untested_line(totals), warnings);
+}
+
 void
 totals_judge(struct totals *totals, FILE *warnings)
 {
@@ -211,6 +235,8 @@ totals_judge(struct totals *totals, FILE *warnings)
 	if (!tried_in_vain(&totals->tried, &kinds, "any seed", &totals->in_vain) && totals->runs > 0 &&
 	    totals->tried.unjudged == totals->runs)
 		buffer_append_string(&totals->in_vain, "no seed had enough operations for the checker\n");
+	if (totals->in_vain.length == 0 && totals->status == 0)
+		judge_faults(totals, warnings);
 	if (totals->in_vain.length == 0)
 		return;
 	totals->status = verdict_exit_status(is_proved ? VERDICT_INVALID : VERDICT_UNKNOWN);
@@ -261,6 +287,8 @@ totals_print(const struct totals *totals, const char *speed)
 		closing_printf("unknown, since no run has finished\n");
 	else if (totals->failed.count == 0 && totals->outgrown.count > 0)
 		closing_printf("unknown, since runs had too many messages to finish\n");
+	else if (totals->untested != NULL)
+		closing_printf("unknown, since a fault never began\n");
 	else if (totals->failed.count == 0 && totals->status == verdict_exit_status(VERDICT_UNKNOWN))
 		closing_printf("unknown, since %s\n",
 		    totals->in_vain.length > 0 ? "too little has succeeded" : "a check could not run");
@@ -313,6 +341,8 @@ put_summary(FILE *file, struct totals *totals)
 		fprintf(file, ", \"warnings\": %" PRIu64, totals->warned.count);
 	if (totals->in_vain.length > 0)
 		fputs(", \"never_succeeded\": true", file);
+	if (totals->untested != NULL)
+		fprintf(file, ", \"untested_faults\": \"%s\"", totals->untested);
 	if (totals->missing > 0)
 		fprintf(file, ", \"missing\": %" PRIu64, totals->missing);
 	if (totals->signal != 0)
@@ -346,7 +376,8 @@ report_whole(struct junit *report, struct totals *totals, int status)
 		buffer_printf(&text, "no part has %" PRIu64 " of these seeds", totals->missing);
 	else
 		buffer_printf(&text, "%s%s%s", totals_warnings(totals, true),
-		    status != 0 ? buffer_string(&totals->screen) : "", buffer_string(&totals->in_vain));
+		    status != 0 ? buffer_string(&totals->screen) : "",
+		    totals->untested != NULL ? untested_line(totals) : buffer_string(&totals->in_vain));
 	junit_add_run(report, totals->subject->workload, buffer_string(&name),
 	    totals->missing > 0 ? EXIT_CRASH : status, buffer_string(&text));
 	buffer_free(&name);

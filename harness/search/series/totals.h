@@ -13,6 +13,7 @@ struct sweep_subject {
 	const char *program, *workload;
 	const char *before_seed, *after_seed; /* the command that repeats a seed */
 	const char *kinds[TRIED_KINDS_MAX];   /* the names of tried.kinds, NULL-terminated */
+	unsigned faults;                      /* the kinds (FAULT_BIT) that the user has named */
 };
 
 /* The seeds that have something in common. */
@@ -52,6 +53,7 @@ struct totals {
 	bool workload_failed;  /* in the last seed; further ones would tell nothing of the node */
 	const char *reason;    /* for that */
 	struct buffer in_vain; /* what succeeded in no seed, and the command that shows it */
+	const char *untested;  /* the named faults that began in no seed, as --nemesis lists them; NULL: none */
 	int status;            /* the verdict so far, as an exit status */
 	struct arena arena;
 };
@@ -66,7 +68,7 @@ void totals_add(struct totals *, struct record *);
 bool totals_fail_together(const struct totals *);
 /*
  * Applies the rules that hold for all seeds together, and prints the warnings. One short run may have no success of
- * some kind. All of them together must, or nothing was put to the test.
+ * some kind. All of them together must, or nothing was put to the test. The same holds for a named fault.
  */
 void totals_judge(struct totals *, FILE *warnings);
 /* Returns a line for each kind of warning. Each says how many runs had it, and may name the first seed. */

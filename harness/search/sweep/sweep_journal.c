@@ -65,7 +65,8 @@ flags_of(struct arena *arena, const struct options *o)
 static struct sweep_subject
 subject_of(struct arena *arena, const struct options *o)
 {
-	struct sweep_subject subject = {.program = o->test.program_name, .workload = o->test.workload->name};
+	struct sweep_subject subject = {
+	    .program = o->test.program_name, .workload = o->test.workload->name, .faults = o->test.nemesis.faults};
 	struct buffer one = {0}, other = {0};
 	size_t same = 0;
 

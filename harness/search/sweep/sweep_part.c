@@ -38,6 +38,7 @@ part_put_head(struct buffer *out, const struct part_head *head)
 	for (int i = 0; head->subject.kinds[i] != NULL; i++)
 		json_array_append_new(kinds, record_json_text(head->subject.kinds[i]));
 	json_object_set_new(line, "kinds", kinds);
+	json_object_set_new(line, "faults", json_integer(head->subject.faults));
 	record_json_write_new(out, line);
 }
 
@@ -87,6 +88,7 @@ take_head(struct part *part, const json_t *line)
 	json_array_foreach (kinds, i, kind)
 		if (i == WORKLOAD_KINDS_MAX || !record_json_get_text(kind, &part->arena, &part->head.subject.kinds[i]))
 			return false;
+	part->head.subject.faults = (unsigned)json_integer_value(json_object_get(line, "faults"));
 	return json_is_array(kinds) && json_integer_value(json_object_get(line, "part")) == PART_FORMAT;
 }
 

@@ -35,6 +35,30 @@ check 'a second node is not killed' says 2 'more nodes than --max-down' replay '
 check 'a kill does not come early' says 2 'time of --down-gap' replay '--max-down 1' '5 kill n1' '6 restart n1' '10 kill n2'
 check 'a misspelt name is refused' says 254 "no node 'n7'" "$eddy" sim echo --node-count 3 --spare n7
 
+check 'a run that is shorter than the rest has faults, too' expect 1 "$eddy" sim broadcast broken:broadcast-once -q \
+	--node-count 3 --rate 20 --time-limit 4 --nemesis pause,partition --nemesis-interval 1 --max-down 1 --seeds 9 --minimise=false
+
+# Each kind gets a turn before any gets its second one.
+take_turns() {
+	"$eddy" sim echo --node-count 3 --time-limit 1 --nemesis kill,pause,disk --max-down 1 --seed "$1" --record "$scratch/turns" &&
+		[ "$(awk '$3 == "start" && n++ < 3 { print $4 }' "$scratch/turns" | sort | tr '\n' ' ')" = 'disk kill pause ' ]
+}
+
+for seed in 1 2 3; do
+	check "three kinds take turns, seed $seed" take_turns $seed
+done
+
+# sweep FLAG...
+sweep() { "$eddy" sim echo --time-limit 2 --nemesis-interval 0.2 --seeds 3 --summary "$scratch/summary" "$@"; }
+spared='--node-count 2 --spare n0,n1 --nemesis partition,kill'
+# shellcheck disable=SC2086 # flags that are words
+check 'a sweep without the named kills is unknown' expect 2 sweep $spared --part "$scratch/part" --junit "$scratch/junit"
+check 'its summary names them' has_line '"untested_faults": "kill"' "$scratch/summary"
+check 'so does its report' has_line 'nemesis kill' "$scratch/junit"
+check 'its merge is unknown, too' expect 2 "$eddy" merge --seeds 1..3 "$scratch/part"
+check 'a partition counts even if it drops nothing' sweep --node-count 2 --nemesis partition
+check 'a single node needs none' sweep --node-count 1 --nemesis partition
+
 spared_survive() { # SEED
 	"$eddy" sim lin-kv --node-count 3 --time-limit 2 --nemesis kill --liveness 30 --core majority,death --spare n0,n2 \
 		--seed "$1" --store "$scratch/survivors" -- --data-dir data &&
