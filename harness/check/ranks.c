@@ -19,6 +19,7 @@ static const struct kind {
     {"dest", SEVERITY_CUT_OFF},
     {"late-reply", SEVERITY_CUT_OFF},
     {"init-twice", SEVERITY_CUT_OFF},
+    {"glued", SEVERITY_CUT_OFF},
     {"schema", SEVERITY_FAILURE},
     {"line-length", SEVERITY_FAILURE},
 
@@ -51,6 +52,7 @@ static const struct kind {
     {"invented-commit", SEVERITY_SLIGHT},
     {"in-reply-to", SEVERITY_SLIGHT},
     {"reply-twice", SEVERITY_SLIGHT},
+    {"trailing-text", SEVERITY_SLIGHT},
     {RANKS_REFUSED, SEVERITY_SLIGHT},
     {RANKS_GIVEN_UP, SEVERITY_SLIGHT},
     {RANKS_UNCHECKED, SEVERITY_SLIGHT},

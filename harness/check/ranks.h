@@ -10,7 +10,7 @@
 /* From the gravest on. */
 enum severity {
 	/* The first rank: the test cannot go on as it should, or its checkers fail it. */
-	SEVERITY_CUT_OFF, /* Maelstrom ignores the node from then on, so all else may follow from that */
+	SEVERITY_CUT_OFF, /* Maelstrom ignores the node, or a message of it, so all else may follow from that */
 	SEVERITY_FAILURE,
 
 	/* The second rank: a promise is broken, but Maelstrom overlooks that. */

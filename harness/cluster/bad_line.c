@@ -1,7 +1,10 @@
 /* Text that was printed by mistake is distinguished from a message with a mistake in it. */
 #include "bad_line.h"
 
+#include <fnmatch.h>
+
 #include "encode.h"
+#include "harness/network/envelope.h"
 #include "harness/value/sentence.h"
 #include "harness/value/text/json_read.h"
 
@@ -76,6 +79,48 @@ bad_line_unreadable(struct buffer *cause, const char *line, size_t length, const
 }
 
 struct breach
+bad_line_rest(struct buffer *cause, const char *line, size_t length, size_t used)
+{
+	const char *brace = memchr(line + used, '{', length - used);
+	struct breach breach = {
+	    .rule = "glued", .signature = "printed-two-messages-on-a-line", .line = line, .length = length};
+	struct parsed_envelope second = {};
+	struct buffer dest = {};
+
+	cause->length = 0;
+	if (brace != NULL && envelope_parse(&second, brace, (size_t)(line + length - brace)) == NULL) {
+		encode_string(&dest, second.dest.bytes, second.dest.length);
+		buffer_printf(cause,
+		    SENTENCE("glued-messages dest",
+			"printed two messages on one line, so the second one, to %s, was lost: "
+			"print each message and its newline in one piece"),
+		    buffer_string(&dest));
+	} else {
+		breach.rule = "trailing-text";
+		breach.signature = "printed-text-after-a-message";
+		breach.warning = true;
+		buffer_append_string(
+		    cause, SENTENCE("trailing-text",
+			       "printed text after a message on the same line, which is ignored: log to stderr"));
+	}
+	envelope_free(&second);
+	buffer_free(&dest);
+	breach.cause = buffer_string(cause);
+	return breach;
+}
+
+bool
+bad_line_is_reply(const struct value *body)
+{
+	const struct value *type = value_get(body, "type"), *in_reply_to = value_get(body, "in_reply_to");
+
+	if (in_reply_to != NULL && in_reply_to->type != VALUE_NIL)
+		return true;
+	return type != NULL && type->type == VALUE_STRING &&
+	       (strcmp(type->text, "error") == 0 || fnmatch("*_ok", type->text, 0) == 0);
+}
+
+struct breach
 bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, size_t length)
 {
 	static const struct {
@@ -85,6 +130,8 @@ bad_line_address(struct buffer *cause, enum bad_address kind, const char *id, si
 		" does not exist: src must be the node's own id"},
 	    [BAD_DEST] = {"dest", "sent-a-message-whose-dest-is-not-there", "sent a message whose dest ",
 		" does not exist: no node, service or client has that name"},
+	    [BAD_GONE] = {"src", "sent-a-message-whose-src-is-not-there", "sent a message under the name of ",
+		", a client that is gone: src must be the node's own id, or a client that still waits"},
 	    [BAD_SELF] = {"src", "speaks-as", "sent a message to itself with src ", ": a reply must swap src and dest"},
 	    [BAD_LATE] = {"late-reply", "answered-too-late", "answered too late: ",
 		" has timed out and is gone: a client waits 5 s for a reply (10 s for init), and that includes "

@@ -304,12 +304,14 @@ server_exited(struct server *server, int status, int signal)
 static void
 refuse_address(struct server *server, const char *line, size_t length, enum bad_address kind)
 {
-	const struct buffer *id = kind == BAD_SRC || kind == BAD_SELF ? &server->parsed.src : &server->parsed.dest;
+	const struct buffer *id =
+	    kind == BAD_SRC || kind == BAD_GONE || kind == BAD_SELF ? &server->parsed.src : &server->parsed.dest;
 	struct breach bad = bad_line_address(&server->cause, kind, id->bytes, id->length);
 
 	bad.line = line;
 	bad.length = length;
-	bad.follows_stall = kind == BAD_LATE && server->events.late != NULL && server->events.late(server->events.arg);
+	bad.follows_stall = (kind == BAD_LATE || kind == BAD_GONE) && server->events.late != NULL &&
+			    server->events.late(server->events.arg);
 	if (!bad.follows_stall || server->events.reports_all_late)
 		server->events.breach(server->events.arg, server, &bad);
 }
@@ -342,20 +344,20 @@ refuse_line(struct server *server, const char *line, size_t length, const char *
 	server->events.breach(server->events.arg, server, &bad);
 }
 
-/*
- * Checks the sender of a message. Maelstrom lets a node forward a client's request under the client's name. But a node
- * that sends to itself as a client meant to send a reply, and did not swap src and dest. Then this reports it and
- * returns false, and the message is not delivered: the node might answer it in the same way for ever.
- */
+/* Returns whether the message is a reply that has the src and dest of its request. */
 static bool
-check_source(struct server *server, const char *line, size_t length)
+is_unswapped(const struct server *server)
 {
 	const struct parsed_envelope *parsed = &server->parsed;
+	const char *cursor = parsed->body, *error;
+	struct arena arena = {};
+	bool is_reply;
 
-	if (strcmp(parsed->dest.bytes, server->id) != 0 || !is_client(parsed->src.bytes))
-		return true;
-	refuse_address(server, line, length, BAD_SELF);
-	return false;
+	if (!is_client(parsed->src.bytes) || strcmp(parsed->dest.bytes, server->id) != 0)
+		return false;
+	is_reply = bad_line_is_reply(json_read(&arena, &cursor, parsed->body + parsed->length, &error));
+	arena_free(&arena);
+	return is_reply;
 }
 
 /* Returns whether the message that is being sent is a further init_ok to the client of init. */
@@ -388,23 +390,23 @@ refuse_second_init(struct server *server, const char *line, size_t length, bool 
 	server->events.breach(server->events.arg, server, &bad);
 }
 
-void
-server_output(struct server *server, const char *line, size_t length)
+/* Sends the message of a line that envelope_parse() has just accepted. */
+static void
+send_parsed(struct server *server, const char *line, size_t length)
 {
 	struct parsed_envelope *parsed = &server->parsed;
 	enum net_fault fault;
-	const char *cause;
 
-	tail_add(&server->out, line, length);
-	if (server->cut_off)
-		return;
-	cause = envelope_parse(parsed, line, length);
-	if (cause != NULL) {
-		refuse_line(server, line, length, cause);
-		return;
+	if (parsed->used < length && !bad_line_is_empty(line + parsed->used, length - parsed->used)) {
+		const struct breach bad = bad_line_rest(&server->cause, line, length, parsed->used);
+
+		server->events.breach(server->events.arg, server, &bad);
 	}
-	if (!check_source(server, line, length))
-		return;
+	if (is_unswapped(server)) {
+		refuse_address(server, line, length, BAD_SELF);
+		if (!server->events.delivers_unswapped)
+			return;
+	}
 	if (server->events.keeps_surrogates && is_client(parsed->dest.bytes))
 		envelope_restore_surrogates(parsed, line);
 	if (server->events.reply != NULL && is_client(parsed->dest.bytes))
@@ -420,6 +422,9 @@ server_output(struct server *server, const char *line, size_t length)
 	case NET_UNKNOWN_SRC:
 		refuse_address(server, line, length, BAD_SRC);
 		return;
+	case NET_CLOSED_SRC:
+		refuse_address(server, line, length, BAD_GONE);
+		return;
 	case NET_EARLY:
 		refuse_address(server, line, length, BAD_EARLY);
 		return;
@@ -432,6 +437,53 @@ server_output(struct server *server, const char *line, size_t length)
 	case NET_FLOODED:
 		flooded(server);
 	}
+}
+
+/* Returns whether the text is a message, which it sends. */
+static bool
+send_if_message(struct server *server, const char *text, size_t length)
+{
+	struct buffer folded = {};
+	bool is_message = envelope_parse(&server->parsed, text, length) == NULL;
+
+	if (is_message)
+		send_parsed(server, text, length);
+	else if ((is_message = envelope_fold_pairs(&folded, text, length) &&
+			       envelope_parse(&server->parsed, folded.bytes, folded.length) == NULL))
+		send_parsed(server, folded.bytes, folded.length);
+	buffer_free(&folded);
+	return is_message;
+}
+
+/* For Maelstrom a carriage return ends a line, too. The one before a newline is gone already. */
+static void
+take_unusual_line(struct server *server, const char *line, size_t length)
+{
+	do {
+		const char *stop = memchr(line, '\r', length);
+		const size_t first = stop != NULL ? (size_t)(stop - line) : length;
+
+		if (!send_if_message(server, line, first)) {
+			refuse_line(server, line, length, envelope_parse(&server->parsed, line, length));
+			return;
+		}
+		if (stop == NULL)
+			return;
+		line += first + 1;
+		length -= first + 1;
+	} while (!server->cut_off && !server->died && !server_stopped(server));
+}
+
+void
+server_output(struct server *server, const char *line, size_t length)
+{
+	tail_add(&server->out, line, length);
+	if (server->cut_off)
+		return;
+	if (envelope_parse(&server->parsed, line, length) == NULL && line[length - 1] != '\r')
+		send_parsed(server, line, length);
+	else
+		take_unusual_line(server, line, length);
 }
 
 void

@@ -173,6 +173,11 @@ struct server_events {
 	bool tolerates_races;
 	/* A client gets half a surrogate pair as the node has written it. Otherwise it gets '?', as in Maelstrom. */
 	bool keeps_surrogates;
+	/*
+	 * A reply with the src and dest of its request comes back to the node, as in Maelstrom. Otherwise it is only
+	 * reported, so that no crash or endless answering follows and hides that mistake.
+	 */
+	bool delivers_unswapped;
 };
 
 /* The place of a simulated process in its run. Most members are the arguments of server_inproc(). */

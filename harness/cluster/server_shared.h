@@ -124,7 +124,7 @@ enum { WOKEN_BY_MESSAGE = 1, WOKEN_BY_TIMER = 2, WOKEN_OTHERWISE = 4 };
  */
 struct net_trigger server_begin_turn(struct server *, int woken_by, int64_t now_ns);
 
-/* Handles a line of the node's stdout, without its newline: sends the message, or reports a violation. */
+/* Handles a line of the node's stdout, without its LF or CR LF: sends the message, or reports a violation. */
 void server_output(struct server *, const char *line, size_t length);
 /* The same for a line that was too long to be kept; `length` is its size. */
 void server_output_oversized(struct server *, size_t length);

@@ -114,10 +114,12 @@ misaddressed(
 {
 	struct arena *arena = &m->run.history.arena;
 	const char *id = evidence_text(message, field);
-	const bool is_unswapped = id[0] == 'c' && value_is_string(value_get(message, "dest"), node);
+	const bool is_unswapped =
+	    value_is_string(value_get(message, "dest"), node) && bad_line_is_reply(value_get(message, "body"));
 	const enum bad_address kind = strcmp(field, "src") != 0 ? kind_of_dest(m, id)
+				      : id[0] != 'c'            ? BAD_SRC
 				      : is_unswapped            ? BAD_SELF
-								: BAD_SRC;
+								: BAD_GONE;
 	struct breach breach = bad_line_address(cause, kind == BAD_EARLY ? BAD_DEST : kind, id, strlen(id));
 
 	if (kind == BAD_EARLY) { /* a right node may do that, but it has been cut off all the same */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "array.h"
+#include "harness/cluster/bad_line.h"
 #include "harness/value/digest.h"
 
 static bool
@@ -90,7 +91,7 @@ follow_message(struct survey *t, const struct net_event *event)
 }
 
 bool
-survey_is_unswapped(const struct survey *t, const struct net_event *event)
+survey_is_self_sent(const struct survey *t, const struct net_event *event)
 {
 	const char *server = event->stripe < t->thread_count ? t->threads[event->stripe].server : NULL;
 
@@ -107,7 +108,7 @@ keep_for_server(struct survey *t, const struct net_event *event)
 
 	if (thread->server == NULL && client_number_of(owner) < 0)
 		thread->server = arena_printf(&t->arena, "%s", owner->text);
-	if (!survey_is_unswapped(t, event) || thread->unswapped_count++ > 0)
+	if (!survey_is_self_sent(t, event) || !bad_line_is_reply(event->body) || thread->unswapped_count++ > 0)
 		return;
 	thread->first_unswapped = message = value_collection(&t->arena, VALUE_MAP);
 	thread->unswapped_time = event->time;

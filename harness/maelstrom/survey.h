@@ -58,7 +58,7 @@ void survey_read(struct survey *, const char *run);
 /* Returns an endpoint that occurs in the journal, or NULL. */
 const struct survey_endpoint *survey_endpoint(const struct survey *, const char *name);
 /* Returns whether a node sends to itself under the name of a client in this event. */
-bool survey_is_unswapped(const struct survey *, const struct net_event *);
+bool survey_is_self_sent(const struct survey *, const struct net_event *);
 void survey_free(struct survey *);
 
 /*

@@ -112,7 +112,7 @@ take_event(struct tracing *t, const struct net_event *event)
 	int64_t *id = number_map_add(&t->ids, (uint64_t)event->message_id, -1);
 
 	begin_partitions(t, time);
-	if (survey_is_unswapped(t->survey, event)) /* it would pass for a request of that client */
+	if (survey_is_self_sent(t->survey, event)) /* it would pass for a request of that client */
 		*id = LEFT_OUT;
 	if (*id == LEFT_OUT)
 		return;

@@ -194,6 +194,73 @@ parse_usual(struct parsed_envelope *parsed, const char *line, size_t length)
 	return true;
 }
 
+/* ---- arrays of pairs --------------------------------------------------------- */
+
+/* Moves past the next token if it is this punctuation mark, and returns whether it has. */
+static bool
+take_mark(const char **at, const char *end, char mark)
+{
+	const char *behind = *at;
+	const struct json_span token = json_token(&behind, end);
+
+	if (token.length != 1 || *token.start != mark)
+		return false;
+	*at = behind;
+	return true;
+}
+
+static bool fold(struct buffer *, const char **at, const char *end, bool is_message);
+
+static bool
+fold_member(struct buffer *to, const char **at, const char *end, char separator, bool is_of_message)
+{
+	const struct json_span key = json_token(at, end);
+	const char *value;
+
+	if (*key.start != '"' || !take_mark(at, end, separator))
+		return false;
+	buffer_append(to, key.start, key.length);
+	buffer_append_char(to, ':');
+	value = *at;
+	if (is_of_message && part_named(key.start + 1, key.length - 2) == PART_BODY && take_mark(&value, end, '['))
+		return fold(to, at, end, false);
+	*at = json_skip(&(struct json_reader){.end = end}, value);
+	buffer_append(to, value, (size_t)(*at - value));
+	return true;
+}
+
+/* Appends an object, or an array of pairs, as an object. The JSON has been checked. */
+static bool
+fold(struct buffer *to, const char **at, const char *end, bool is_message)
+{
+	const bool has_pairs = take_mark(at, end, '[');
+
+	if (!has_pairs && !take_mark(at, end, '{'))
+		return false;
+	buffer_append_char(to, '{');
+	while (!take_mark(at, end, has_pairs ? ']' : '}')) {
+		if (take_mark(at, end, ','))
+			buffer_append_char(to, ',');
+		if ((has_pairs && !take_mark(at, end, '[')) ||
+		    !fold_member(to, at, end, has_pairs ? ',' : ':', is_message) ||
+		    (has_pairs && !take_mark(at, end, ']')))
+			return false;
+	}
+	buffer_append_char(to, '}');
+	return true;
+}
+
+bool
+envelope_fold_pairs(struct buffer *to, const char *line, size_t length)
+{
+	const char *end = line + length;
+
+	if (json_skip(&(struct json_reader){.end = end}, line) == NULL || !fold(to, &line, end, true))
+		return false;
+	buffer_append(to, line, (size_t)(end - line));
+	return true;
+}
+
 /* ---- all of it ----------------------------------------------------------- */
 
 static const char *
@@ -215,6 +282,8 @@ parse_line(struct parsed_envelope *parsed, const char *line, const char *end)
 	}
 	if (behind[-1] != '}')
 		return "not a JSON object";
+	if (parsed->dirty_length == 0)
+		parsed->used = (size_t)(behind - line);
 	if (!reader.is_dirty)
 		return judge(parsed, parts.of);
 	parsed->dirty_length = (size_t)(behind - line);
@@ -226,6 +295,7 @@ const char *
 envelope_parse(struct parsed_envelope *parsed, const char *line, size_t length)
 {
 	parsed->dirty_length = 0;
+	parsed->used = length;
 	if (parse_usual(parsed, line, length))
 		return NULL;
 	return parse_line(parsed, line, line + length - (length > 0 && line[length - 1] == '\r'));

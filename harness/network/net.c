@@ -496,7 +496,7 @@ net_send(struct net *net, const char *src, const char *dest, const char *body, s
 	int64_t now;
 
 	if (from == NULL || from->deliver == NULL)
-		return NET_UNKNOWN_SRC;
+		return from != NULL && absence(from) == NET_CLOSED_CLIENT ? NET_CLOSED_SRC : NET_UNKNOWN_SRC;
 	if (to == NULL)
 		return NET_UNKNOWN_DEST;
 	if (to->deliver == NULL) {

@@ -183,7 +183,7 @@ uint64_t endpoint_incarnation(const struct endpoint *);
  * closed has an error of its own. NET_EARLY is no error: the receiver is announced but not
  * registered yet, and the message waits for it.
  */
-enum net_fault { NET_OK, NET_EARLY, NET_UNKNOWN_SRC, NET_UNKNOWN_DEST, NET_CLOSED_CLIENT, NET_FLOODED };
+enum net_fault { NET_OK, NET_EARLY, NET_UNKNOWN_SRC, NET_CLOSED_SRC, NET_UNKNOWN_DEST, NET_CLOSED_CLIENT, NET_FLOODED };
 /*
  * Sends a message; the body is copied. Nothing was sent unless it returns NET_OK or NET_EARLY. The
  * receiver's callback runs later, from the loop, never during this call.

@@ -368,6 +368,7 @@ run_server_events(struct test *test)
 	    .claim = on_claim,
 	    .leak = on_leak,
 	    .aftermath = on_aftermath,
+	    .delivers_unswapped = o->as_maelstrom,
 	    .tolerates_races = o->as_maelstrom,
 	    .keeps_surrogates = !o->as_maelstrom};
 }

@@ -134,6 +134,37 @@ test_a_nul_byte_is_a_control_character(void **state)
 	assert_non_null(parse(outside, sizeof(outside) - 1));
 }
 
+static void
+test_pairs_become_objects(void **)
+{
+	static const struct {
+		const char *line, *folded; /* NULL: it has no such form */
+	} lines[] = {
+	    {"[[\"src\",\"a\"], [\"dest\",[1]]] rest", "{\"src\":\"a\",\"dest\":[1]} rest"},
+	    {"{\"body\":[[\"x\",[[\"y\",1]]]]}", "{\"body\":{\"x\":[[\"y\",1]]}}"},
+	    {"[[\"body\",[[\"body\",[]]]]]", "{\"body\":{\"body\":[]}}"},
+	    {"[]", "{}"},
+	    {"", NULL},
+	    {"5", NULL},
+	    {"[[]]", NULL},
+	    {"[[\"a\"]]", NULL},
+	    {"[[1,2]]", NULL},
+	    {"[[\"a\",1]", NULL},
+	    {"[{\"a\":1}]", NULL},
+	    {"{\"body\":[1]}", NULL},
+	};
+
+	for (size_t i = 0; i < COUNT(lines); i++) {
+		struct buffer folded = {};
+
+		assert_int_equal(
+		    envelope_fold_pairs(&folded, lines[i].line, strlen(lines[i].line)), lines[i].folded != NULL);
+		if (lines[i].folded != NULL)
+			assert_string_equal(buffer_string(&folded), lines[i].folded);
+		buffer_free(&folded);
+	}
+}
+
 /* ---- refused ------------------------------------------------------------------- */
 
 static const struct {
@@ -383,6 +414,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_teardown(test_accepted, tear_down),
 	    cmocka_unit_test_teardown(test_a_nul_byte_is_a_control_character, tear_down),
+	    cmocka_unit_test_teardown(test_pairs_become_objects, tear_down),
 	    cmocka_unit_test_teardown(test_refused, tear_down),
 	    cmocka_unit_test_teardown(test_every_beginning_is_refused, tear_down),
 	    cmocka_unit_test_teardown(test_every_byte_at_every_place, tear_down),

@@ -898,7 +898,7 @@ test_a_closed_client_is_one_that_was_there(void **state)
 	net_remove(net, n5);
 	assert_int_equal(net_send(net, "n0", "c5", "{}", 2), NET_CLOSED_CLIENT);
 	assert_int_equal(net_send(net, "n0", "n5", "{}", 2), NET_UNKNOWN_DEST);
-	assert_int_equal(net_send(net, "c5", "n0", "{}", 2), NET_UNKNOWN_SRC);
+	assert_int_equal(net_send(net, "c5", "n0", "{}", 2), NET_CLOSED_SRC);
 }
 
 static void

@@ -299,7 +299,7 @@ test_lines_with_common_mistakes(void **state)
 	(void)state;
 	start("printf '\\357\\273\\277{}\\n'\n"
 	      "echo \"{'src': 'n0', 'dest': 'c0', 'body': {}}\"\n"
-	      "echo '{\"src\":\"c0\",\"dest\":\"n0\",\"body\":{}}'\n"
+	      "echo '{\"src\":\"c0\",\"dest\":\"n0\",\"body\":{\"in_reply_to\":1}}'\n"
 	      "echo '{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{\"last\":1}}'\n"
 	      "exec sleep 100");
 	run_until_messages(1);

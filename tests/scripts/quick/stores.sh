@@ -278,7 +278,8 @@ malformed='clojure.lang.ExceptionInfo: Malformed network message. Node n0 tried 
 refused "$malformed{:body {}}" 'but n0 printed an empty line'
 refused "$malformed{:dest \"c5\",| :body {:type \"x\"}}" 'but n0 printed a message that cannot be read: no src'
 refused "java.lang.IllegalArgumentException: Don't know" "but n0 printed a line that is not a message: .*Don't know"
-refused 'java.lang.AssertionError: Assert failed: Invalid source for message {:src "c5", :dest "n0", :body {}}' 'must swap src and dest'
+refused 'java.lang.AssertionError: Assert failed: Invalid source for message {:src "c5", :dest "n0", :body {:in_reply_to 1}}' 'must swap src and dest'
+refused 'java.lang.AssertionError: Assert failed: Invalid source for message {:src "c5", :dest "n0", :body {}}' 'a client that is gone'
 refused "$dest, :dest \"c5\", :body {}}" 'but n0 answered too late'
 refused "$dest, :dest \"n1\", :body {}}" 'AGREE .valid for both.* wrote to n1 before that node had started'
 refused "$dest, :dest \"n7\", :body {}}" 'but n0 sent a message whose dest "n7" does not exist'

@@ -120,6 +120,7 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct parsed_envelope parsed = {0};
+	struct buffer folded = {};
 	struct arena arena = {0};
 	const char *line = (const char *)data, *cursor = line, *error = NULL, *why;
 	const struct value *message = json_read(&arena, &cursor, line + size, &error);
@@ -135,6 +136,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		if (why == NULL)
 			check_content(&arena, &parsed, message);
 	}
+	if (envelope_fold_pairs(&folded, line, size)) {
+		cursor = folded.bytes;
+		message = json_read(&arena, &cursor, folded.bytes + folded.length, &error);
+		check(message != NULL && message->type == VALUE_MAP);
+	}
+	buffer_free(&folded);
 	envelope_free(&parsed);
 	arena_free(&arena);
 	return 0;
