@@ -13,9 +13,6 @@
 #include "judging.h"
 #include "meanings.h"
 
-/* In rising order: of several verdicts, the worst counts (jepsen.checker/merge-valid). */
-enum verdict { VERDICT_VALID, VERDICT_UNKNOWN, VERDICT_INVALID };
-
 /* In which order the operations of a file happened. */
 enum reading_order { ORDER_UNSAID, ORDER_FILE, ORDER_TIME, ORDER_INDEX };
 
@@ -176,6 +173,9 @@ const struct value *check_warn_first(struct arena *, const struct value *result,
  */
 const struct value *check_overlooked(
     struct arena *, const struct value *result, const struct check_options *, const char *kind, const char *what);
+/* The same, where the caller says whether it is a proof. */
+const struct value *check_finding(
+    struct arena *, const struct value *result, const char *kind, const char *what, bool is_proof);
 /* A copy of a result with a note (ranks.h), which is also a line of its :eddy/warning. */
 const struct value *check_note(struct arena *, const struct value *result, const char *kind, const char *what);
 /* Only the warning of check_overlooked(). */
@@ -192,8 +192,6 @@ const struct value *check_beside_jepsen(
 const char *results_overlooked(struct arena *, const struct value *results);
 /* A copy of a result in which this keyword has the value, or is gone if that is NULL. */
 const struct value *check_with(struct arena *, const struct value *result, const char *key, const struct value *);
-/* A copy of the results of all checkers with another result of the workload's, which may make the verdict worse. */
-const struct value *check_with_workload(struct arena *, const struct value *results, const struct value *result);
 
 /*
  * For :eddy/explanation, a vector of lines: appends one. Beyond CHECK_LINES_MAX lines, the last one only says that

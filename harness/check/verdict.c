@@ -93,14 +93,6 @@ check_with(struct arena *arena, const struct value *result, const char *key, con
 	return copy;
 }
 
-const struct value *
-check_with_workload(struct arena *arena, const struct value *results, const struct value *result)
-{
-	enum verdict verdict = verdict_worse(verdict_of(results), verdict_of(result));
-
-	return check_with(arena, check_with(arena, results, "workload", result), "valid?", verdict_value(verdict));
-}
-
 /* A workload of the user's may have written lines without kinds. */
 static const struct value *
 with_kind(struct arena *arena, const struct value *result, const char *kind, bool is_first)
@@ -172,7 +164,13 @@ const struct value *
 check_overlooked(struct arena *arena, const struct value *result, const struct check_options *options, const char *kind,
     const char *what)
 {
-	const bool fails = judging_fails(options, kind) && verdict_of(result) != VERDICT_INVALID;
+	return check_finding(arena, result, kind, what, judging_fails(options, kind));
+}
+
+const struct value *
+check_finding(struct arena *arena, const struct value *result, const char *kind, const char *what, bool is_proof)
+{
+	const bool fails = is_proof && verdict_of(result) != VERDICT_INVALID;
 	struct value *lines;
 
 	result = ranks_record(arena, check_beside_jepsen(arena, result, result, what), kind, what, fails);

@@ -16,7 +16,9 @@
 #include "check_isolation.h"
 #include "check_review.h"
 #include "check_screen.h"
+#include "check_stored.h"
 #include "check_words.h"
+#include "harness/check/results.h"
 #include "harness/exit.h"
 #include "harness/explain/finding.h"
 #include "harness/os/status_line.h"
@@ -126,14 +128,13 @@ judge_maelstrom_run(struct maelstrom_run *m, const struct options *options)
 {
 	const struct workload *workload = m->run.workload;
 	struct history *history = &m->run.history;
-	const struct value *result;
 
 	m->options.test.check = options->test.check;
 	maelstrom_run_judge(m);
-	result = value_get(m->ours, "workload");
 	for (size_t i = 0; i < evidence_length(history->warnings); i++)
-		result = check_warn(&history->arena, result, history->warnings->items[i]->text);
-	return (struct judgement){.results = check_with(&history->arena, m->ours, "workload", result),
+		facts_warn(&m->our_facts, history->warnings->items[i]->text);
+	return (struct judgement){.facts = m->our_facts,
+	    .judging = m->our_judging,
 	    .name = workload->name,
 	    .histories = &workload->checker.histories,
 	    .history = history,
@@ -169,8 +170,10 @@ judge_history(const struct check_run *run, const struct job *job)
 	const char *page;
 
 	status_set(STATUS_RUN, "checking %s", job->path);
-	judgement = check_run_is_judged_whole(run) ? judge_maelstrom_run(run->maelstrom, &run->options)
-						   : check_with_doubts(arena, run->history, &run->options);
+	if (check_run_is_judged_whole(run))
+		judgement = judge_maelstrom_run(run->maelstrom, &run->options);
+	else if (!check_stored(&judgement, run, job->options))
+		judgement = check_with_doubts(arena, run->history, &run->options);
 	check_review(arena, &judgement, job->options, run);
 	page = write_page(arena, job, &judgement, run);
 	status_clear(STATUS_RUN);
@@ -247,6 +250,7 @@ tell_crash(const struct options *options, const char *path, int status)
 	else
 		why = arena_printf(&none.arena, "eddy crashed with status %d", status);
 	judgement = check_unjudged(&none.arena, &none, why);
+	judgement.results = results_write(&judgement.judging, &judgement.facts);
 	answer(&none.arena, options, path, &judgement, &(struct check_run){0}, NULL);
 	history_free(&none);
 }

@@ -23,7 +23,7 @@ struct trial {
 static enum verdict
 verdict(const struct judgement *judgement)
 {
-	return verdict_of(judgement->results);
+	return judging_verdict(&judgement->judging, &judgement->facts);
 }
 
 static bool
@@ -285,7 +285,7 @@ doubt_finals(struct trial *t)
 static void
 doubt_success(struct trial *t)
 {
-	const struct value *result = value_get(t->judgement.results, "workload");
+	const struct value *result = facts_workload(&t->judgement.facts);
 	size_t count = 0;
 
 	for (const struct op *op = t->history->ops; op < t->history->ops + t->history->count; op++) {
@@ -296,7 +296,7 @@ doubt_success(struct trial *t)
 	if (result_lacks_transactions(result) && verdict_of(result) == VERDICT_UNKNOWN) {
 		result = check_with(t->arena, result, "error",
 		    value_printf(t->arena, "0 of %zu operations succeeded, so the history proves nothing", count));
-		t->judgement.results = check_with(t->arena, t->judgement.results, "workload", result);
+		facts_put_part(&t->judgement.facts, "workload", result);
 	}
 	if (verdict(&t->judgement) != VERDICT_VALID)
 		return;
@@ -347,10 +347,10 @@ static void
 suggest_model(struct trial *t)
 {
 	const struct judgement *j = &t->judgement;
-	const struct value *stats = value_get(j->results, "stats");
+	const struct value *stats = value_get(j->facts.parts, "stats");
 
 	if (is_guessed(t) && stats != NULL && verdict_of(stats) == VERDICT_INVALID && j->histories->stand_in != NULL &&
-	    verdict_of(value_get(j->results, "workload")) == VERDICT_VALID)
+	    verdict_of(facts_workload(&j->facts)) == VERDICT_VALID)
 		warn(t, "no answer is wrong, but %s demands that each kind of operation succeeds once; -m %s does not",
 		    j->name, j->histories->stand_in);
 }
@@ -381,7 +381,7 @@ check_with_doubts(struct arena *arena, const struct history *loaded, const struc
 	    .check = judge_options(&options->test),
 	    .warnings = value_collection(arena, VALUE_VECTOR),
 	};
-	const struct value *fields, *workload;
+	const struct value *fields;
 
 	for (size_t i = 0; loaded->warnings != NULL && i < loaded->warnings->count; i++)
 		value_push(arena, t.warnings, loaded->warnings->items[i]);
@@ -398,10 +398,10 @@ check_with_doubts(struct arena *arena, const struct history *loaded, const struc
 	suggest_initial(&t);
 	suggest_model(&t);
 
-	workload =
-	    check_with(arena, value_get(t.judgement.results, "workload"), "eddy/unused", unused_fields(&t, fields));
+	facts_add(&t.judgement.facts,
+	    (struct fact){.kind = FACT_WARNING,
+		.evidence = facts_entry(&t.judgement.facts, "eddy/unused", unused_fields(&t, fields))});
 	for (size_t i = 0; i < t.warnings->count; i++)
-		workload = check_warn(arena, workload, t.warnings->items[i]->text);
-	t.judgement.results = check_with(arena, t.judgement.results, "workload", workload);
+		facts_warn(&t.judgement.facts, t.warnings->items[i]->text);
 	return t.judgement;
 }

@@ -3,6 +3,7 @@
 
 #include "check_run.h"
 #include "harness/check/elle/consistency.h"
+#include "harness/check/results.h"
 #include "harness/explain/finding.h"
 #include "harness/run/judge/judge.h"
 
@@ -33,6 +34,7 @@ judge_by(const char *name, struct proofs *proofs, const struct history *history,
 	const char *models[] = {name, NULL};
 	struct check_options check = judge_options(&options->test);
 	struct arena arena = {0};
+	struct judgement judgement;
 	const struct value *result;
 	enum verdict verdict;
 	uint64_t model = 0;
@@ -42,7 +44,8 @@ judge_by(const char *name, struct proofs *proofs, const struct history *history,
 		return (model & proofs->broken) != 0 ? VERDICT_INVALID : VERDICT_VALID;
 	check.consistency_models = models;
 	check.directory = NULL;
-	result = value_get(check_judge(&arena, history, options, &check).results, "workload");
+	judgement = check_judge(&arena, history, options, &check);
+	result = value_get(results_write(&judgement.judging, &judgement.facts), "workload");
 	verdict = verdict_of(result);
 	learn(proofs, result, models);
 	arena_free(&arena);

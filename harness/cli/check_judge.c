@@ -14,11 +14,11 @@
 struct judgement
 check_unknown(struct arena *arena, const struct history *history, const char *why)
 {
-	struct value *results = value_collection(arena, VALUE_MAP);
+	struct judgement judgement = {.facts = {.arena = arena}, .history = history};
 
-	value_put_keyword(arena, results, "workload", check_failed(arena, "%s", why));
-	value_put_keyword(arena, results, "valid?", verdict_value(VERDICT_UNKNOWN));
-	return (struct judgement){.results = results, .history = history};
+	facts_put_part(&judgement.facts, "workload", check_failed(arena, "%s", why));
+	facts_add(&judgement.facts, (struct fact){.kind = FACT_UNDECIDED});
+	return judgement;
 }
 
 struct judgement
@@ -157,35 +157,27 @@ run_checker(struct arena *arena, const struct history *history, const struct sub
 	    arena, history, &check, keyed ? check_independent : one.check, one.meanings);
 }
 
-/* Adds what a run would find. */
-static const struct value *
-with_refusals(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct check_options *check)
+/* Adds what a run would find. Without rechecks, only a long series of refusals proves anything. */
+static void
+check_as_run(struct judgement *judgement, const struct history *history, const struct workload *workload,
+    const struct check_options *check)
 {
-	const bool decides = judging_is_strict(check) || (workload != NULL && workload->maelstrom_lacks);
 	const bool is_run = workload != NULL && (workload->maelstrom_lacks || is_of_eddy(history));
-	const struct refusal_series *series = NULL;
+	struct facts *facts = &judgement->facts;
 
+	judgement->judging = (struct judging){.way = judging_is_strict(check) ? WAY_EDDY : WAY_MAELSTROM,
+	    .choice = check->choice,
+	    .maelstrom_lacks = workload != NULL && workload->maelstrom_lacks};
+	if (workload != NULL)
+		proof_check_successes(facts, history, workload, check);
 	if (is_run)
-		results = refusals_judge_errors(arena, results, history, workload, check, decides);
-	results = refusals_judge_finals(arena, results, history, workload, SIZE_MAX, decides);
-	if (workload == NULL || !judging_is_strict(check))
-		return results;
-	if (is_run && !result_is_failure(value_get(results, "workload")))
-		series = refusing_lasting(refusing_find(arena, history, workload, check, SIZE_MAX), history, check);
-	if (series != NULL && !proof_blames_program(results, history, workload, check))
-		results = refusing_judge(arena, results, history, workload, series, true);
-	return proof_judge_subkinds(arena, proof_judge(arena, results, history, workload, check), history, workload);
-}
-
-static const struct value *
-with_rules(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct check_options *check)
-{
-	if (workload == NULL)
-		return results;
-	return check_with_workload(
-	    arena, results, rules_judge_file(arena, value_get(results, "workload"), history, &workload->rules, check));
+		refusals_check_errors(facts, history, workload, check, FACT_REFUSALS);
+	refusals_check_finals(facts, history, workload, SIZE_MAX, false);
+	if (is_run && judging_is_strict(check) && facts_find(facts, FACT_NEVER_SUCCEEDS) == NULL)
+		refusing_add_fact(facts, history,
+		    refusing_lasting(refusing_find(facts->arena, history, workload, check, SIZE_MAX), history, check));
+	if (workload != NULL && judging_is_strict(check))
+		proof_check_subkinds(facts, history, workload);
 }
 
 /* `plain` is the history without its keys; `pairs` is NULL if it has none. */
@@ -194,7 +186,10 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
     const struct check_options *check)
 {
 	const struct history *plain = histories->plain;
-	const struct value *results;
+	struct judgement judgement = {.facts = {.arena = arena},
+	    .name = subject->name,
+	    .histories = subject->histories,
+	    .is_workload = subject->workload != NULL};
 	const char *why = guess_misfit(arena, plain, subject->name);
 	bool keyed = histories->pairs != NULL;
 
@@ -205,15 +200,12 @@ judge_as(struct arena *arena, const struct keyed_history *histories, const struc
 		return check_unjudged(arena, plain, why);
 	if (!keyed && judging_is_strict(check))
 		plain = proof_history(arena, plain, SIZE_MAX);
-	results = run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check);
-	if (!keyed)
-		results = with_rules(arena, results, plain, subject->workload, check);
-	return (struct judgement){
-	    .results = with_refusals(arena, results, plain, subject->workload, check),
-	    .name = subject->name,
-	    .histories = subject->histories,
-	    .is_workload = subject->workload != NULL,
-	};
+	facts_add_checkers(
+	    &judgement.facts, run_checker(arena, keyed ? histories->pairs : plain, subject, keyed, *check), false);
+	if (!keyed && subject->workload != NULL)
+		rules_check_file(&judgement.facts, plain, &subject->workload->rules, check);
+	check_as_run(&judgement, plain, subject->workload, check);
+	return judgement;
 }
 
 static bool
@@ -236,7 +228,7 @@ in_its_way(const struct history *history, const struct test_options *test, const
 {
 	struct check_options check = *asked;
 
-	check.strict = judging_is_strict(asked) || (!test->as_maelstrom && is_of_eddy(history));
+	check.strict = judging_is_strict(asked) || (test_way(test) == WAY_EDDY && is_of_eddy(history));
 	return check;
 }
 
@@ -252,14 +244,13 @@ check_judge(struct arena *arena, const struct history *history, const struct opt
 	struct subject subject;
 	const char *const *fields;
 
-	if (given != NULL && given->folder != NULL) /* its name may be that of one of eddy's own */
-		return (struct judgement){
-		    .results = with_refusals(arena,
-			check_all(arena, history, check, given->checker.check, given->checker.explain.meanings),
-			history, given, check),
-		    .name = given->name,
-		    .history = history,
-		};
+	if (given != NULL && given->folder != NULL) { /* its name may be that of one of eddy's own */
+		judgement = (struct judgement){.facts = {.arena = arena}, .name = given->name, .history = history};
+		facts_add_checkers(&judgement.facts,
+		    check_all(arena, history, check, given->checker.check, given->checker.explain.meanings), false);
+		check_as_run(&judgement, history, given, check);
+		return judgement;
+	}
 	subject = subject_of(arena, history, options, check);
 	if (is_one_object(&subject) || subject.histories->stand_in != NULL)
 		history = audit_share_arguments(arena, history);

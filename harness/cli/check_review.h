@@ -6,8 +6,8 @@
 #include "check_run.h"
 
 /*
- * Warns of each flag that had no effect, and of a verdict that is not the run's own. For the folder of a run, it adds
- * what was wrong with the run and shows in no history: protocol errors, broken claims, liveness, a crash.
+ * Warns of each flag that had no effect, and of a verdict that is not the run's own. For the folder of a run that has
+ * not lent its facts (check_stored.h), it adds the failures that only its results show. Then it writes the results.
  */
 void check_review(struct arena *, struct judgement *, const struct options *user, const struct check_run *);
 

@@ -8,6 +8,7 @@
 
 #include "harness/options/flags.h"
 #include "harness/os/file_read.h"
+#include "harness/run/store/stored_facts.h"
 #include "harness/run/workload/workload.h"
 #include "harness/scenario/scenario.h"
 #include "harness/shell/shell_words.h"
@@ -73,7 +74,8 @@ bool
 check_run_is_own(const char *folder)
 {
 	struct check_run run = {.folder = folder};
-	const bool is_own = has_file(&run, "messages.jsonl") || has_file(&run, "test.json");
+	const bool is_own =
+	    has_file(&run, "messages.jsonl") || has_file(&run, "test.json") || has_file(&run, STORED_FACTS_FILE);
 
 	arena_free(&run.arena);
 	return is_own;
@@ -95,8 +97,8 @@ text_under(const struct value *entry, const char *key)
 }
 
 /*
- * NULL: the folder has no command. Of a sweep's valid seeds, which have no test.json, it is in the log, as of
- * Maelstrom's runs. Other tests of Jepsen have flags of the same names with other meanings.
+ * NULL: the folder has no command. A sweep's valid seeds have no test.json. Their command is with their facts, or in
+ * the log, as for Maelstrom's runs. Other tests of Jepsen have flags of the same names with other meanings.
  */
 static const char *
 find_command(struct check_run *run)
@@ -104,12 +106,15 @@ find_command(struct check_run *run)
 	static const char label[] = "Command line:\n";
 	const char *json = head_of(&run->arena, run->folder, "test.json"), *cursor = json, *error, *log;
 	const struct value *entry = json_read(&run->arena, &cursor, json + strlen(json), &error);
+	struct stored_facts stored = {};
 
 	if (text_under(entry, "verdict") != NULL)
 		run->verdict = text_under(entry, "verdict");
 	run->failure = text_under(entry, "failure");
 	if (text_under(entry, "command") != NULL)
 		return text_under(entry, "command");
+	if (stored_facts_read(&stored, &run->arena, run->folder) && stored.command != NULL)
+		return stored.command;
 	if (json[0] != '\0')
 		run->warning = "the run's flags are unknown, since its test.json has no command";
 	log = strstr(head_of(&run->arena, run->folder, "jepsen.log"), label);
@@ -252,13 +257,33 @@ take_command(struct check_run *run, const struct options *user)
 		run->warning = "the run's flags were not used: its command cannot be read";
 		return;
 	}
-	name = value_of(&words, "workload");
+	name = run->workload = value_of(&words, "workload");
+	run->is_as_maelstrom = flag_is_among("as-maelstrom", (const char *const *)words.items, IN_RUN);
 	workload = name != NULL ? workload_find(name) : workload_default();
 	if (workload == NULL && !names_subject(user))
 		run->warning = arena_printf(&run->arena, "the run had the workload %s: give it with -w", name);
 	else if (workload != NULL && value_of(&words, "swarm") != NULL && !draw_swarm(&words))
 		run->warning = "the flags that the swarm drew for the run are not known";
 	take_flags(run, &words, workload, user);
+}
+
+/* A workload of the user's must be named again, and its folder may have moved. */
+static bool
+names_only_its_workload(const struct check_run *run, const struct options *user)
+{
+	const struct workload *given = user->test.workload;
+
+	if (given == NULL || run->workload == NULL || user->given[0] == NULL ||
+	    user->given[flag_word_count(flag_of_word(user->given[0], IN_CHECK), user->given[0])] != NULL)
+		return false;
+	return given->folder != NULL ? workload_find(run->workload) == NULL : given == workload_find(run->workload);
+}
+
+bool
+check_run_is_as_it_ran(const struct check_run *run, const struct options *user)
+{
+	return run->is_whole && !run->is_of_maelstrom && !(user->strict_given && run->is_as_maelstrom) &&
+	       (!check_has_flags(user) || names_only_its_workload(run, user));
 }
 
 /* ---- Maelstrom's runs ---------------------------------------------------------------------------- */

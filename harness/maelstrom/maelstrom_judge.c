@@ -1,12 +1,12 @@
 /* Judges a run of Maelstrom as `eddy test --as-maelstrom` would, but without asking the nodes anything more. */
 #include <sys/param.h>
 
-#include "harness/check/fault_free.h"
-#include "harness/check/unfinished_run.h"
+#include "harness/check/results.h"
 #include "harness/explain/silence.h"
 #include "harness/explain/words.h"
 #include "harness/run/judge/judge.h"
 #include "harness/run/judge/no_reply.h"
+#include "harness/run/judge/proof.h"
 #include "harness/run/judge/refusals.h"
 #include "harness/run/questions/reminders.h"
 #include "harness/run/workload/workload.h"
@@ -32,16 +32,16 @@ is_alike(const struct protocol_entry *a, const struct protocol_entry *b)
 }
 
 /* The first entry of a kind stands for those of the other nodes, too. */
-static const struct value *
-with_violation(
-    struct arena *arena, const struct value *result, const struct protocol *all, const struct protocol_entry *entry)
+static void
+warn_of_violation(struct facts *facts, const struct protocol *all, const struct protocol_entry *entry)
 {
+	struct arena *arena = facts->arena;
 	const char *what = arena_printf(arena, "%s %s", entry->node, entry->cause), *others[PROTOCOL_ENTRIES_MAX];
 	size_t count = 0;
 
 	for (const struct protocol_entry *other = all->entries; other < all->entries + all->entry_count; other++) {
 		if (other < entry && is_alike(other, entry))
-			return result;
+			return;
 		if (other > entry && is_alike(other, entry))
 			others[count++] = other->node;
 	}
@@ -53,76 +53,92 @@ with_violation(
 	if (count > 0)
 		what = arena_printf(arena, "%s. %s broke this rule, too", what, words_list(arena, others, count));
 	if (entry->warning)
-		return check_warn(arena, result, what);
-	return check_beside_jepsen(arena, check_warn_overlooked(arena, result, NULL, what), result, what);
+		facts_warn(facts, what);
+	else
+		facts_add(facts, (struct fact){.kind = FACT_WARNING,
+				     .text = arena_printf(arena, "%s. Jepsen ignores that", what),
+				     .overlooked = what});
+}
+
+/* A crash, or a node that Maelstrom has ignored, explains any time-out. */
+static void
+warn_of_silence(struct maelstrom_run *m, const struct check_options *check)
+{
+	struct arena *arena = &m->run.history.arena;
+	const struct op *unanswered;
+	const char *text = silence_warning(arena, &m->run.history, check, m->options.test.cluster.nodes, &unanswered);
+
+	if (text != NULL && m->log.cutoff_count == 0)
+		text = words_join(arena, text, ", and ", first_error_words(arena, &m->run.first_error));
+	else if (m->hidden_error != NULL)
+		text = arena_printf(arena,
+		    SENTENCE("hidden-by-kill error", "%s. If it crashed there, a kill hid that from Maelstrom"),
+		    m->hidden_error);
+	else
+		return;
+	if (!m->run.crashed)
+		facts_add(&m->run.facts, (struct fact){.kind = FACT_WARNING, .text = text, .is_minor = true});
 }
 
 /* Adds what only the folder knows: the counts of messages, violations of the protocol, and time-outs without a cause.
  */
-static const struct value *
-complete(struct maelstrom_run *m, const struct value *results, bool strict)
+static void
+check_folder(struct maelstrom_run *m, struct check_options check)
 {
-	struct check_options check = judge_options(&m->options.test);
-	const struct value *workload = value_get(results, "workload");
 	const struct protocol *protocol = &m->run.protocol;
-	struct arena *arena = &m->run.history.arena;
-	const struct op *unanswered;
-	const char *silence;
+	struct facts *facts = &m->run.facts;
 
 	check.net = &m->run.net;
 	if (protocol_has_diverged(protocol))
-		workload = check_with(arena, workload, CHECK_OVERLOOKED, NULL);
+		facts_add(facts, (struct fact){.kind = FACT_DIVERGED});
 	if (m->survey.has_journal && m->survey.damage == NULL)
-		results = check_with(arena, results, "net", check_net(arena, &m->run.history, &check));
+		facts_put_part(facts, "net", check_net(facts->arena, &m->run.history, &check));
 	for (size_t i = 0; i < protocol->entry_count; i++)
-		workload = with_violation(arena, workload, protocol, &protocol->entries[i]);
-	silence = silence_warning(arena, &m->run.history, &check, m->options.test.cluster.nodes, &unanswered);
-	if (silence != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed && m->log.cutoff_count == 0)
-		workload = check_warn(arena, workload,
-		    words_join(arena, silence, ", and ", first_error_words(arena, &m->run.first_error)));
-	else if (m->hidden_error != NULL && verdict_of(results) == VERDICT_VALID && !m->run.crashed)
-		workload = check_warn(arena, workload,
-		    arena_printf(arena,
-			SENTENCE("hidden-by-kill error", "%s. If it crashed there, a kill hid that from Maelstrom"),
-			m->hidden_error));
-	results = check_with(arena, results, "workload", workload);
+		warn_of_violation(facts, protocol, &protocol->entries[i]);
+	warn_of_silence(m, &check);
 	if (protocol->entry_count > 0)
-		results = check_with(
-		    arena, results, "protocol", strict ? protocol_result(protocol) : lenient_result(protocol));
-	return strict && protocol->errors > 0 ? check_with(arena, results, "valid?", &value_false) : results;
+		facts_put_part(facts, "protocol", check.strict ? protocol_result(protocol) : lenient_result(protocol));
+	if (protocol->errors > 0)
+		facts_add(facts, (struct fact){.kind = FACT_VIOLATION});
 }
 
 /* Only a whole journal can tell a missing reply from a late one. */
-static const struct value *
-with_silence(struct maelstrom_run *m, const struct value *results, const struct check_options *check)
+static void
+check_replies(struct maelstrom_run *m, const struct check_options *check)
 {
-	struct history *history = &m->run.history;
+	const struct history *history = &m->run.history;
 
-	if (verdict_of(results) != VERDICT_VALID || !m->survey.has_journal || m->survey.damage != NULL ||
-	    !silence_has_timeouts(history) || !m->has_all_answers || m->run.crashed || m->log.cutoff_count > 0)
-		return results;
-	m->run.results = results;
-	m->run.verdict = VERDICT_VALID;
-	return check_with_workload(
-	    &history->arena, results, no_reply_judge(&m->run, &m->options.test, check, &(struct reminders){0}));
+	if (!m->survey.has_journal || m->survey.damage != NULL || !silence_has_timeouts(history) ||
+	    !m->has_all_answers || m->run.crashed || m->log.cutoff_count > 0)
+		return;
+	no_reply_check(&m->run, &m->options.test, check, &(struct reminders){0});
 }
 
-static const struct value *
-judge(struct maelstrom_run *m, bool strict)
+/* The folder does not say what the faults really did, so no refusal is a proof. */
+static void
+judge(struct maelstrom_run *m, enum way way)
 {
 	struct check_options check = judge_options(&m->options.test);
 	const struct workload *workload = m->run.workload;
 	const struct history *history = &m->run.history;
-	struct arena *arena = &m->run.history.arena;
-	const struct value *results, *result;
+	struct facts *facts = &m->run.facts;
 
-	check.strict = strict;
-	results = check_all(arena, history, &check, workload->checker.check, workload->checker.explain.meanings);
-	result = rules_judge_file(arena, value_get(results, "workload"), history, &workload->rules, &check);
-	results = check_with_workload(arena, results, result);
-	results = refusals_judge_errors(arena, results, history, workload, &check, false);
-	results = refusals_judge_finals(arena, results, history, workload, SIZE_MAX, strict);
-	return check_unfinished(arena, with_silence(m, complete(m, results, strict), &check), history);
+	check.strict = way == WAY_EDDY;
+	m->run.judging = (struct judging){.way = way};
+	*facts = (struct facts){.arena = &m->run.history.arena};
+	facts_add_checkers(facts,
+	    check_all(facts->arena, history, &check, workload->checker.check, workload->checker.explain.meanings),
+	    false);
+	rules_check_file(facts, history, &workload->rules, &check);
+	proof_check_successes(facts, history, workload, &check);
+	refusals_check_errors(facts, history, workload, &check, FACT_SOME_REFUSALS);
+	refusals_check_finals(facts, history, workload, SIZE_MAX, false);
+	check_folder(m, check);
+	if (judging_verdict(&m->run.judging, facts) != VERDICT_INVALID)
+		check_replies(m, &check);
+	facts_add_unfinished(facts, &m->run.judging, history);
+	m->run.verdict = judging_verdict(&m->run.judging, facts);
+	m->run.results = results_write(&m->run.judging, facts);
 }
 
 void
@@ -130,9 +146,15 @@ maelstrom_run_judge(struct maelstrom_run *m)
 {
 	const struct value *workload;
 
-	m->ours = m->run.results = judge(m, judging_is_strict(&m->options.test.check));
+	judge(m, judging_is_strict(&m->options.test.check) ? WAY_EDDY : WAY_MAELSTROM);
+	m->ours = m->run.results;
+	m->our_facts = m->run.facts;
+	m->our_judging = m->run.judging;
 	workload = value_get(m->ours, "workload");
 	if (!m->run.crashed && !result_is_failure(workload) && value_get(workload, CHECK_OVERLOOKED) != NULL)
-		m->run.results = judge(m, true);
-	m->run.verdict = verdict_of(m->run.results);
+		judge(m, WAY_EDDY);
+	if (m->run.verdict < verdict_of(m->ours)) { /* for eddy it is only too short */
+		m->run.results = m->ours;
+		m->run.verdict = verdict_of(m->ours);
+	}
 }

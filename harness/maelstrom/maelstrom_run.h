@@ -31,6 +31,8 @@ struct maelstrom_run {
 	struct run run;
 	const struct value *theirs; /* Maelstrom's results; NULL: there are none */
 	const struct value *ours;   /* eddy's by the same rules, after maelstrom_run_judge() */
+	struct facts our_facts;     /* what these were written from */
+	struct judging our_judging;
 };
 
 /* Returns whether the real Maelstrom has stored a run in this folder. */

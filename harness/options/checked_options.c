@@ -59,7 +59,8 @@ build_asked(struct options *o)
 static bool
 is_only_run(const struct options *o)
 {
-	return o->command == COMMAND_TEST && (o->test.as_maelstrom || o->test.called_maelstrom) &&
+	return o->command == COMMAND_TEST &&
+	       (test_conduct(&o->test)->tolerates_bugs_in_c || o->test.called_maelstrom) &&
 	       !c_program_is_source(o->in_c);
 }
 

@@ -202,7 +202,7 @@ add_violation(struct answer_writer *a, const struct run *run, const struct optio
 	    report_is_too_short(run))
 		return false;
 	add_result(a, "failed", words);
-	answer_value(a, "isOverlooked", value_bool(!options->test.as_maelstrom));
+	answer_value(a, "isOverlooked", value_bool(test_way(&options->test) == WAY_EDDY));
 	add_failure(a, run, options);
 	return true;
 }

@@ -295,7 +295,7 @@ compare(struct comparison *c, enum checked_extent extent)
 
 	checked_options_use(&c->checked);
 	outcome = (test->cluster.node.program != NULL ? compare_with_linked : compare_with_process)(c, extent);
-	if (outcome == CHECKED_FAILS && test->as_maelstrom &&
+	if (outcome == CHECKED_FAILS && test_conduct(test)->tolerates_bugs_in_c &&
 	    (try_plain(c) == TRIAL_PASSED || try_plain(c) == TRIAL_INVALID))
 		return excuse_error();
 	return outcome;

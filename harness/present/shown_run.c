@@ -29,7 +29,7 @@ shown_run_init(struct shown_run *shown, const struct options *given, enum shown_
 		swarm_free(&shown->swarm);
 		return false;
 	}
-	if (origin == SHOWN_SINGLE && !given->test.as_maelstrom) /* no other seed adds its successes */
+	if (origin == SHOWN_SINGLE && test_conduct(&given->test)->pools_seeds) /* no other seed adds its successes */
 		shown->swarm.options.test.is_short = false;
 	return true;
 }

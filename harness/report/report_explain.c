@@ -442,7 +442,7 @@ stalls_beside(struct arena *arena, const struct run *run, const struct test_opti
 
 	if (words == NULL || run->stalls.only_progress)
 		return words;
-	if (options->as_maelstrom && !run->crashed && failure_has_late_reply(run))
+	if (test_conduct(options)->cuts_nodes_off && !run->crashed && failure_has_late_reply(run))
 		return arena_printf(arena, "A node answered too late, and was ignored from then on. %s", words);
 	return NULL;
 }

@@ -16,7 +16,7 @@
 /* All zero if the machine has not stalled. */
 struct machine_stalls {
 	int64_t count, total_ms, longest_ms;
-	bool only_progress; /* the run has shown no wrong answer and no crash: see failure_is_of_progress() */
+	bool only_progress; /* the run has shown no wrong answer and no crash */
 };
 
 struct stall_meter {

@@ -160,6 +160,7 @@ run_test(struct run *run, const struct test_options *options)
 	struct test test = {.run = run, .options = options};
 
 	*run = (struct run){.history.journal = options->journal};
+	run->facts.arena = &run->history.arena;
 	history_reserve(&run->history);
 	test.loop = loop_new(server_is_simulated(&options->cluster.node) ? CLOCK_VIRTUAL : CLOCK_WALL);
 	test.net = net_new(test.loop, &options->latency, options->seed);
@@ -168,7 +169,7 @@ run_test(struct run *run, const struct test_options *options)
 		net_transit(test.net, options->transit_us);
 	if (options->ordered_links)
 		net_order_links(test.net, options->link_trial);
-	if (options->maelstrom_queue || options->as_maelstrom)
+	if (options->maelstrom_queue || test_conduct(options)->keeps_queue)
 		net_keep_for_down_nodes(test.net);
 	test.clients = (struct clients){
 	    .loop = test.loop, .net = test.net, .protocol = &run->protocol, .late = &run->history.arena};
@@ -177,7 +178,7 @@ run_test(struct run *run, const struct test_options *options)
 	run->protocol = (struct protocol){.arena = &run->history.arena,
 	    .notice = run_on_notice,
 	    .arg = &test,
-	    .lenient = options->as_maelstrom,
+	    .lenient = test_weighs(options, FACT_VIOLATION) != WEIGHT_PROOF,
 	    .choice = options->check.choice};
 	loop_trace_to(test.loop, options->trace ? stdout : NULL);
 	net_log(test.net, options->log_net_send, options->log_net_recv);
@@ -215,7 +216,7 @@ run_replace(struct run *run, const struct run *other)
 {
 	run_free(run);
 	*run = *other;
-	run->protocol.arena = &run->history.arena;
+	run->protocol.arena = run->facts.arena = &run->history.arena;
 }
 
 void

@@ -36,6 +36,11 @@ enum run_cut { CUT_NONE, CUT_TIME, CUT_MESSAGES, CUT_WORK };
 struct run {
 	struct history history;
 	struct net_stats net;
+	struct facts facts;     /* what the checks have found, in the history's arena */
+	struct judging judging; /* how these are weighed */
+	size_t checked_ops,
+	    checked_facts; /* what judge_history() has seen of the history, and the facts that it has added */
+	/* judge_conclude() sets the results, the verdict, `never_succeeds` and `undecided` from the facts. */
 	const struct value *results;     /* in the history's arena; NULL if the run crashed or was interrupted */
 	const struct workload *workload; /* whose checker has judged it; NULL: none has */
 	enum verdict verdict;

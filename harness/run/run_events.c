@@ -106,7 +106,6 @@ run_note_workload_failure(struct test *test)
 		return;
 	run_give_up(test, failure);
 	test->ended = run->workload_failed = true;
-	run->results = NULL;
 }
 
 static void
@@ -117,7 +116,7 @@ on_breach(void *arg, struct server *server, const struct breach *breach)
 
 	if (test->probing)
 		return;
-	if (test->options->as_maelstrom && breach->cuts_off) {
+	if (test_conduct(test->options)->cuts_nodes_off && breach->cuts_off) {
 		server_cut_off(server);
 		told.cause = arena_printf(&test->run->history.arena,
 		    "%s. From here on its messages are ignored, as in Maelstrom", breach->cause);
@@ -208,7 +207,7 @@ on_late(void *arg)
 	const bool has_stalled = test->options->cluster.node.races != RACES_NONE ||
 				 (test->generator != NULL && generator_excuses(test->generator, EXCUSE_LATE_REPLY));
 
-	test->run->late += has_stalled && !test->options->as_maelstrom;
+	test->run->late += has_stalled && test_conduct(test->options)->excuses_late;
 	return has_stalled;
 }
 
@@ -247,7 +246,7 @@ on_claim(void *arg, struct server *server, const char *text, size_t length)
 	const struct claimant by = {
 	    .node = server_id(server), .incarnation = server_incarnation(server), .time = run_elapsed(test)};
 
-	if (is_liar(test, server) || test->options->as_maelstrom || test->probing)
+	if (is_liar(test, server) || test_weighs(test->options, FACT_CLAIM) == WEIGHT_NONE || test->probing)
 		return;
 	loop_trace(test->loop, "claim   %s  %.*s", server_id(server), (int)length, text);
 	keep_remark(test, REMARK_CLAIM, server, text, length);
@@ -357,7 +356,7 @@ run_server_events(struct test *test)
 	    .died = on_died,
 	    .arg = test,
 	    .late = on_late,
-	    .reports_all_late = o->as_maelstrom,
+	    .reports_all_late = !test_conduct(o)->excuses_late,
 	    .repeat_limit = run_repeat_limit,
 	    .reply = on_reply,
 	    .state = takes_remarks(test) ? on_state : NULL,
@@ -368,7 +367,7 @@ run_server_events(struct test *test)
 	    .claim = on_claim,
 	    .leak = on_leak,
 	    .aftermath = on_aftermath,
-	    .delivers_unswapped = o->as_maelstrom,
-	    .tolerates_races = o->as_maelstrom,
-	    .keeps_surrogates = !o->as_maelstrom};
+	    .delivers_unswapped = test_conduct(o)->delivers_unswapped,
+	    .tolerates_races = test_conduct(o)->tolerates_bugs_in_c,
+	    .keeps_surrogates = test_conduct(o)->keeps_surrogates};
 }

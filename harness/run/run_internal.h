@@ -99,7 +99,7 @@ void run_inspect_off_record(struct test *);
 
 /* Calls the checkers, unless that has been done. */
 void run_check_test(struct test *);
-/* Completes the results and the verdict, once the nodes have stopped. */
+/* Completes the facts, and sets the results and the verdict, once the nodes have stopped. */
 void run_judge(struct test *);
 
 #endif

@@ -35,7 +35,7 @@ on_storm(void *arg, const struct storm *storm)
 		return;
 	test->run->storm = storm_result(&test->run->history.arena, storm, generator_progress(test->generator)->started);
 	test->storm_limit = net_stats(test->net)->all.received + (storm->multiplies ? 0 : STORM_MESSAGES);
-	if (!test->options->as_maelstrom)
+	if (test_weighs(test->options, FACT_STORM) == WEIGHT_PROOF)
 		run_end_early(test);
 }
 

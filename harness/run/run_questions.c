@@ -49,7 +49,7 @@ may_ask_again(const struct test *test)
 static void
 check_test_early(struct test *test)
 {
-	if (test->run->results == NULL)
+	if (test->run->facts.parts == NULL)
 		test->run->net = *net_stats(test->net);
 	run_check_test(test);
 }
@@ -76,14 +76,14 @@ recheck_refusals(struct test *test)
 	struct run *run = test->run;
 	struct refusal_series *series;
 
-	if (!may_ask_again(test) || test->options->as_maelstrom)
+	if (!may_ask_again(test) || !test_conduct(test->options)->rechecks_refusals)
 		return;
 	run->final_from = generator_progress(test->generator)->final_from;
 	series = judge_refusal_series(run, test->options);
 	if (series->count == 0)
 		return;
 	check_test_early(test);
-	if (judge_has_failure(run) || judge_never_succeeds(run, test->options))
+	if (judge_has_failure(run) || judge_never_succeeds(run))
 		return;
 	rechecks_begin(&test->rechecks, test->generator, series);
 	run_loop(test);

@@ -62,7 +62,8 @@ run_finish_store(struct test *test)
 		return;
 	if (test->options->results_only)
 		test->store = store_open(test->options, &error);
-	if (test->store == NULL || !store_finish(test->store, test->run, &error))
+	if (test->store == NULL || !store_facts(test->store, test->run, test->options, &error) ||
+	    !store_finish(test->store, test->run, &error))
 		lose_store(test, buffer_string(&error));
 	else if (test->options->cluster.node.program != NULL && run_exit_status(test->run) == 0)
 		store_distrust(test->store);

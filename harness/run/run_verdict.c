@@ -1,4 +1,4 @@
-/* Has a finished run judged, and weighs whatever else may explain its result. */
+/* Gathers the facts about a finished run, and whatever else may explain them. Then it has the judge conclude. */
 #include "run_internal.h"
 
 #include <errno.h>
@@ -12,81 +12,96 @@
 #include "harness/run/judge/failure.h"
 #include "harness/run/judge/judge.h"
 #include "harness/run/judge/membership_result.h"
+#include "harness/run/judge/storm_result.h"
 #include "harness/run/workload/workload.h"
+#include "harness/value/sentence.h"
 #include "progress.h"
 
 /* A stall of the machine may explain a lack of progress if it is as long as the shortest time-out of a client. */
 #define EXCUSING_STALL_MS 1000
 
-/* A run that began with the data of another may fail for that alone, so its failure does not count. */
+static void
+add_doubt(struct run *run, enum fact_kind kind, const char *text)
+{
+	facts_add(&run->facts, (struct fact){.kind = kind, .text = text, .is_minor = true});
+}
+
+/* ---- what may explain a failure ----------------------------------------------------------- */
+
+/* A run that began with the data of another may fail for that alone, so it gets no results. */
 static void
 note_leak(struct run *run)
 {
-	if (run->leak == NULL || run->signal != 0 || run->cut != CUT_NONE || run_exit_status(run) == 0)
+	if (run->leak == NULL || run->cut != CUT_NONE)
 		return;
 	buffer_printf(&run->report, "%s\nthe run failed, but that may be the only reason\n", run->leak);
 	run->crashed = true;
-	run->results = NULL;
+	run->facts.parts = NULL;
 }
 
-/* Nodes share the disk and the limit on the size of files with eddy. A failure does not count if they may have met one.
- */
+/* Nodes share the disk and the limit on the size of files with eddy. A failure does not count if they met either. */
 static void
 note_lack_of_room(const struct test *test)
 {
 	const struct ending *ending = &test->run->mishap.ending;
 
-	if (test->full_disk != NULL && test->run->signal == 0 && run_exit_status(test->run) != 0)
+	if (test->full_disk != NULL)
 		trouble_note(0, "the run has failed, but the disk of %s, where nodes keep their files, is full",
 		    test->full_disk);
 	if (ending->kind == ENDING_SIGNALLED && ending->number == SIGXFSZ && !test->options->cluster.node.no_files)
 		trouble_note(EFBIG, "a file of node %s (see `ulimit -f`)", test->run->mishap.node);
 }
 
-/* A failure gets the stalls on its screen. A valid run only needs them beside a warning of time-outs. */
+/* Returns whether a long stall would explain all that is wrong with a run. */
+static bool
+is_only_slow(const struct run *run)
+{
+	struct judging stalled = run->judging;
+
+	for (size_t i = 0; run->crashed && i < run->protocol.entry_count; i++)
+		if (!run->protocol.entries[i].warning)
+			return false;
+	if (run->crashed) /* no checker has seen its history */
+		return run->mishap.ending.kind == ENDING_NO_ANSWER && run->history.count == 0;
+	stalled.way = WAY_EDDY;
+	stalled.is_stalled = true;
+	return run->workload != NULL && judging_verdict(&stalled, &run->facts) != VERDICT_INVALID;
+}
+
 static void
 note_stalls(struct run *run, const struct test_options *options)
 {
-	struct arena *arena = &run->history.arena;
-
 	if (run->stalls.count == 0)
 		return;
-	run->stalls.only_progress = failure_is_of_progress(run) && !judge_has_wrong_answer(run, options);
-	if (run_exit_status(run) == 0 && ranks_warning(value_get(run->results, "workload"), RANKS_UNANSWERED) != NULL)
-		buffer_printf(&run->report, "%s\n", machine_stalls_words(arena, run->stalls));
-	if (run->stalls.only_progress && run->stalls.longest_ms >= EXCUSING_STALL_MS && !options->as_maelstrom &&
-	    (run->crashed || run->verdict == VERDICT_INVALID))
-		judge_doubt(run, "the nodes were too slow, but the machine stalled. Repeat the run, or simulate it");
+	if (facts_workload(&run->facts) != NULL)
+		failure_mark_slow(run);
+	run->stalls.only_progress = is_only_slow(run);
+	run->judging.is_stalled = run->stalls.longest_ms >= EXCUSING_STALL_MS;
+	if (run->crashed && run->stalls.only_progress && run->judging.is_stalled &&
+	    test_conduct(options)->excuses_stalls)
+		add_doubt(run, FACT_UNTESTED, JUDGING_STALLED);
 }
 
-/* A run that eddy had to end, or could not check, has proved nothing. */
-static void
-note_limits(struct run *run, const struct test_options *options)
-{
-	const char *other_way = server_is_simulated(&options->cluster.node) ? ". `eddy test` runs it in real time" : "";
-
-	if (run->crashed && run->leak == NULL && ending_is_undecided(run->mishap.ending.kind))
-		judge_doubt(run, arena_printf(&run->history.arena, "eddy had to stop %s, which proves no bug%s",
-				     run->mishap.node, other_way));
-	else if (options->unchecked != NULL && run_exit_status(run) == 0 && !options->as_maelstrom)
-		judge_doubt(run, options->unchecked);
-}
+/* ---- what the run has not tested ---------------------------------------------------------- */
 
 /* An edit of the program may have removed the message that a scenario drops. Then the run has not tested the fix. */
 static void
-note_missed_fault(struct run *run, const struct test_options *options)
+note_untested(struct run *run, const struct test_options *options)
 {
+	const char *other_way = server_is_simulated(&options->cluster.node) ? ". `eddy test` runs it in real time" : "";
 	struct arena *arena = &run->history.arena;
 	const char *missed = options->needs_every_fault ? single_missed(arena, &run->history) : NULL;
 
-	if (missed == NULL || run_exit_status(run) != 0 || run->results == NULL)
-		return;
-	missed = arena_printf(arena, "the fault %s", missed);
-	if (options->as_maelstrom)
-		judge_warn(run, missed);
-	else
-		judge_doubt(run, missed);
+	if (run->crashed && ending_is_undecided(run->mishap.ending.kind))
+		add_doubt(run, FACT_UNTESTED,
+		    arena_printf(arena, "eddy had to stop %s, which proves no bug%s", run->mishap.node, other_way));
+	if (!run->crashed && options->unchecked != NULL)
+		add_doubt(run, FACT_NO_CHECKED, options->unchecked);
+	if (missed != NULL && run->facts.parts != NULL)
+		add_doubt(run, FACT_INCOMPLETE, arena_printf(arena, "the fault %s", missed));
 }
+
+/* ---- the checks --------------------------------------------------------------------------- */
 
 void
 run_check_test(struct test *test)
@@ -95,7 +110,7 @@ run_check_test(struct test *test)
 	struct trace trace = {0};
 	bool has_trace;
 
-	if (run->results != NULL)
+	if (run->facts.parts != NULL)
 		return;
 	has_trace = test->options->workload->checker.needs_messages && judged_messages_read(&test->messages, &trace);
 	run->final_from = generator_progress(test->generator)->final_from;
@@ -104,57 +119,108 @@ run_check_test(struct test *test)
 	trace_free(&trace);
 }
 
+/* The figures of a run that has broken a promise mean nothing. */
 static void
 check_budgets(struct test *test)
 {
 	struct trace trace = {0};
 	bool has_messages;
 
-	if (test->options->budgets == NULL || !budgets_apply(test->run))
+	if (test->options->budgets == NULL ||
+	    judging_verdict(&test->run->judging, &test->run->facts) == VERDICT_INVALID)
 		return;
 	has_messages = !budgets_need_messages(test->options) || judged_messages_read(&test->messages, &trace);
-	budgets_judge(test->run, test->options, has_messages ? &trace : NULL);
+	budgets_check(test->run, test->options, has_messages ? &trace : NULL);
 	trace_free(&trace);
 }
 
 static void
-judge(struct test *test)
+check_storm(struct run *run)
+{
+	if (run->storm != NULL)
+		facts_add(&run->facts, (struct fact){.kind = FACT_STORM,
+					   .signature = "storm",
+					   .text = storm_title(run->facts.arena, run->storm),
+					   .evidence = run->storm});
+}
+
+static void
+check_whole_run(struct test *test)
 {
 	struct run *run = test->run;
 
-	if (test->ended || run->crashed || run->signal != 0) { /* perhaps in the inspection, after run_check_test() */
-		run->results = NULL;
-		run->workload = NULL;
+	progress_checking(test->progress);
+	run_check_test(test);
+	judge_further(run, test->options, &test->inspection, &test->reminders, test->rechecks.proof);
+	membership_check(run, test->options);
+	check_budgets(test);
+	facts_warn(&run->facts, test->warning);
+	facts_warn(&run->facts, run->in_flight);
+	if (!net_stores(test->net, 0))
+		facts_warn(&run->facts,
+		    "the nodes sent a flood of messages, so eddy stored only the first messages, logs and states");
+	check_storm(run);
+}
+
+/* Its history is not whole, so no checker sees it. */
+static void
+check_ended_run(struct test *test)
+{
+	struct run *run = test->run;
+
+	if (run->claims.broken != NULL) {
+		run->storm = NULL;
+		claims_describe(&run->claims, &run->report);
+		facts_put_part(&run->facts, "claims", claims_result(&run->claims, run->facts.arena));
+		facts_add(&run->facts, (struct fact){.kind = FACT_CLAIM});
+	} else if (run->cut != CUT_NONE && !test->is_refuted) {
+		facts_put_part(&run->facts, "budget", run_result_of_cut(test));
 	}
+	judge_protocol(run, test->options);
+	check_storm(run);
+	add_doubt(run, FACT_UNTESTED, NULL);
+}
+
+/* Nothing in a run with an operation that is not valid proves anything. */
+static void
+refuse_scenario(struct run *run, const char *refusal)
+{
+	run->claims.broken = NULL;
+	run->storm = NULL;
+	run->facts.parts = value_collection(run->facts.arena, VALUE_MAP);
+	add_doubt(run, FACT_UNTESTED,
+	    arena_printf(run->facts.arena,
+		SENTENCE("cannot-judge-operation refusal", "no checker can judge this scenario, because of %s"),
+		refusal));
+}
+
+/* The run may have ended in the inspection, after run_check_test(). */
+static void
+forget_checkers(struct run *run)
+{
+	run->facts = (struct facts){.arena = run->facts.arena};
+	run->checked_facts = 0;
+	run->workload = NULL;
+}
+
+static void
+gather_facts(struct test *test)
+{
+	struct run *run = test->run;
+	const bool has_ended = run->claims.broken != NULL || test->is_refuted || run->cut != CUT_NONE ||
+			       (run->storm != NULL && test_weighs(test->options, FACT_STORM) == WEIGHT_PROOF);
+
+	run->judging = judge_terms(run, test->options).judging;
+	if (test->ended || has_ended || test->abandoned || run->crashed || run->signal != 0)
+		forget_checkers(run);
 	if (run->crashed || run->signal != 0)
 		return;
-	if (test_refusal(test->options) != NULL) {
-		judge_refused(run, test_refusal(test->options));
-	} else if (run->claims.broken != NULL) {
-		run->storm = NULL;
-		judge_claims(run);
-	} else if (run->storm != NULL && !test->options->as_maelstrom) {
-		judge_ended(run, "storm", run->storm);
-	} else if (test->is_refuted) {
-		judge_ended(run, NULL, NULL);
-	} else if (run->cut != CUT_NONE) {
-		judge_ended(run, "budget", run_result_of_cut(test));
-		judge_note_storm(run);
-	} else if (!test->abandoned) {
-		progress_checking(test->progress);
-		run_check_test(test);
-		judge_further(run, test->options, &test->inspection, &test->reminders, test->rechecks.proof);
-		membership_judge(run, test->options);
-		check_budgets(test);
-		if (test->warning != NULL)
-			judge_warn(run, test->warning);
-		if (run->in_flight != NULL)
-			judge_warn(run, run->in_flight);
-		if (!net_stores(test->net, 0))
-			judge_warn(run, "the nodes sent a flood of messages, so eddy stored only the first messages, "
-					"logs and states");
-		judge_note_storm(run);
-	}
+	if (test_refusal(test->options) != NULL)
+		refuse_scenario(run, test_refusal(test->options));
+	else if (has_ended)
+		check_ended_run(test);
+	else if (!test->abandoned)
+		check_whole_run(test);
 }
 
 void
@@ -162,12 +228,20 @@ run_judge(struct test *test)
 {
 	struct run *run = test->run;
 
-	judge(test);
+	gather_facts(test);
 	inspection_free(&test->inspection);
 	run_note_workload_failure(test);
-	note_leak(run);
-	note_lack_of_room(test);
+	if (run->workload_failed)
+		forget_checkers(run);
+	if (run->signal == 0 && (run->crashed || judging_verdict(&run->judging, &run->facts) != VERDICT_VALID)) {
+		note_leak(run);
+		note_lack_of_room(test);
+	}
 	note_stalls(run, test->options);
-	note_limits(run, test->options);
-	note_missed_fault(run, test->options);
+	if (run->signal == 0)
+		note_untested(run, test->options);
+	judge_conclude(run);
+	/* A failure gets the stalls on its screen. A valid run only needs them beside a warning of time-outs. */
+	if (run->stalls.count > 0 && run_exit_status(run) == 0 && facts_find(&run->facts, FACT_SILENCE) != NULL)
+		buffer_printf(&run->report, "%s\n", machine_stalls_words(run->facts.arena, run->stalls));
 }

@@ -63,7 +63,7 @@ struct test_options {
 	struct nemesis_plan nemesis;
 	struct check_options check;
 	const char *const *budgets; /* bounds such as "peers<=3" (budgets.h), ending with NULL; NULL: there are none */
-	bool as_maelstrom;          /* --as-maelstrom; judging.h says what follows from it */
+	bool as_maelstrom;          /* --as-maelstrom; a run asks test_conduct() what follows from it */
 	bool is_short;              /* it is a scenario, or one of many runs */
 	bool needs_every_fault;     /* a listed fault that finds nothing to act on leaves the verdict unknown */
 	bool only_decides;          /* nothing happens off the record; test_silence() sets it */
@@ -106,6 +106,27 @@ void test_silence(struct test_options *, enum test_need);
 
 /* Appends the command line that repeats this test. Returns false if there is no such command. */
 bool test_repeat(const struct test_options *, enum repeat_form, struct buffer *command);
+
+/* Returns the way in which the test is judged. */
+static inline enum way
+test_way(const struct test_options *test)
+{
+	return test->as_maelstrom ? WAY_MAELSTROM : WAY_EDDY;
+}
+
+/* Returns what its run does in that way. */
+static inline const struct conduct *
+test_conduct(const struct test_options *test)
+{
+	return judging_conduct(test_way(test));
+}
+
+/* Returns what a kind of fact usually weighs in it. */
+static inline enum weight
+test_weighs(const struct test_options *test, enum fact_kind kind)
+{
+	return judging_usual(test_way(test), kind);
+}
 
 /* Returns why no checker can judge the test's listed operations, or NULL if they are all valid. */
 static inline const char *

@@ -1,5 +1,6 @@
 /* The rules against nodes that dodge their work, each with a history on either side. */
 #include "check_help.h"
+#include "harness/check/results.h"
 #include "harness/run/judge/refusals.h"
 #include "harness/run/workload/workload.h"
 
@@ -51,11 +52,13 @@ judge_at(int64_t latency_ms, const struct workload *workload, struct buffer *tex
 	const struct value *results;
 	enum judgement finding;
 	struct history h;
+	struct facts facts = {.arena = &h.arena};
 
 	history_from(&h, buffer_string(text));
-	results = check_one(&h.arena, &h, &options, passes, NULL);
-	results = refusals_judge_errors(&h.arena, results, &h, workload, &options, decides);
-	results = refusals_judge_finals(&h.arena, results, &h, workload, SIZE_MAX, decides);
+	facts_add_checkers(&facts, check_one(&h.arena, &h, &options, passes, NULL), false);
+	refusals_check_errors(&facts, &h, workload, &options, FACT_REFUSALS);
+	refusals_check_finals(&facts, &h, workload, SIZE_MAX, false);
+	results = results_write(&(struct judging){.way = decides ? WAY_EDDY : WAY_MAELSTROM}, &facts);
 	if (verdict_of(results) == VERDICT_VALID)
 		finding = results_warning(results) != NULL ? WARNING : NOTHING;
 	else

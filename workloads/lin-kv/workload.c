@@ -47,7 +47,7 @@ struct state {
 static bool
 is_large(const struct test_options *options)
 {
-	return 2 * options->cluster.node_count > PROCESSES_MAX && !options->as_maelstrom;
+	return 2 * options->cluster.node_count > PROCESSES_MAX && !test_conduct(options)->has_fixed_limits;
 }
 
 /* In a large cluster, the last group may be smaller. */

@@ -207,7 +207,7 @@ keep_test(struct tested *t)
 	while (count < t->run.history.count && !review_is_question(&t->run.history.ops[count]))
 		count++;
 	t->run.history.count = count;
-	if (results_number(t->run.results, "all.send-count", &sent))
+	if (results_number(t->run.facts.parts, "all.send-count", &sent))
 		t->trace.message_count = MIN(t->trace.message_count, (size_t)sent);
 }
 
@@ -235,7 +235,7 @@ read_figure(struct known_figure *about, struct finding *example, const struct te
 		*about = (struct known_figure){.meaning = own->meaning, .trend = TREND_FALLS};
 		if (own->measure != NULL)
 			return value_int(arena, own->measure(example, &t->run, &t->trace));
-		return value_get(value_get(value_get(t->run.results, "workload"), WORKLOAD_FIGURES_KEY), own->name);
+		return value_get(value_get(value_get(t->run.facts.parts, "workload"), WORKLOAD_FIGURES_KEY), own->name);
 	}
 	if (type != NULL) {
 		*about = (struct known_figure){
@@ -250,7 +250,7 @@ read_figure(struct known_figure *about, struct finding *example, const struct te
 	}
 	if (place >= 0 && place < MEASURES)
 		return take_measured(example, t->measured[place]);
-	return results_number(t->run.results, budget->name, &number) ? value_real(arena, number) : NULL;
+	return results_number(t->run.facts.parts, budget->name, &number) ? value_real(arena, number) : NULL;
 }
 
 /* Completes the example of a figure that has missed its budget. */
@@ -290,7 +290,7 @@ extent_of(const struct figure *budget, enum trend trend)
 /* ---- all of them -------------------------------------------------------------------- */
 
 static void
-fail_run(
+add_missed(
     struct run *run, const struct trace *trace, const struct finding *finding, const char *name, const char *extent)
 {
 	struct arena *arena = &run->history.arena;
@@ -299,16 +299,8 @@ fail_run(
 	value_put_keyword(arena, part, "figure", value_string(arena, name));
 	if (extent != NULL)
 		value_put_keyword(arena, part, "extent", value_string(arena, extent));
-	run->verdict = VERDICT_INVALID;
-	run->results = check_with(arena, run->results, FINDING_BUDGETS_KEY, part);
-	run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
-}
-
-bool
-budgets_apply(const struct run *run)
-{
-	return run->verdict == VERDICT_VALID ||
-	       (run->verdict == VERDICT_UNKNOWN && verdict_of(value_get(run->results, "workload")) == VERDICT_VALID);
+	facts_put_part(&run->facts, FINDING_BUDGETS_KEY, part);
+	facts_add(&run->facts, (struct fact){.kind = FACT_BUDGET, .signature = name});
 }
 
 static const char *
@@ -324,7 +316,7 @@ tell_absence(struct arena *arena, const struct tested *t, const char *name)
 }
 
 void
-budgets_judge(struct run *run, const struct test_options *test, const struct trace *trace)
+budgets_check(struct run *run, const struct test_options *test, const struct trace *trace)
 {
 	struct arena *arena = &run->history.arena;
 	struct tested t = {.run = *run, .trace = trace != NULL ? *trace : (struct trace){}, .workload = test->workload};
@@ -358,9 +350,9 @@ budgets_judge(struct run *run, const struct test_options *test, const struct tra
 		extent = extent_of(&budget, about.trend);
 	}
 	if (name != NULL)
-		fail_run(run, trace != NULL ? trace : &t.trace, &first, name, extent);
-	else if (doubt != NULL && run->verdict == VERDICT_VALID)
-		judge_doubt(run, doubt);
+		add_missed(run, trace != NULL ? trace : &t.trace, &first, name, extent);
+	else if (doubt != NULL)
+		facts_add(&run->facts, (struct fact){.kind = FACT_UNTESTED, .text = doubt});
 }
 
 bool

@@ -19,13 +19,11 @@
 
 /* Returns whether a budget of the test is measured from messages. If not, an empty trace will do for judging. */
 bool budgets_need_messages(const struct test_options *);
-/* Returns whether a run is valid so far, or only lacks a success of some kind. */
-bool budgets_apply(const struct run *);
 /*
- * Judges such a run. The trace is NULL if the messages were too many to keep. A figure that the run
- * lacks makes its verdict unknown, unless it misses another budget.
+ * Adds the first missed budget to the run's facts, or else a doubt if the run lacks a figure. The trace is NULL if the
+ * messages were too many to keep.
  */
-void budgets_judge(struct run *, const struct test_options *, const struct trace *);
+void budgets_check(struct run *, const struct test_options *, const struct trace *);
 /* Returns whether a run has missed a budget for which shrinking must keep all that the run has. */
 bool budgets_need_all(const struct run *);
 /* Returns the test's budgets that a failure signature names, in the arena, or NULL. */

@@ -15,6 +15,7 @@
 #include "harness/explain/signature.h"
 #include "harness/network/invariants.h"
 #include "harness/run/workload/workload.h"
+#include "inspection_facts.h"
 #include "no_reply.h"
 
 #define CAUSE_WORDS 8      /* how many words of an error message are compared */
@@ -451,17 +452,11 @@ failure_of_run(char failure[FAILURE_MAX], const struct run *run)
 
 /* ---- failures of progress ------------------------------------------------------- */
 
-static bool
-is_late_reply(const struct protocol_entry *entry)
-{
-	return strcmp(entry->rule, "late-reply") == 0;
-}
-
 bool
 failure_has_late_reply(const struct run *run)
 {
 	for (size_t i = 0; i < run->protocol.entry_count; i++)
-		if (is_late_reply(&run->protocol.entries[i]))
+		if (strcmp(run->protocol.entries[i].rule, "late-reply") == 0)
 			return true;
 	return false;
 }
@@ -472,8 +467,10 @@ is_progress_error(const struct run *run, const char *kind)
 {
 	const size_t length = strlen(kind);
 	const char *own = run->workload->checker.explain.progress_errors;
-	const bool has_caught_up = value_get(value_get(run->results, "workload"), "eddy/late") != NULL;
+	bool has_caught_up = false;
 
+	for (size_t i = 0; i < run->facts.count; i++)
+		has_caught_up |= value_get(run->facts.items[i].evidence, INSPECTION_CAUGHT_UP_KEY) != NULL;
 	return has_word("always-refused", kind, length) || (own != NULL && has_word(own, kind, length)) ||
 	       (has_caught_up && has_word("lost-at-some left-behind below-at-some below-at-all", kind, length));
 }
@@ -495,19 +492,14 @@ has_only_progress_errors(const struct run *run, const struct value *result)
 	return true;
 }
 
-bool
-failure_is_of_progress(const struct run *run)
+void
+failure_mark_slow(struct run *run)
 {
-	const struct value *result = value_get(run->results, "workload");
+	const struct value *result = facts_workload(&run->facts);
 
-	for (size_t i = 0; i < run->protocol.entry_count; i++)
-		if (!run->protocol.entries[i].warning && !is_late_reply(&run->protocol.entries[i]))
-			return false;
-	if (run->crashed) /* no checker has seen its history */
-		return run->mishap.ending.kind == ENDING_NO_ANSWER && run->history.count == 0;
-	if (result == NULL) /* a claim or a storm has ended the run */
-		return false;
-	if (value_get(result, "error") != NULL) /* the checker lacks final reads, or an answer has broken it */
-		return !is_invalid(result) && ranks_warning(result, RANKS_UNCHECKED) != NULL;
-	return !is_invalid(result) || results_lack_transactions(run->results) || has_only_progress_errors(run, result);
+	for (struct fact *fact = run->facts.items; fact < run->facts.items + run->facts.count; fact++)
+		if (fact->kind == FACT_ANOMALY) /* an :error means that an answer has broken the checker */
+			fact->is_slow = value_get(result, "error") == NULL && has_only_progress_errors(run, result);
+		else if (fact->kind == FACT_BROKEN_RULE)
+			fact->is_slow = is_progress_error(run, fact->signature);
 }

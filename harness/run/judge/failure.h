@@ -53,10 +53,10 @@ bool failure_is_as_recorded(const char *failure, const char *recorded, bool roug
 bool failure_has(const char *failure, const char *section);
 
 /*
- * Returns whether a run has failed only because something came late or never, if it has failed at all. A wrong answer,
- * lost data and a node that has died are no such failures, whatever else the run has.
+ * Sets `is_slow` in the facts whose errors only say that something came late or never. Beside its facts, the run needs
+ * only its history, its workload and `final_from`.
  */
-bool failure_is_of_progress(const struct run *);
+void failure_mark_slow(struct run *);
 /* Returns whether a node has answered a client that had given up, and no fault excuses that. */
 bool failure_has_late_reply(const struct run *);
 

@@ -1,8 +1,7 @@
-/* Words what the administrator has achieved, and puts it into the results. */
+/* Words what the administrator has achieved, and adds it to the facts. */
 #include "membership_result.h"
 
 #include "harness/value/sentence.h"
-#include "judge.h"
 
 static void
 put_failure(struct arena *arena, struct value *part, const char *kind, const char *seen)
@@ -54,17 +53,18 @@ doubt_of(struct run *run, const struct test_options *test)
 }
 
 void
-membership_judge(struct run *run, const struct test_options *test)
+membership_check(struct run *run, const struct test_options *test)
 {
-	struct arena *arena = &run->history.arena;
+	const char *doubt = doubt_of(run, test);
 
 	if (run->administration.requests > 0) {
-		const struct value *part = part_of(arena, &run->administration, test->schedule.liveness_s);
+		const struct value *part =
+		    part_of(&run->history.arena, &run->administration, test->schedule.liveness_s);
 
-		run->verdict = verdict_worse(run->verdict, verdict_of(part));
-		run->results = check_with(arena, check_with(arena, run->results, "valid?", NULL), "membership", part);
-		run->results = check_with(arena, run->results, "valid?", verdict_value(run->verdict));
+		facts_put_part(&run->facts, "membership", part);
+		if (value_get(part, "errors") != NULL)
+			facts_add(&run->facts, (struct fact){.kind = FACT_MEMBERSHIP});
 	}
-	if (run->verdict == VERDICT_VALID && doubt_of(run, test) != NULL)
-		judge_doubt(run, doubt_of(run, test));
+	if (doubt != NULL)
+		facts_add(&run->facts, (struct fact){.kind = FACT_UNTESTED, .text = doubt});
 }

@@ -211,13 +211,6 @@ find_proven(struct lost *lost, const struct reminders *reminders)
 
 /* ---- the result ------------------------------------------------------------------------ */
 
-static const struct value *
-name_request(struct arena *arena, const struct value *result, const struct op *op, const char *title)
-{
-	return ranks_name_warning(
-	    arena, result, RANKS_NO_REPLY, title, ranks_witness(arena, op->index, "The first such request is marked"));
-}
-
 /* The signature begins with the request that is explained. */
 static const struct value *
 signature_of(const struct lost *lost)
@@ -231,38 +224,31 @@ signature_of(const struct lost *lost)
 	return words;
 }
 
-const struct value *
-no_reply_judge(struct run *run, const struct test_options *test, const struct check_options *options,
+void
+no_reply_check(struct run *run, const struct test_options *test, const struct check_options *options,
     const struct reminders *reminders)
 {
 	struct arena *arena = &run->history.arena;
-	const struct value *before = value_get(run->results, "workload"), *result;
 	const bool is_chosen = options->choice.fail_on != NULL && strcmp(options->choice.fail_on, RANKS_NO_REPLY) == 0;
-	struct unanswered_walk walk = unanswered_begin(&run->history, run->results, options);
+	struct unanswered_walk walk = unanswered_begin(&run->history, run->facts.parts, options);
 	struct lost lost = {run, test, options, arena, .words = value_collection(arena, VALUE_VECTOR)};
-	char failure[FAILURE_MAX];
 	const char *title;
 
-	failure_of_run(failure, run);
 	for (const struct op *op; is_chosen && (op = unanswered_next(&walk)) != NULL;)
 		add(&lost, op);
-	if (failure[0] == '\0' && !judge_ignores_a_node(run) && (options->choice.fail_on == NULL || is_chosen))
+	if (reminders != NULL && (options->choice.fail_on == NULL || is_chosen))
 		find_proven(&lost, reminders);
 	if (lost.first == NULL)
-		return before;
+		return;
 	title = arena_printf(
 	    arena, "%s never replied to %s", evidence_node(lost.first), words_article(arena, lost.first->f));
-	result =
-	    is_chosen || test->workload->maelstrom_lacks ? before : check_beside_jepsen(arena, before, before, title);
-	if (!judging_fails(options, RANKS_NO_REPLY))
-		return result;
-	before = value_get(result, CHECK_OVERLOOKED);
-	result = name_request(arena, result, lost.first, title);
-	if (!result_is_failure(result)) /* the error takes the place of the warning */
-		result = name_request(arena, rules_fail_on_warning(arena, result, RANKS_NO_REPLY), lost.first, title);
-	run->verdict = VERDICT_INVALID;
-	result = check_with(arena, result, CHECK_OVERLOOKED, is_chosen ? NULL : before);
-	return check_with(arena, result, NO_REPLY_KEY, signature_of(&lost));
+	facts_add(
+	    &run->facts, (struct fact){.kind = FACT_NO_REPLY,
+			     .signature = RANKS_NO_REPLY,
+			     .text = title,
+			     .overlooked = test->workload->maelstrom_lacks ? NULL : title,
+			     .witnesses = ranks_witness(arena, lost.first->index, "The first such request is marked"),
+			     .evidence = facts_entry(&run->facts, NO_REPLY_KEY, signature_of(&lost))});
 }
 
 const struct value *

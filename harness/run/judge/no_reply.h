@@ -22,9 +22,8 @@ struct reminders;
 #define NO_REPLY_SIGNATURE           "workload:" RANKS_NO_REPLY
 #define NO_REPLY_FORGOTTEN_SIGNATURE "workload:" RANKS_NO_REPLY "-from-handler"
 
-/* Returns the workload's result of a run that has been judged, with this finding if the run has no other failure. */
-const struct value *no_reply_judge(
-    struct run *, const struct test_options *, const struct check_options *, const struct reminders *);
+/* Adds this finding to the run's facts. Without `reminders`, which may be empty, it only serves --fail-on no-reply. */
+void no_reply_check(struct run *, const struct test_options *, const struct check_options *, const struct reminders *);
 /* Returns the words of the signature of a run that has failed in this way, as strings. Any other run gets nil. */
 const struct value *no_reply_signature(const struct run *);
 /* Returns whether a signature is that of such a run. */

@@ -8,8 +8,6 @@
 #include "harness/value/op_error.h"
 #include "liveness.h"
 
-#define LONGER "Raise --time-limit or --rate"
-
 /* ---- operations that never succeed ------------------------------------------------- */
 
 static bool
@@ -46,69 +44,17 @@ proof_blame(
 	return unhandled * PROOF_BLAME + (has_answer ? 0 : failures);
 }
 
-/* Returns the kind with this place in :stats if it has never succeeded, or else NULL. */
-static const char *
-unsuccessful_at(const struct value *by_f, size_t place)
-{
-	const char *f = by_f->items[place]->text;
-
-	return verdict_of(by_f->items[place + 1]) == VERDICT_INVALID && !stats_may_fail(f) ? f : NULL;
-}
-
-bool
-proof_blames_program(const struct value *results, const struct history *history, const struct workload *workload,
+void
+proof_check_successes(struct facts *facts, const struct history *history, const struct workload *workload,
     const struct check_options *options)
 {
-	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
+	for (size_t i = 0, count = facts->count; i < count; i++) {
+		const char *f = facts->items[i].signature;
 
-	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2)
-		if (unsuccessful_at(by_f, i) != NULL &&
-		    proof_blame(history, workload, options, unsuccessful_at(by_f, i)) >= PROOF_BLAME)
-			return true;
-	return false;
-}
-
-const struct value *
-proof_doubt(struct arena *arena, const struct value *results, const char *reason)
-{
-	struct value *all = value_collection(arena, VALUE_MAP);
-
-	value_put_keyword(arena, all, PROOF_KEY, check_failed(arena, "%s", reason));
-	for (size_t i = 0; i + 1 < results->count; i += 2)
-		value_put(arena, all, results->items[i], results->items[i + 1]);
-	return check_with(arena, all, "valid?", verdict_value(VERDICT_UNKNOWN));
-}
-
-static bool
-has_other_failure(const struct value *results)
-{
-	for (size_t i = 0; i + 1 < results->count; i += 2)
-		if (results->items[i + 1]->type == VALUE_MAP && result_is_failure(results->items[i + 1]) &&
-		    !value_is_keyword(results->items[i], "stats"))
-			return true;
-	return false;
-}
-
-static const struct value *
-doubt_kind(struct arena *arena, const struct value *results, const char *kind)
-{
-	return proof_doubt(arena, results,
-	    arena_printf(arena, "no %s succeeded, but the run is too short to prove a bug. " LONGER, kind));
-}
-
-const struct value *
-proof_judge(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct check_options *options)
-{
-	const struct value *by_f = value_get(value_get(results, "stats"), "by-f");
-
-	if (verdict_of(results) != VERDICT_INVALID || has_other_failure(results) ||
-	    proof_blames_program(results, history, workload, options))
-		return results;
-	for (size_t i = 0; by_f != NULL && i + 1 < by_f->count; i += 2)
-		if (unsuccessful_at(by_f, i) != NULL)
-			return doubt_kind(arena, results, unsuccessful_at(by_f, i));
-	return proof_doubt(arena, results, "the run was too short, so no transaction depends on another one. " LONGER);
+		if (facts->items[i].kind == FACT_TOO_SHORT && f != NULL &&
+		    proof_blame(history, workload, options, f) >= PROOF_BLAME)
+			facts_add(facts, (struct fact){.kind = FACT_NEVER_SUCCEEDS, .signature = f, .yields = true});
+	}
 }
 
 static bool
@@ -126,14 +72,14 @@ is_tried_in_vain(const struct history *h, const struct subkind *kind)
 	return is_tried;
 }
 
-const struct value *
-proof_judge_subkinds(
-    struct arena *arena, const struct value *results, const struct history *history, const struct workload *workload)
+void
+proof_check_subkinds(struct facts *facts, const struct history *history, const struct workload *workload)
 {
 	for (const struct subkind *kind = workload->liveness.subkinds; kind != NULL && kind->name != NULL; kind++)
-		if (verdict_of(results) == VERDICT_VALID && is_tried_in_vain(history, kind))
-			return doubt_kind(arena, results, kind->name);
-	return results;
+		if (is_tried_in_vain(history, kind))
+			facts_add(facts, (struct fact){.kind = FACT_NO_SUBKIND,
+					     .signature = kind->name,
+					     .text = facts_too_short(facts, kind->name)});
 }
 
 /* ---- histories without their end ----------------------------------------------------- */

@@ -23,6 +23,7 @@
 #define LATE_MS     10 /* beyond a round trip, for the time that nodes and messages take besides the latency */
 
 #define REQUEST_SHOWN 200 /* bytes */
+#define FIRST_MARKED  "The first of them is marked"
 
 /* ---- groups of operations ---------------------------------------------------------- */
 
@@ -213,46 +214,46 @@ tell(struct arena *arena, const struct refusals *refusals)
 }
 
 const struct value *
-refusals_with_error(struct arena *arena, const struct value *result, const struct named_error *error, const char *seen)
+refusals_evidence(struct arena *arena, const struct named_error *error, const char *seen)
 {
 	struct value *found = value_collection(arena, VALUE_MAP), *lines = value_collection(arena, VALUE_VECTOR);
 
 	named_errors_put(arena, found, error, 1, NULL);
 	check_say(arena, lines, "%s.", seen);
 	value_put_keyword(arena, found, "eddy/explanation", lines);
-	result = check_with(arena, result, "error", NULL);
-	for (size_t i = 0; i < found->count; i += 2)
-		result = check_with(arena, result, found->items[i]->text, found->items[i + 1]);
-	return result;
+	return found;
 }
 
-static const struct value *
-with_error(struct arena *arena, const struct value *result, const struct refusals *refusals)
+/* The checker's own complaint comes first, even if it only lacks transactions. */
+static void
+add_refusals(struct facts *facts, const struct refusals *refusals, enum fact_kind if_systematic)
 {
+	const struct value *result = facts_workload(facts);
+	struct arena *arena = facts->arena;
 	struct named_error error = {.name = REFUSALS_ERROR};
-	const char *seen = tell(arena, refusals);
+	struct fact fact = {.kind = FACT_SOME_REFUSALS,
+	    .signature = RANKS_REFUSED,
+	    .text = tell(arena, refusals),
+	    .witnesses = ranks_witness(arena, refusals->first->index, FIRST_MARKED),
+	    .yields = result_is_failure(result) || result_lacks_transactions(result)};
 
-	named_error_tell(arena, &error, NULL, refusals->first, "%s.", seen);
-	error.count = refusals->count;
-	return refusals_with_error(arena, result, &error, seen);
+	if (refusals->occasions >= OCCASIONS_MIN && refusals->count * ONE_IN >= refusals->judged) {
+		named_error_tell(arena, &error, NULL, refusals->first, "%s.", fact.text);
+		error.count = refusals->count;
+		fact.kind = if_systematic;
+		fact.evidence = refusals_evidence(arena, &error, fact.text);
+		fact.overlooked =
+		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals->count, "valid request"));
+	}
+	facts_add(facts, fact);
 }
 
-/* `first` is the index of the first operation that it counts. */
-static const struct value *
-with_warning(struct arena *arena, const struct value *result, const char *kind, int64_t first, const char *warning)
+void
+refusals_check_errors(struct facts *facts, const struct history *history, const struct workload *workload,
+    const struct check_options *options, enum fact_kind if_systematic)
 {
-	return ranks_name_warning(arena, check_warn_of(arena, result, kind, warning), kind, warning,
-	    ranks_witness(arena, first, "The first of them is marked"));
-}
-
-const struct value *
-refusals_judge_errors(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct check_options *options, bool decides)
-{
-	const struct value *result = value_get(results, "workload");
 	struct refusals refusals = {
 	    .faults = fault_free_begin(options), .timeout_ns = OUTAGE_NS, .excuse = fault_free_words(history)};
-	bool is_systematic;
 
 	/* A node that has waited for more than a round trip may have met a slow message. */
 	if (options->latency_ms > 0 && options->latency_ms < OUTAGE_NS / MS_NS / 2 - LATE_MS)
@@ -261,42 +262,27 @@ refusals_judge_errors(struct arena *arena, const struct value *results, const st
 		count_refusals(&refusals, history, workload);
 	free(refusals.kinds.items);
 	if (refusals.given_up >= OCCASIONS_MIN)
-		result = with_warning(arena, result, RANKS_GIVEN_UP, refusals.first_given_up,
-		    arena_printf(arena,
-			SENTENCE("requests-given-up count total excuse",
-			    "nodes gave up %zu of %zu operations after a second or more, %s"),
-			refusals.given_up, refusals.operations, refusals.excuse));
-	if (refusals.count == 0)
-		return check_with_workload(arena, results, result);
-	is_systematic = refusals.occasions >= OCCASIONS_MIN && refusals.count * ONE_IN >= refusals.judged &&
-			verdict_of(result) != VERDICT_INVALID && !result_lacks_transactions(result);
-	if (is_systematic && !workload->maelstrom_lacks && !result_is_failure(value_get(results, "stats")))
-		result = check_beside_jepsen(arena, result, result,
-		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals.count, "valid request")));
-	if (is_systematic && decides)
-		return check_with_workload(arena, results, with_error(arena, result, &refusals));
-	return check_with_workload(
-	    arena, results, with_warning(arena, result, RANKS_REFUSED, refusals.first->index, tell(arena, &refusals)));
+		facts_add(facts, (struct fact){.kind = FACT_WARNING,
+				     .signature = RANKS_GIVEN_UP,
+				     .text = arena_printf(facts->arena,
+					 SENTENCE("requests-given-up count total excuse",
+					     "nodes gave up %zu of %zu operations after a second or more, %s"),
+					 refusals.given_up, refusals.operations, refusals.excuse),
+				     .witnesses = ranks_witness(facts->arena, refusals.first_given_up, FIRST_MARKED)});
+	if (refusals.count > 0)
+		add_refusals(facts, &refusals, if_systematic);
 }
 
 /* ---- the final state ----------------------------------------------------------------- */
 
-const struct value *
-refusals_unchecked(struct arena *arena, const struct value *results, const char *why, int64_t failed, bool decides)
+void
+refusals_add_unchecked(struct facts *facts, enum fact_kind kind, const char *why, int64_t failed, bool is_minor)
 {
-	const struct value *result = value_get(results, "workload");
-
-	if (verdict_of(result) != VERDICT_VALID)
-		return results;
-	result = ranks_name_warning(
-	    arena, result, RANKS_UNCHECKED, why, ranks_witness(arena, failed, "The last try is marked"));
-	if (!decides)
-		result = check_warn_of(arena, check_beside_jepsen(arena, result, result, why), RANKS_UNCHECKED,
-		    arena_printf(arena, "%s. Jepsen ignores that", why));
-	else
-		result = check_with(arena, check_with(arena, result, "valid?", verdict_value(VERDICT_UNKNOWN)), "error",
-		    value_string(arena, why));
-	return check_with_workload(arena, results, result);
+	facts_add(facts, (struct fact){.kind = kind,
+			     .signature = RANKS_UNCHECKED,
+			     .text = why,
+			     .witnesses = ranks_witness(facts->arena, failed, "The last try is marked"),
+			     .is_minor = is_minor});
 }
 
 static bool
@@ -319,11 +305,10 @@ is_stood_in_for(const struct group *group, const struct groups *groups, const st
 	return false;
 }
 
-const struct value *
-refusals_judge_finals(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, size_t final_from, bool decides)
+void
+refusals_check_finals(struct facts *facts, const struct history *history, const struct workload *workload,
+    size_t final_from, bool has_followers)
 {
-	const bool has_followers = value_get(value_get(results, "workload"), FOLLOWERS_KEY) != NULL;
 	struct groups groups = {0};
 	const char *why = NULL;
 	int64_t failed = 0;
@@ -345,9 +330,11 @@ refusals_judge_finals(struct arena *arena, const struct value *results, const st
 
 		failed = group->last->index;
 		if (group->success == NULL && !(has_followers && is_stood_in_for(group, &groups, workload)))
-			why = arena_printf(arena, "no final %s succeeded%s%s, so the final state could not be checked",
-			    group->f, group->node[0] != '\0' ? " at " : "", group->node);
+			why = arena_printf(facts->arena,
+			    "no final %s succeeded%s%s, so the final state could not be checked", group->f,
+			    group->node[0] != '\0' ? " at " : "", group->node);
 	}
 	free(groups.items);
-	return why != NULL ? refusals_unchecked(arena, results, why, failed, decides) : results;
+	if (why != NULL)
+		refusals_add_unchecked(facts, FACT_NO_FINAL_READ, why, failed, false);
 }

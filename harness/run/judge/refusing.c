@@ -143,12 +143,10 @@ refusing_lasting(const struct refusal_series *series, const struct history *h, c
 	return NULL;
 }
 
-const struct value *
-refusing_judge(struct arena *arena, const struct value *results, const struct history *history,
-    const struct workload *workload, const struct refusal_series *series, bool decides)
+static struct fact
+fact_of(struct arena *arena, const struct history *history, const struct refusal_series *series)
 {
 	const struct op *first = &history->ops[series->first], *last = &history->ops[series->last];
-	const struct value *result = value_get(results, "workload");
 	struct named_error error = {.name = ALWAYS_REFUSED_ERROR};
 	const char *what = arena_printf(arena,
 	    SENTENCE(
@@ -157,20 +155,23 @@ refusing_judge(struct arena *arena, const struct value *results, const struct hi
 	    series->count, fault_free_words(history));
 	const char *seen = series->node != NULL ? what : arena_printf(arena, "T%s", what + 1);
 
-	if (result_lacks_transactions(result)) {
-		if (!decides)
-			return results;
-		result = value_collection(arena, VALUE_MAP);
-	} else if (!workload->maelstrom_lacks && !result_is_failure(value_get(results, "stats"))) {
-		result = check_beside_jepsen(arena, result, result, what);
-	}
-	if (!decides)
-		return check_with_workload(arena, results, check_warn(arena, result, what));
 	if (series->retried_ns > 0)
 		seen = arena_printf(arena,
 		    SENTENCE("refused-when-retried before time", "%s. eddy then repeated the last request for %s, with "
 								 "nothing else in flight, but it never succeeded"),
 		    seen, words_duration(arena, series->retried_ns));
 	named_error_tell(arena, &error, first, last, "%s.", seen);
-	return check_with_workload(arena, results, refusals_with_error(arena, result, &error, seen));
+	return (struct fact){.kind = FACT_ALWAYS_REFUSED,
+	    .signature = ALWAYS_REFUSED_ERROR,
+	    .text = what,
+	    .overlooked = what,
+	    .evidence = refusals_evidence(arena, &error, seen),
+	    .is_minor = true};
+}
+
+void
+refusing_add_fact(struct facts *facts, const struct history *history, const struct refusal_series *series)
+{
+	if (series != NULL)
+		facts_add(facts, fact_of(facts->arena, history, series));
 }

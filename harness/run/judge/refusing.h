@@ -22,7 +22,7 @@ struct refusal_series {
 
 /*
  * Returns the list of all series, in the arena. It is empty if a fault had an effect. `final_from` is as for
- * refusals_judge_finals(), which judges the final operations.
+ * refusals_check_finals(), which judges the final operations.
  */
 struct refusal_series *refusing_find(
     struct arena *, const struct history *, const struct workload *, const struct check_options *, size_t final_from);
@@ -32,8 +32,7 @@ bool refusing_counts(const struct workload *, const struct check_options *, cons
 const struct refusal_series *refusing_lasting(
     const struct refusal_series *, const struct history *, const struct check_options *);
 
-/* Returns the results with the error :always-refused for a series, or only with a warning unless `decides` is set. */
-const struct value *refusing_judge(struct arena *, const struct value *results, const struct history *,
-    const struct workload *, const struct refusal_series *, bool decides);
+/* Adds the fact that a series proves, unless the series is NULL. */
+void refusing_add_fact(struct facts *, const struct history *, const struct refusal_series *);
 
 #endif

@@ -73,8 +73,9 @@ static void
 learn(void *arg, struct worker *worker, const struct op *op)
 {
 	const struct generator *g = arg;
+	const bool may_retry = !test_conduct(g->options)->has_fixed_limits || g->options->workload->maelstrom_lacks;
 
-	if (op->type != OP_OK && test_forbids_refusals(g->options) && ++worker->final_failures < FINAL_READS_FAILURES)
+	if (op->type != OP_OK && may_retry && ++worker->final_failures < FINAL_READS_FAILURES)
 		worker->final_due = op->time + RETRY_NS;
 }
 
@@ -87,7 +88,7 @@ is_cut_off(struct generator *g, int64_t when)
 
 	if (when < g->final_cutoff)
 		return false;
-	if (when == NEVER || o->workload->generator.final.progressed == NULL || o->as_maelstrom ||
+	if (when == NEVER || o->workload->generator.final.progressed == NULL || test_conduct(o)->has_fixed_limits ||
 	    o->schedule.inspects != INSPECTS_ALL)
 		return true;
 	if (list_has_finals(g))

@@ -20,6 +20,7 @@
 #include "memory.h"
 #include "output_file.h"
 #include "state_log.h"
+#include "stored_facts.h"
 
 /* Runs that begin in the same millisecond get later times; this many are tried. */
 #define TIME_TRIES 1000
@@ -226,18 +227,24 @@ store_node_log(const struct store *store, const char *node, struct buffer *path)
 /* ---- finishing -------------------------------------------------------------------- */
 
 static bool
-write_results(const struct store *store, const struct run *run, struct buffer *error)
+write_edn(const struct store *store, const char *name, const struct value *map, struct buffer *error)
 {
-	FILE *file = output_open(store->path, "results.edn");
+	FILE *file = output_open(store->path, name);
 	struct buffer text = {0};
 
 	if (file != NULL) {
-		edn_write_pretty(&text, run->results);
+		edn_write_pretty(&text, map);
 		buffer_append_char(&text, '\n');
 		fwrite(text.bytes, 1, text.length, file);
 		buffer_free(&text);
 	}
-	return output_close(file, store->path, "results.edn", error) &&
+	return output_close(file, store->path, name, error);
+}
+
+static bool
+write_results(const struct store *store, const struct run *run, struct buffer *error)
+{
+	return write_edn(store, "results.edn", run->results, error) &&
 	       output_json(store->path, "results.json", run->results, error);
 }
 
@@ -291,7 +298,7 @@ static void
 withdraw_verdict(void)
 {
 	static const char *const verdicts[] = {
-	    "results.edn", "results.json", "test.json", "report.html", "../../index.html", NULL};
+	    "results.edn", "results.json", STORED_FACTS_FILE, "test.json", "report.html", "../../index.html", NULL};
 	static const char crash[] = "{\"node\":null,\"how\":\"eddy crashed after the run, perhaps since a linked node "
 				    "had overwritten its memory\",\"by-itself\":true}\n";
 	int file;
@@ -313,6 +320,13 @@ store_distrust(const struct store *store)
 	last_linked.process = getpid();
 	last_linked.folder = open(store->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	watchdog_on_crash(withdraw_verdict);
+}
+
+bool
+store_facts(struct store *store, const struct run *run, const struct test_options *options, struct buffer *error)
+{
+	return run->results == NULL ||
+	       write_edn(store, STORED_FACTS_FILE, stored_facts_of(&store->arena, run, options), error);
 }
 
 bool

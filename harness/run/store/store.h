@@ -1,6 +1,6 @@
 /*
  * Stores the results of a run in <store>/<workload>/<time>/: history.edn,
- * which Jepsen's own checkers can read, results.edn, results.json, node-logs/,
+ * which Jepsen's own checkers can read, results.edn, results.json, facts.edn, node-logs/,
  * messages.jsonl, states.jsonl, jepsen.log, history.txt, elle/ if transactions
  * formed cycles, and node-files/ if traced nodes wrote any. The links
  * <store>/latest and <store>/<workload>/latest point to the newest run, and so
@@ -48,6 +48,8 @@ FILE *store_jepsen_log(struct store *);
 FILE *store_history_txt(struct store *);
 /* Sets `path` to the path of a node's log. */
 void store_node_log(const struct store *, const char *node, struct buffer *path);
+/* Writes the facts of a run that has results (stored_facts.h). It reports failure like store_finish(). */
+bool store_facts(struct store *, const struct run *, const struct test_options *, struct buffer *error);
 /*
  * Writes the history and the results. Returns false, with one line in `error`, if any file could not be written
  * completely.

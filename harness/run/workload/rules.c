@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "array.h"
-#include "harness/check/named_errors.h"
 #include "harness/explain/words.h"
 
 /* ---- writing a rule ---------------------------------------------------------------------- */
@@ -203,80 +202,22 @@ review_gravest(const struct review *review)
 	return gravest;
 }
 
-static const struct value *
-explanation_of(struct arena *arena, const char *kind, const struct value *example)
-{
-	struct value *lines = value_collection(arena, VALUE_VECTOR);
-	const struct value *witnesses = value_get(example, "witnesses");
-
-	check_say(arena, lines, "%s: %s", kind, value_get(example, "title")->text);
-	for (size_t i = 0; i < witnesses->count; i++)
-		check_say(arena, lines, "  %s (operation %" PRId64 ").", value_get(witnesses->items[i], "seen")->text,
-		    value_get(witnesses->items[i], "index")->integer);
-	return lines;
-}
-
-/* The error takes the place of all that the checker has said, except for its warnings and findings. */
-static const struct value *
-invalid_result(
-    struct arena *arena, const struct value *before, const char *kind, const struct value *example, size_t count)
-{
-	static const char *const kept[] = {"eddy/warning", RANKS_KINDS_KEY, CHECK_OVERLOOKED, RANKS_KEY, NULL};
-	struct value *result = value_collection(arena, VALUE_MAP);
-	struct named_error named = {.name = kind};
-
-	named_error_add(arena, &named, value_copy(arena, example));
-	named.count = count;
-	named_errors_put(arena, result, &named, 1, NULL);
-	value_put_keyword(arena, result, "eddy/explanation", explanation_of(arena, kind, example));
-	for (const char *const *key = kept; *key != NULL; key++)
-		if (value_get(before, *key) != NULL)
-			value_put_keyword(arena, result, *key, value_get(before, *key));
-	return result;
-}
-
-/* The line with both verdicts names the gravest finding. */
-static const struct value *
-with_error(
-    const struct review *review, struct arena *arena, const struct value *result, const struct review_error *error)
-{
-	const char *kind = error->kind->name, *title = value_get(error->example, "title")->text;
-	const struct value *both = value_get(result, CHECK_OVERLOOKED);
-	const bool is_note = severity_of(error) == SEVERITY_NOTE;
-	const bool is_gravest = severity_of(error) < ranks_gravest(result).severity;
-	const bool fails = judging_fails(review->options, kind) && (is_gravest || !result_is_failure(result));
-
-	if (is_note && !fails)
-		return check_note(arena, result, kind, title);
-	if (both != NULL && (is_gravest || fails))
-		result = check_with(
-		    arena, result, CHECK_OVERLOOKED, check_with(arena, both, "but", value_string(arena, title)));
-	else if (!is_note)
-		result = check_beside_jepsen(arena, result, result, title);
-	result = ranks_record(arena, result, kind, title, fails);
-	return fails ? invalid_result(arena, result, kind, error->example, error->count)
-		     : check_warn_overlooked(arena, result, kind, title);
-}
-
-const struct value *
-review_result(const struct review *review, struct arena *arena, const struct value *result)
+void
+review_add_facts(const struct review *review, struct facts *facts, bool yield)
 {
 	for (enum severity severity = 0; severity <= SEVERITY_NOTE; severity++)
-		for (size_t i = 0; i < review->error_count; i++)
-			if (severity_of(&review->errors[i]) == severity)
-				result = with_error(review, arena, result, &review->errors[i]);
-	return result;
-}
+		for (const struct review_error *e = review->errors; e < review->errors + review->error_count; e++) {
+			const struct value *example =
+			    severity_of(e) == severity ? value_copy(facts->arena, e->example) : NULL;
 
-const struct value *
-rules_fail_on_warning(struct arena *arena, const struct value *result, const char *kind)
-{
-	const struct value *warning = ranks_warning(result, kind);
-
-	if (warning == NULL)
-		return result;
-	result = ranks_record(arena, result, kind, value_get(warning, "title")->text, true);
-	return invalid_result(arena, check_with(arena, result, CHECK_OVERLOOKED, NULL), kind, warning, 1);
+			if (example != NULL)
+				facts_add(facts, (struct fact){.kind = FACT_BROKEN_RULE,
+						     .signature = e->kind->name,
+						     .text = value_get(example, "title")->text,
+						     .evidence = example,
+						     .count = (int64_t)e->count,
+						     .yields = yield});
+		}
 }
 
 bool
@@ -285,23 +226,23 @@ rules_are_moot(const struct value *result)
 	return ranks_checker_fails(result) || ranks_gravest(result).severity <= SEVERITY_MISSING;
 }
 
-const struct value *
-rules_judge_file(struct arena *arena, const struct value *result, const struct history *history,
-    const struct workload_rules *rules, const struct check_options *options)
+void
+rules_check_file(struct facts *facts, const struct history *history, const struct workload_rules *rules,
+    const struct check_options *options)
 {
+	const struct value *result = facts_workload(facts);
 	struct review review;
 	size_t from = 0;
 
 	assert(options->nodes == NULL);
 	if (rules_are_moot(result) || value_get(result, "error") != NULL)
-		return result;
+		return;
 	while (from < history->count && !history->ops[from].final && !review_is_question(&history->ops[from]))
 		from++;
 	review_begin(&review, history, options, from);
 	review_final_state(&review, rules);
 	if (rules->answers.apply != NULL)
 		rules->answers.apply(&review);
-	result = review_result(&review, arena, result);
+	review_add_facts(&review, facts, false);
 	review_free(&review);
-	return result;
 }

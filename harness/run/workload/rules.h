@@ -123,18 +123,13 @@ void review_final_state(struct review *, const struct workload_rules *);
 /* Returns the gravest error, or NULL. */
 const struct review_error *review_gravest(const struct review *);
 
-/*
- * Returns the result of a workload's checker with the errors of a review, in the arena. Each is a warning, but the
- * gravest one that fails under the review's options makes the result invalid instead.
- */
-const struct value *review_result(const struct review *, struct arena *, const struct value *result);
-/* Returns a result that is invalid for its warning of this kind (ranks_warning()). Without one, it is unchanged. */
-const struct value *rules_fail_on_warning(struct arena *, const struct value *result, const char *kind);
+/* Adds the errors of a review to the facts, from the gravest on. They may all yield (facts.h). */
+void review_add_facts(const struct review *, struct facts *, bool yield);
 /* Returns whether a workload's checker has found something so grave that the rules could only repeat it. */
 bool rules_are_moot(const struct value *result);
 
 /* Does all this for a history from a file, as far as it has the answers. */
-const struct value *rules_judge_file(struct arena *, const struct value *result, const struct history *,
-    const struct workload_rules *, const struct check_options *);
+void rules_check_file(
+    struct facts *, const struct history *, const struct workload_rules *, const struct check_options *);
 
 #endif

@@ -417,16 +417,6 @@ test_checker_is_blind(const struct test_options *test)
 	return test->workload->rules.checker_is_blind != NULL && test->workload->rules.checker_is_blind(&test->check);
 }
 
-/*
- * Returns whether refusals and missing final reads count (refusals.h). For a workload that Maelstrom lacks there is no
- * verdict of Maelstrom's to follow.
- */
-static inline bool
-test_forbids_refusals(const struct test_options *test)
-{
-	return !test->as_maelstrom || test->workload->maelstrom_lacks;
-}
-
 /* Returns whether the test applies the rules of its workload (rules.h). */
 static inline bool
 test_has_rules(const struct test_options *test)

@@ -38,7 +38,7 @@ series_open(const struct series *s, uint64_t seed, enum shown_origin origin, str
 {
 	one->given = *s->options;
 	one->given.test.seed = s->draw != NULL ? s->draw(s->arg, seed) : seed;
-	if (s->options->sweep && !s->options->test.as_maelstrom) /* Maelstrom asks each run for every kind of success */
+	if (s->options->sweep && test_conduct(&s->options->test)->pools_seeds)
 		one->given.test.is_short = true;
 	return shown_run_init(&one->shown, &one->given, origin);
 }
