@@ -135,6 +135,7 @@ accept_change(struct administrator *a)
 	const bool returns = is_removal && a->seats[a->node].is_to_return;
 
 	a->report.changes++;
+	a->report.additions += !is_removal;
 	for (int node = 0; node < a->world.node_count; node++) {
 		if (!concerns(a, node))
 			continue;
@@ -155,6 +156,8 @@ note_refusal(struct administrator *a)
 	    value_get(a->answer, "code") != NULL
 		? arena_printf(a->arena, "error %s", words_value(a->arena, value_get(a->answer, "code")))
 		: "a malformed reply");
+	if (a->change == &addition && a->patience_ns > 0)
+		a->report.refused_addition = a->report.refusal;
 }
 
 static void

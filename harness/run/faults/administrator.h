@@ -23,10 +23,12 @@ struct administrator_events {
 
 /* What it has achieved. */
 struct administration {
-	uint64_t requests, changes; /* the changes that it has asked for, and those that were acknowledged */
-	int wiped;                  /* how many different nodes have lost their disks */
-	const char *refusal;        /* the last refusal, as a clause; NULL: there was none */
-	const char *stuck;          /* the change that it has given up, such as "add_member n2"; NULL: none */
+	uint64_t requests, changes;   /* the changes that it has asked for, and those that were acknowledged */
+	uint64_t additions;           /* how many of those added a node */
+	int wiped;                    /* how many different nodes have lost their disks */
+	const char *refusal;          /* the last refusal, as a clause; NULL: there was none */
+	const char *refused_addition; /* the same for an addition, once all faults had ended */
+	const char *stuck;            /* the change that it has given up, such as "add_member n2"; NULL: none */
 };
 
 /* Everything is borrowed, and `spared` has a flag for each node. Its values are allocated in the arena. */

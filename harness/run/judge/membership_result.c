@@ -33,6 +33,12 @@ part_of(struct arena *arena, const struct administration *done, double liveness_
 		    arena_printf(arena,
 			SENTENCE("changes-refused refusal", "no node could be removed, even without any fault: %s"),
 			done->refusal));
+	else if (done->additions == 0 && done->refused_addition != NULL)
+		put_failure(arena, part, "never-adds",
+		    arena_printf(arena,
+			SENTENCE("additions-refused refusal",
+			    "no removed node could be added back, even without any fault: %s"),
+			done->refused_addition));
 	return check_with(arena, part, "valid?", value_bool(value_get(part, "errors") == NULL));
 }
 

@@ -29,6 +29,7 @@ def change(body):
         "pairs": {**done, "node_ids": ids[place:place + 2]},
         "stranger": {**done, "node_ids": [body["node_id"], "n99"]},
         "refuses": {"type": "error", "code": 22},
+        "never-adds": done if body["type"] == "remove_member" else {"type": "error", "code": 22},
         "hesitates": {"type": "error", "code": 11},
         "only-first": done if body["node_id"] == ids[0] else {"type": "error", "code": 22},
     }[WAY]

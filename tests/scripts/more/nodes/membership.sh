@@ -43,6 +43,7 @@ check 'a node that has left may answer error 40' members sim outsider
 check 'which is definite' stored ':type :fail, .*:error .:not-a-member' history.edn
 check 'a group with an unknown node is malformed' says 1 'answered remove_member with a malformed reply' unwrapped members sim stranger
 check 'a cluster that refuses all changes fails' says 1 '<<changes-refused>>' unwrapped members sim refuses
+check 'so does one that takes no node back' says 1 '<<additions-refused>>' unwrapped members sim never-adds
 check 'one that lets a single node go passes' members sim only-first --nemesis-interval 1000
 check 'an open change is no pass' says 2 '<<change-open>>' unwrapped members sim hesitates
 check 'and fails --liveness' says 1 '<<change-stuck>>' unwrapped members sim hesitates --liveness 5
