@@ -2,69 +2,71 @@
 #include "check_help.h"
 #include "harness/check/results.h"
 
-constexpr enum verdict VALID = VERDICT_VALID, UNKNOWN = VERDICT_UNKNOWN, INVALID = VERDICT_INVALID;
+constexpr enum verdict VALID = VERDICT_VALID;
+constexpr enum verdict UNKNOWN = VERDICT_UNKNOWN;
+constexpr enum verdict INVALID = VERDICT_INVALID;
 
 #define FAIL_ON(kind) .choice.fail_on = (kind)
 
 static const struct verdict_case {
 	enum fact_kind kind;
 	const char *signature;
-	struct judging when; /* but for the way */
 	enum verdict eddy, maelstrom;
+	struct judging when; /* but for the way */
 } cases[] = {
-    {FACT_ANOMALY, NULL, {}, INVALID, INVALID},
-    {FACT_ANOMALY, NULL, {.is_short = true, .is_unfinished = true, .is_stalled = true}, INVALID, INVALID},
-    {FACT_UNDECIDED, NULL, {}, UNKNOWN, UNKNOWN},
-    {FACT_UNDECIDED, NULL, {.is_short = true}, UNKNOWN, UNKNOWN},
-    {FACT_TOO_FEW, NULL, {}, UNKNOWN, UNKNOWN},
-    {FACT_TOO_FEW, NULL, {.is_short = true}, VALID, VALID},
-    {FACT_TOO_SHORT, NULL, {}, UNKNOWN, INVALID},
-    {FACT_TOO_SHORT, NULL, {.is_short = true}, VALID, VALID},
-    {FACT_TOO_SHORT, NULL, {.is_unfinished = true}, UNKNOWN, UNKNOWN},
-    {FACT_UNAVAILABLE, NULL, {.is_short = true}, INVALID, INVALID},
-    {FACT_UNAVAILABLE, NULL, {.is_stalled = true}, UNKNOWN, INVALID},
-    {FACT_NEVER_SUCCEEDS, NULL, {.is_short = true}, INVALID, VALID},
-    {FACT_NO_SUBKIND, NULL, {}, UNKNOWN, VALID},
-    {FACT_NO_SUBKIND, NULL, {.is_short = true}, VALID, VALID},
+    {FACT_ANOMALY, NULL, INVALID, INVALID, .when = {}},
+    {FACT_ANOMALY, NULL, INVALID, INVALID, .when = {.is_short = true, .is_unfinished = true, .is_stalled = true}},
+    {FACT_UNDECIDED, NULL, UNKNOWN, UNKNOWN, .when = {}},
+    {FACT_UNDECIDED, NULL, UNKNOWN, UNKNOWN, .when = {.is_short = true}},
+    {FACT_TOO_FEW, NULL, UNKNOWN, UNKNOWN, .when = {}},
+    {FACT_TOO_FEW, NULL, VALID, VALID, .when = {.is_short = true}},
+    {FACT_TOO_SHORT, NULL, UNKNOWN, INVALID, .when = {}},
+    {FACT_TOO_SHORT, NULL, VALID, VALID, .when = {.is_short = true}},
+    {FACT_TOO_SHORT, NULL, UNKNOWN, UNKNOWN, .when = {.is_unfinished = true}},
+    {FACT_UNAVAILABLE, NULL, INVALID, INVALID, .when = {.is_short = true}},
+    {FACT_UNAVAILABLE, NULL, UNKNOWN, INVALID, .when = {.is_stalled = true}},
+    {FACT_NEVER_SUCCEEDS, NULL, INVALID, VALID, .when = {.is_short = true}},
+    {FACT_NO_SUBKIND, NULL, UNKNOWN, VALID, .when = {}},
+    {FACT_NO_SUBKIND, NULL, VALID, VALID, .when = {.is_short = true}},
 
-    {FACT_BROKEN_RULE, "missing-value", {}, INVALID, VALID},
-    {FACT_BROKEN_RULE, "missing-value", {.is_stalled = true}, INVALID, VALID},
-    {FACT_BROKEN_RULE, "missing-value", {FAIL_ON("missing-value")}, INVALID, INVALID},
-    {FACT_BROKEN_RULE, "missing-value", {FAIL_ON("wrong-sum")}, VALID, VALID},
-    {FACT_BROKEN_RULE, "missing-value", {.choice.graver_than = "missing-value"}, VALID, VALID},
-    {FACT_BROKEN_RULE, "missing-value", {.choice.graver_than = "wrong-answer"}, INVALID, VALID},
-    {FACT_BROKEN_RULE, "uncommitted-zero", {}, VALID, VALID},
-    {FACT_BROKEN_RULE, "uncommitted-zero", {FAIL_ON("uncommitted-zero")}, INVALID, INVALID},
-    {FACT_FINAL_ANOMALY, "final-anomaly", {}, INVALID, VALID},
-    {FACT_NO_REPLY, RANKS_NO_REPLY, {}, INVALID, VALID},
-    {FACT_REFUSALS, RANKS_REFUSED, {}, INVALID, VALID},
-    {FACT_REFUSALS, RANKS_REFUSED, {.maelstrom_lacks = true}, INVALID, INVALID},
-    {FACT_SOME_REFUSALS, RANKS_REFUSED, {.maelstrom_lacks = true}, VALID, VALID},
-    {FACT_SOME_REFUSALS, RANKS_REFUSED, {FAIL_ON(RANKS_REFUSED)}, INVALID, INVALID},
-    {FACT_ALWAYS_REFUSED, NULL, {}, INVALID, VALID},
-    {FACT_NO_FINAL_READ, NULL, {}, UNKNOWN, VALID},
-    {FACT_NO_FINAL_READ, NULL, {.maelstrom_lacks = true}, UNKNOWN, UNKNOWN},
-    {FACT_UNINSPECTED, NULL, {.is_short = true}, UNKNOWN, VALID},
+    {FACT_BROKEN_RULE, "missing-value", INVALID, VALID, .when = {}},
+    {FACT_BROKEN_RULE, "missing-value", INVALID, VALID, .when = {.is_stalled = true}},
+    {FACT_BROKEN_RULE, "missing-value", INVALID, INVALID, .when = {FAIL_ON("missing-value")}},
+    {FACT_BROKEN_RULE, "missing-value", VALID, VALID, .when = {FAIL_ON("wrong-sum")}},
+    {FACT_BROKEN_RULE, "missing-value", VALID, VALID, .when = {.choice.graver_than = "missing-value"}},
+    {FACT_BROKEN_RULE, "missing-value", INVALID, VALID, .when = {.choice.graver_than = "wrong-answer"}},
+    {FACT_BROKEN_RULE, "uncommitted-zero", VALID, VALID, .when = {}},
+    {FACT_BROKEN_RULE, "uncommitted-zero", INVALID, INVALID, .when = {FAIL_ON("uncommitted-zero")}},
+    {FACT_FINAL_ANOMALY, "final-anomaly", INVALID, VALID, .when = {}},
+    {FACT_NO_REPLY, RANKS_NO_REPLY, INVALID, VALID, .when = {}},
+    {FACT_REFUSALS, RANKS_REFUSED, INVALID, VALID, .when = {}},
+    {FACT_REFUSALS, RANKS_REFUSED, INVALID, INVALID, .when = {.maelstrom_lacks = true}},
+    {FACT_SOME_REFUSALS, RANKS_REFUSED, VALID, VALID, .when = {.maelstrom_lacks = true}},
+    {FACT_SOME_REFUSALS, RANKS_REFUSED, INVALID, INVALID, .when = {FAIL_ON(RANKS_REFUSED)}},
+    {FACT_ALWAYS_REFUSED, NULL, INVALID, VALID, .when = {}},
+    {FACT_NO_FINAL_READ, NULL, UNKNOWN, VALID, .when = {}},
+    {FACT_NO_FINAL_READ, NULL, UNKNOWN, UNKNOWN, .when = {.maelstrom_lacks = true}},
+    {FACT_UNINSPECTED, NULL, UNKNOWN, VALID, .when = {.is_short = true}},
 
-    {FACT_VIOLATION, "schema", {}, INVALID, VALID},
-    {FACT_VIOLATION, "schema", {FAIL_ON("wrong-sum")}, INVALID, VALID},
-    {FACT_VIOLATION, "reply-twice", {FAIL_ON("wrong-sum")}, VALID, VALID},
-    {FACT_CLAIM, NULL, {}, INVALID, VALID},
-    {FACT_STORM, NULL, {}, INVALID, VALID},
-    {FACT_LIVENESS, NULL, {}, INVALID, INVALID},
-    {FACT_LIVENESS, NULL, {.is_stalled = true}, UNKNOWN, INVALID},
-    {FACT_MEMBERSHIP, NULL, {.is_short = true}, INVALID, INVALID},
-    {FACT_BUDGET, NULL, {}, INVALID, INVALID},
-    {FACT_STORED_FAILURE, NULL, {}, INVALID, INVALID},
-    {FACT_UNTESTED, NULL, {.is_short = true}, UNKNOWN, UNKNOWN},
-    {FACT_INCOMPLETE, NULL, {}, UNKNOWN, VALID},
-    {FACT_NO_CHECKED, NULL, {}, UNKNOWN, VALID},
+    {FACT_VIOLATION, "schema", INVALID, VALID, .when = {}},
+    {FACT_VIOLATION, "schema", INVALID, VALID, .when = {FAIL_ON("wrong-sum")}},
+    {FACT_VIOLATION, "reply-twice", VALID, VALID, .when = {FAIL_ON("wrong-sum")}},
+    {FACT_CLAIM, NULL, INVALID, VALID, .when = {}},
+    {FACT_STORM, NULL, INVALID, VALID, .when = {}},
+    {FACT_LIVENESS, NULL, INVALID, INVALID, .when = {}},
+    {FACT_LIVENESS, NULL, UNKNOWN, INVALID, .when = {.is_stalled = true}},
+    {FACT_MEMBERSHIP, NULL, INVALID, INVALID, .when = {.is_short = true}},
+    {FACT_BUDGET, NULL, INVALID, INVALID, .when = {}},
+    {FACT_STORED_FAILURE, NULL, INVALID, INVALID, .when = {}},
+    {FACT_UNTESTED, NULL, UNKNOWN, UNKNOWN, .when = {.is_short = true}},
+    {FACT_INCOMPLETE, NULL, UNKNOWN, VALID, .when = {}},
+    {FACT_NO_CHECKED, NULL, UNKNOWN, VALID, .when = {}},
 
-    {FACT_WARNING, NULL, {}, VALID, VALID},
-    {FACT_SILENCE, RANKS_UNANSWERED, {}, VALID, VALID},
-    {FACT_SILENCE, RANKS_UNANSWERED, {FAIL_ON(RANKS_UNANSWERED)}, INVALID, INVALID},
-    {FACT_LATE, RANKS_LATE, {}, VALID, VALID},
-    {FACT_DIVERGED, NULL, {}, VALID, VALID},
+    {FACT_WARNING, NULL, VALID, VALID, .when = {}},
+    {FACT_SILENCE, RANKS_UNANSWERED, VALID, VALID, .when = {}},
+    {FACT_SILENCE, RANKS_UNANSWERED, INVALID, INVALID, .when = {FAIL_ON(RANKS_UNANSWERED)}},
+    {FACT_LATE, RANKS_LATE, VALID, VALID, .when = {}},
+    {FACT_DIVERGED, NULL, VALID, VALID, .when = {}},
 };
 
 constexpr size_t CASES = sizeof(cases) / sizeof(*cases);

@@ -23,7 +23,6 @@
 #define LATE_MS     10 /* beyond a round trip, for the time that nodes and messages take besides the latency */
 
 #define REQUEST_SHOWN 200 /* bytes */
-#define FIRST_MARKED  "The first of them is marked"
 
 /* ---- groups of operations ---------------------------------------------------------- */
 
@@ -224,6 +223,12 @@ refusals_evidence(struct arena *arena, const struct named_error *error, const ch
 	return found;
 }
 
+static const struct value *
+mark_first(struct arena *arena, int64_t index)
+{
+	return ranks_witness(arena, index, "The first of them is marked");
+}
+
 /* The checker's own complaint comes first, even if it only lacks transactions. */
 static void
 add_refusals(struct facts *facts, const struct refusals *refusals, enum fact_kind if_systematic)
@@ -234,7 +239,7 @@ add_refusals(struct facts *facts, const struct refusals *refusals, enum fact_kin
 	struct fact fact = {.kind = FACT_SOME_REFUSALS,
 	    .signature = RANKS_REFUSED,
 	    .text = tell(arena, refusals),
-	    .witnesses = ranks_witness(arena, refusals->first->index, FIRST_MARKED),
+	    .witnesses = mark_first(arena, refusals->first->index),
 	    .yields = result_is_failure(result) || result_lacks_transactions(result)};
 
 	if (refusals->occasions >= OCCASIONS_MIN && refusals->count * ONE_IN >= refusals->judged) {
@@ -268,7 +273,7 @@ refusals_check_errors(struct facts *facts, const struct history *history, const 
 					 SENTENCE("requests-given-up count total excuse",
 					     "nodes gave up %zu of %zu operations after a second or more, %s"),
 					 refusals.given_up, refusals.operations, refusals.excuse),
-				     .witnesses = ranks_witness(facts->arena, refusals.first_given_up, FIRST_MARKED)});
+				     .witnesses = mark_first(facts->arena, refusals.first_given_up)});
 	if (refusals.count > 0)
 		add_refusals(facts, &refusals, if_systematic);
 }
