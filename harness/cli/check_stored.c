@@ -87,10 +87,7 @@ check_stored(struct judgement *judgement, const struct check_run *run, const str
 	    .history = run->history,
 	    .is_workload = workload->folder == NULL,
 	    .has_run_facts = true};
-	if (stored.operations < 0) {
-		facts_put_part(
-		    &judgement->facts, "workload", check_failed(arena, "nothing was judged: the run ended early"));
-	} else if (!check_history(&judgement->facts, &stored, run)) {
+	if (stored.operations >= 0 && !check_history(&judgement->facts, &stored, run)) {
 		*judgement =
 		    check_unjudged(arena, run->history, "the checker needs the run's messages, which were not stored");
 		return true;
@@ -98,6 +95,9 @@ check_stored(struct judgement *judgement, const struct check_run *run, const str
 	for (size_t i = 0; run->history->warnings != NULL && i < run->history->warnings->count; i++)
 		facts_warn(&judgement->facts, run->history->warnings->items[i]->text);
 	add_stored(&judgement->facts, &stored.facts, run->stored);
+	if (stored.operations < 0)
+		facts_put_part(
+		    &judgement->facts, "workload", check_failed(arena, "nothing was judged: the run ended early"));
 	if (judgement->judging.is_stalled)
 		mark_slow(judgement, &stored.terms);
 	return true;

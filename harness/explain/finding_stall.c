@@ -312,8 +312,8 @@ find_membership(struct finding *finding, const struct evidence *evidence)
 	if (!evidence_is_invalid(evidence, "membership"))
 		return false;
 	finding->title = SENTENCE("members-unchanged", "The cluster fails to change its members");
-	finding->promised =
-	    "Once the faults have ended, every change of members gets an answer, and some change succeeds.";
+	finding->promised = "Once the faults have ended, every change of members gets an answer, and some node can "
+			    "leave and join again.";
 	finding_printf(
 	    finding, seen, "The administrator found that %s.", evidence_text(evidence_item(errors, 0), "title"));
 	return true;

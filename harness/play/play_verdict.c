@@ -8,6 +8,7 @@
 #include "harness/report/report.h"
 #include "harness/run/budget.h"
 #include "harness/run/judge/failure.h"
+#include "harness/run/judge/judge.h"
 #include "harness/shrink/cause/experiment.h"
 #include "play_internal.h"
 #include "queued.h"
@@ -160,7 +161,8 @@ verdict_without_failure(struct arena *arena, struct run *run)
 
 	if (missed == NULL || run->results == NULL)
 		return run->verdict == VERDICT_UNKNOWN ? report_verdict(arena, run) : "No violation so far.";
-	run->results = check_with(arena, run->results, "valid?", value_keyword(arena, "unknown"));
+	facts_add(&run->facts, (struct fact){.kind = FACT_UNTESTED, .text = missed});
+	judge_conclude(run);
 	return arena_printf(arena, "No verdict. %s", missed);
 }
 

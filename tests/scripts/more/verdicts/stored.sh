@@ -45,6 +45,8 @@ check 'members that cannot change' agrees 1 lin-kv-proxy --node-count 3 --rate 3
 check 'no member to remove' agrees 2 lin-kv --node-count 1 --rate 30 --time-limit 5 --nemesis membership
 check 'a missed budget' agrees 1 broadcast --node-count 3 --time-limit 2 --budgets 'servers.msgs-per-op<=0'
 check 'a run that was cut short' agrees 2 broadcast --node-count 3 --rate 50 --time-limit 5 --message-limit 300
+run broadcast --node-count 3 --rate 50 --time-limit 5 --message-limit 300 >/dev/null
+check 'keeps its reason' says_text 2 --message-limit again
 check 'a run that is too short' agrees 2 lin-kv --node-count 3 --rate 2 --time-limit 1
 check "the same in Maelstrom's way" agrees 1 lin-kv --node-count 3 --rate 2 --time-limit 1 --as-maelstrom
 check 'an anomaly' agrees 1 broadcast broken:broadcast-once --node-count 3 --rate 20 --time-limit 5 --nemesis partition
