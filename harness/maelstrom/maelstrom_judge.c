@@ -97,7 +97,8 @@ check_folder(struct maelstrom_run *m, struct check_options check)
 		warn_of_violation(facts, protocol, &protocol->entries[i]);
 	warn_of_silence(m, &check);
 	if (protocol->entry_count > 0)
-		facts_put_part(facts, "protocol", check.strict ? protocol_result(protocol) : lenient_result(protocol));
+		facts_put_part(facts, "protocol",
+		    m->run.judging.way == WAY_EDDY ? protocol_result(protocol) : lenient_result(protocol));
 	if (protocol->errors > 0)
 		facts_add(facts, (struct fact){.kind = FACT_VIOLATION});
 }

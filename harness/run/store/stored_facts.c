@@ -22,7 +22,6 @@ static const struct member run_members[] = {
     {"drawn?", VALUE_BOOL, AT(terms.is_drawn)},
     {"short?", VALUE_BOOL, AT(terms.judging.is_short)},
     {"stalled?", VALUE_BOOL, AT(terms.judging.is_stalled)},
-    {"strict?", VALUE_BOOL, AT(terms.check.strict)},
     {"fail-on", VALUE_STRING, AT(terms.check.choice.fail_on)},
     {"graver-than", VALUE_STRING, AT(terms.check.choice.graver_than)},
     {"max-txn-length", VALUE_INT, AT(terms.check.max_txn_length)},
@@ -100,6 +99,7 @@ stored_facts_of(struct arena *arena, const struct run *run, const struct test_op
 		value_put_keyword(arena, fact, "kind", value_keyword(arena, judging_name(run->facts.items[i].kind)));
 		value_push(arena, facts, put_members(arena, fact, fact_members, &run->facts.items[i]));
 	}
+	value_put_keyword(arena, map, "way", value_keyword(arena, run->judging.way == WAY_EDDY ? "eddy" : "maelstrom"));
 	put_members(arena, map, run_members, &stored);
 	value_put_keyword(arena, map, "nodes", nodes);
 	value_put_keyword(arena, map, "facts", facts);
@@ -174,7 +174,8 @@ stored_facts_read(struct stored_facts *stored, struct arena *arena, const char *
 	for (size_t i = 0; i < facts->count; i++)
 		if (!take_fact(&stored->facts, facts->items[i]))
 			return false;
-	stored->terms.judging.way = stored->terms.check.strict ? WAY_EDDY : WAY_MAELSTROM;
+	stored->terms.judging.way = value_is_keyword(value_get(map, "way"), "maelstrom") ? WAY_MAELSTROM : WAY_EDDY;
+	stored->terms.check.strict = stored->terms.judging.way == WAY_EDDY;
 	stored->terms.judging.choice = stored->terms.check.choice;
 	return true;
 }

@@ -14,6 +14,7 @@ run() {
 	rm -rf s
 	"$eddy" sim -q --minimise=false --store s "$@"
 }
+# shellcheck disable=SC2120 # optional
 again() { "$eddy" check -q "$@" s/latest; }
 
 is_same_or_none() {
@@ -57,7 +58,7 @@ check 'a changed history is checked again' says 1 'the run itself was valid' aga
 
 run lin-kv --node-count 1 --rate 30 --time-limit 5 --nemesis membership >/dev/null
 cp s/latest/facts.edn whole
-for damage in 's/:untested/:of-a-later-release/' 's/:untested/:no-reply/' 's/:nodes \[/:nodes [1 /' '$d'; do
+for damage in 's/:untested/:of-a-later-release/' 's/:untested/:no-reply/' 's/:nodes \[/:nodes [1 /' '/:facts/,/}/d'; do
 	sed "$damage" whole >s/latest/facts.edn
 	check "damaged facts give no verdict: $damage" says 2 'which its folder lacks' again
 done
