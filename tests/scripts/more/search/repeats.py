@@ -86,7 +86,7 @@ def differences(command, outcome, explains):
     ]:
         if other != outcome:
             yield f"{way} gives {other}"
-    if (run / "results.json").exists() and os.environ.get("CHECK"):
+    if (run / "results.json").exists():
         for store in "whole", "brief":
             if (other := eddy("check", "-q", f"{store}/latest")[0]) != status:
                 yield f"eddy check of the {store} store gives {other}"

@@ -110,6 +110,15 @@ check 'a linked node ends eddy' \
 	expect 134 env EDDY_CHECKED=off "$eddy" sim -w echo --node "$scratch/aborts.c" --record "$file" -- --mistake exit
 check 'and does so again in the replay' expect 134 env EDDY_CHECKED=off "$eddy" sim --replay "$file"
 check 'its checked build takes its place' says 255 'killed by signal 6' "$eddy" sim --replay "$file"
+cat >"$scratch/once.sh" <<END
+#!/bin/sh
+mkdir "$scratch/has-failed" 2>/dev/null && exec "$(cd "$build" && pwd)/broken/echo-wrong"
+exec "$(cd "$build" && pwd)/bin/echo"
+END
+chmod +x "$scratch/once.sh"
+check 'a program fails only once' says 1 'did not fail in the same way' "$eddy" sim echo "$scratch/once.sh" --cooperative \
+	--node-count 1 --time-limit 9 --scenario "$scratch/never"
+check 'so it gets no scenario' test ! -e "$scratch/never"
 for flags in '--seeds 1..2' --explore "--replay $file"; do
 	check "not with ${flags%% *}" says 254 'leave out' "$eddy" sim $once --record "$scratch/other" $flags
 done
