@@ -101,7 +101,7 @@ void generator_end_adversary(struct generator *);
 
 int64_t generator_elapsed(const struct generator *); /* nanoseconds since the start */
 /* Notes in the history which faults have acted by now. */
-void generator_note_touches(struct generator *);
+void generator_note_touches(struct generator *, int64_t now);
 /* Traces the new entries of the history, if tracing is on, and tells the spectator of them. */
 void generator_trace(struct generator *);
 void generator_prepare(struct generator *, struct worker *); /* opens its client if it needs a new one */

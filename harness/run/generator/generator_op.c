@@ -34,15 +34,15 @@ generator_trace(struct generator *g)
 }
 
 void
-generator_note_touches(struct generator *g)
+generator_note_touches(struct generator *g, int64_t now)
 {
-	touches_look(&g->nemesis.touches, &g->nemesis.world, g->history, generator_elapsed(g));
+	touches_look(&g->nemesis.touches, &g->nemesis.world, g->history, now);
 }
 
 bool
 generator_excuses(struct generator *g, enum excuse excuse)
 {
-	generator_note_touches(g);
+	generator_note_touches(g, generator_elapsed(g));
 	return history_excuses(g->history, excuse);
 }
 
@@ -52,7 +52,7 @@ record(struct generator *g, const struct op *op)
 {
 	struct op *kept = history_append(g->history, op);
 
-	touches_look(&g->nemesis.touches, &g->nemesis.world, g->history, op->time);
+	generator_note_touches(g, op->time);
 	generator_trace(g);
 	loop_mix_number(g->loop, (uint64_t)kept->time);
 	loop_mix_number(g->loop, (uint64_t)kept->type << 32 | (uint32_t)kept->process);

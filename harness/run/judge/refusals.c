@@ -13,6 +13,8 @@
 #include "harness/value/excerpt.h"
 #include "harness/value/op_error.h"
 #include "harness/value/sentence.h"
+#include "liveness.h"
+#include "refusing.h"
 
 #define OCCASIONS_MIN 5   /* refusals are systematic if they come so often, */
 #define ONE_IN        100 /* and hit one in so many operations */
@@ -53,17 +55,22 @@ group_of(struct groups *groups, const char *node, const char *f)
 
 /* ---- errors ------------------------------------------------------------------------ */
 
+struct tally {
+	size_t count, occasions;
+	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
+};
+
 struct refusals {
 	struct fault_free faults; /* a cluster may need their settling time to start */
 	int64_t timeout_ns;       /* an outage that is reported this late is a time-out */
 	struct groups kinds;      /* each with its first success */
 	size_t open, operations;  /* in flight, and completed */
 	size_t judged;            /* of those: the ones before the first fault, and the refusals after it */
-	size_t count, occasions;
+	struct groups nodes;      /* with a success, and the last request that was shed */
+	struct tally all, firm;   /* the firm ones have not shed load */
 	size_t given_up;        /* operations that got an outage after a second or more, once the cluster had started */
 	int64_t first_given_up; /* its index */
 	const char *excuse;     /* see fault_free_words() */
-	const struct op *first, *occasion; /* the first refusal of all, and of the present occasion */
 };
 
 /* Returns Maelstrom's name of the error that a node has answered, or NULL if the operation has ended otherwise. */
@@ -115,14 +122,34 @@ is_excused(struct refusals *refusals, const struct op *invocation, const struct 
 }
 
 static void
-count_refusal(struct refusals *refusals, const struct op *op)
+tally_add(struct tally *tally, const struct op *op)
 {
-	if (refusals->count++ == 0)
-		refusals->first = op;
-	else if (op->time - refusals->occasion->time < (is_outage(op) ? OUTAGE_NS : OCCASION_NS))
+	if (tally->count++ == 0)
+		tally->first = op;
+	else if (op->time - tally->occasion->time < (is_outage(op) ? OUTAGE_NS : OCCASION_NS))
 		return;
-	refusals->occasion = op;
-	refusals->occasions++;
+	tally->occasion = op;
+	tally->occasions++;
+}
+
+static bool
+is_systematic(const struct refusals *refusals, const struct tally *tally)
+{
+	return tally->occasions >= OCCASIONS_MIN && tally->count * ONE_IN >= refusals->judged;
+}
+
+/* Error 11 may just shed load, if the node serves other requests of the kind. */
+static void
+count_refusal(struct refusals *refusals, const struct workload *workload, const struct op *op)
+{
+	struct group *group = group_of(&refusals->nodes, op->node, op->f);
+
+	tally_add(&refusals->all, op);
+	if (has_code(op, ERROR_TEMPORARILY_UNAVAILABLE) && group->success != NULL &&
+	    !refusing_shares_resource(workload))
+		group->last = op;
+	else
+		tally_add(&refusals->firm, op);
 }
 
 /* Judges a completion before the first fault. */
@@ -141,7 +168,7 @@ judge_untouched(
 			      kind->success < invocation && op->time - invocation->time >= OUTAGE_NS;
 	if (error_of(op) != NULL && !is_allowed(workload, op, refusals->open > 0 || invocation + 1 < op) &&
 	    !is_excused(refusals, invocation, op))
-		count_refusal(refusals, op);
+		count_refusal(refusals, workload, op);
 }
 
 /* No fault but a lie can make a valid request look unknown or malformed. */
@@ -154,6 +181,9 @@ is_inexplicable(const struct op *op)
 static void
 count_refusals(struct refusals *refusals, const struct history *history, const struct workload *workload)
 {
+	for (const struct op *op = history->ops; op < history->ops + history->count; op++)
+		if (op->type == OP_OK && op_is_client(op))
+			group_of(&refusals->nodes, op->node, op->f)->success = op;
 	for (const struct op *op = history->ops; op < history->ops + history->count; op++) {
 		const struct op *invocation = op_partner(history, op);
 
@@ -174,7 +204,7 @@ count_refusals(struct refusals *refusals, const struct history *history, const s
 			judge_untouched(refusals, workload, invocation, op);
 		} else if (is_inexplicable(op) && !is_allowed(workload, op, true)) {
 			refusals->judged++;
-			count_refusal(refusals, op);
+			count_refusal(refusals, workload, op);
 		}
 	}
 }
@@ -192,7 +222,7 @@ has_errors(const struct history *history)
 static const char *
 tell(struct arena *arena, const struct refusals *refusals)
 {
-	const struct op *op = refusals->first;
+	const struct op *op = refusals->all.first;
 	struct buffer request = {0};
 	const char *text;
 
@@ -207,9 +237,14 @@ tell(struct arena *arena, const struct refusals *refusals)
 		"%s refused %s with the error %s, %s. %zu of %zu operations got an error that this workload does not "
 		"allow"),
 	    op->node != NULL ? op->node : "A node", buffer_string(&request), op_error_words(arena, op),
-	    refusals->excuse, refusals->count, refusals->operations);
+	    refusals->excuse, refusals->all.count, refusals->operations);
 	buffer_free(&request);
-	return text;
+	if (!has_code(op, ERROR_TEMPORARILY_UNAVAILABLE))
+		return text;
+	return arena_printf(arena,
+	    SENTENCE("may-shed-load before", "%s. A node may shed load with error 11 if it serves other requests of "
+					     "that kind, and accepts a refused one when eddy repeats it"),
+	    text);
 }
 
 const struct value *
@@ -239,23 +274,23 @@ add_refusals(struct facts *facts, const struct refusals *refusals, enum fact_kin
 	struct fact fact = {.kind = FACT_SOME_REFUSALS,
 	    .signature = RANKS_REFUSED,
 	    .text = tell(arena, refusals),
-	    .witnesses = mark_first(arena, refusals->first->index),
+	    .witnesses = mark_first(arena, refusals->all.first->index),
 	    .yields = result_is_failure(result) || result_lacks_transactions(result)};
 
-	if (refusals->occasions >= OCCASIONS_MIN && refusals->count * ONE_IN >= refusals->judged) {
-		named_error_tell(arena, &error, NULL, refusals->first, "%s.", fact.text);
-		error.count = refusals->count;
+	if (is_systematic(refusals, &refusals->firm)) {
+		named_error_tell(arena, &error, NULL, refusals->all.first, "%s.", fact.text);
+		error.count = refusals->all.count;
 		fact.kind = if_systematic;
 		fact.evidence = refusals_evidence(arena, &error, fact.text);
 		fact.overlooked =
-		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals->count, "valid request"));
+		    arena_printf(arena, "nodes refused %s", words_count(arena, refusals->all.count, "valid request"));
 	}
 	facts_add(facts, fact);
 }
 
-void
-refusals_check_errors(struct facts *facts, const struct history *history, const struct workload *workload,
-    const struct check_options *options, enum fact_kind if_systematic)
+/* Free its `nodes` afterwards. */
+static struct refusals
+refusals_of(const struct history *history, const struct workload *workload, const struct check_options *options)
 {
 	struct refusals refusals = {
 	    .faults = fault_free_begin(options), .timeout_ns = OUTAGE_NS, .excuse = fault_free_words(history)};
@@ -266,6 +301,30 @@ refusals_check_errors(struct facts *facts, const struct history *history, const 
 	if (has_errors(history))
 		count_refusals(&refusals, history, workload);
 	free(refusals.kinds.items);
+	return refusals;
+}
+
+const struct op **
+refusals_find_shed(struct arena *arena, const struct history *history, const struct workload *workload,
+    const struct check_options *options)
+{
+	const struct refusals refusals = refusals_of(history, workload, options);
+	const struct op **all = arena_zero(arena, (refusals.nodes.count + 1) * sizeof(*all)), **next = all;
+
+	for (size_t i = 0; i < refusals.nodes.count && is_systematic(&refusals, &refusals.all); i++)
+		if (refusals.nodes.items[i].last != NULL && refusals.nodes.items[i].last->refused != NULL)
+			*next++ = refusals.nodes.items[i].last;
+	free(refusals.nodes.items);
+	return all;
+}
+
+void
+refusals_check_errors(struct facts *facts, const struct history *history, const struct workload *workload,
+    const struct check_options *options, enum fact_kind if_systematic)
+{
+	const struct refusals refusals = refusals_of(history, workload, options);
+
+	free(refusals.nodes.items);
 	if (refusals.given_up >= OCCASIONS_MIN)
 		facts_add(facts, (struct fact){.kind = FACT_WARNING,
 				     .signature = RANKS_GIVEN_UP,
@@ -274,7 +333,7 @@ refusals_check_errors(struct facts *facts, const struct history *history, const 
 					     "nodes gave up %zu of %zu operations after a second or more, %s"),
 					 refusals.given_up, refusals.operations, refusals.excuse),
 				     .witnesses = mark_first(facts->arena, refusals.first_given_up)});
-	if (refusals.count > 0)
+	if (refusals.all.count > 0)
 		add_refusals(facts, &refusals, if_systematic);
 }
 
@@ -288,16 +347,6 @@ refusals_add_unchecked(struct facts *facts, enum fact_kind kind, const char *why
 			     .text = why,
 			     .witnesses = ranks_witness(facts->arena, failed, "The last try is marked"),
 			     .is_minor = is_minor});
-}
-
-static bool
-is_answered(const struct op *op, const struct workload *workload)
-{
-	for (const char *const *name = workload != NULL ? workload->liveness.answers : NULL;
-	     name != NULL && *name != NULL; name++)
-		if (op_error_is(op, *name))
-			return true;
-	return op->type == OP_OK;
 }
 
 /* Returns whether the node is a follower, and another node has shown the final state in its place. */
@@ -327,7 +376,7 @@ refusals_check_finals(struct facts *facts, const struct history *history, const 
 			continue;
 		group = group_of(&groups, op->node, op->f);
 		group->last = op;
-		if (is_answered(op, workload))
+		if (workload != NULL ? liveness_is_answer(workload, op) : op->type == OP_OK)
 			group->success = op;
 	}
 	for (size_t i = 0; why == NULL && i < groups.count; i++) {

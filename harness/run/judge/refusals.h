@@ -16,9 +16,13 @@ struct workload;
 /*
  * Looks for errors that the workload does not allow (`allowed_errors`), and that no fault explains. They are a fact of
  * the given kind if they are systematic: they come on five separate occasions, and hit one operation in a hundred.
+ * Error 11 does not count towards that if the node may have shed load, which only a recheck (rechecks.h) can tell.
  */
 void refusals_check_errors(struct facts *, const struct history *, const struct workload *,
     const struct check_options *, enum fact_kind if_systematic);
+/* If refusals are systematic with those errors, returns the last one for each node and kind. NULL ends the list. */
+const struct op **refusals_find_shed(
+    struct arena *, const struct history *, const struct workload *, const struct check_options *);
 /* Returns the evidence of a fact for this error. `seen` is its sentence, without a stop. */
 const struct value *refusals_evidence(struct arena *, const struct named_error *, const char *seen);
 

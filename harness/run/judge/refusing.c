@@ -31,9 +31,8 @@ is_listed(const char *const *names, const char *name)
 	return false;
 }
 
-/* Returns whether error 11 may mean that others hold what was asked for, even while no other request is in flight. */
-static bool
-has_shared_resource(const struct workload *workload)
+bool
+refusing_shares_resource(const struct workload *workload)
 {
 	for (const char *const *f = workload->liveness.kinds; f != NULL && *f != NULL; f++)
 		if (workload_allows(workload, ERROR_TEMPORARILY_UNAVAILABLE, *f, false))
@@ -52,7 +51,7 @@ refusing_counts(
 	if (error == NULL || !error_is_named(error) || (waited_ns >= S_NS && no_reply_may_be_latency(options)))
 		return false;
 	if (strcmp(error, "temporarily-unavailable") == 0)
-		return !has_shared_resource(workload);
+		return !refusing_shares_resource(workload);
 	return strcmp(error, "abort") == 0 || !is_listed(workload->liveness.answers, error);
 }
 
@@ -115,10 +114,24 @@ refusing_find(struct arena *arena, const struct history *history, const struct w
 	const struct search s = {history, workload, options, final_from};
 	const size_t nodes = options->nodes != NULL ? (size_t)options->node_count : 0;
 	struct refusal_series *all, *next;
+	const struct op **shed;
+	size_t count = 0;
 
 	if (!is_worth_searching(&s))
 		return arena_zero(arena, sizeof(*all));
-	all = next = arena_zero(arena, (WORKLOAD_KINDS_MAX * (nodes + 1) + 1) * sizeof(*all));
+	for (shed = refusals_find_shed(arena, history, workload, options); shed[count] != NULL;)
+		count++;
+	all = next = arena_zero(arena, (count + WORKLOAD_KINDS_MAX * (nodes + 1) + 1) * sizeof(*all));
+	for (; *shed != NULL; shed++) {
+		const size_t place = (size_t)(*shed - history->ops);
+
+		*next++ = (struct refusal_series){.kind = (*shed)->f,
+		    .node = (*shed)->node,
+		    .first = place,
+		    .last = place,
+		    .count = 1,
+		    .is_shed = true};
+	}
 	for (int i = 0; liveness_kind(workload, i).name != NULL; i++) {
 		const struct subkind kind = liveness_kind(workload, i);
 
@@ -143,16 +156,28 @@ refusing_lasting(const struct refusal_series *series, const struct history *h, c
 	return NULL;
 }
 
+static const char *
+tell(struct arena *arena, const struct history *history, const struct refusal_series *series)
+{
+	const char *time = words_time(arena, history->ops[series->first].time);
+
+	if (series->is_shed)
+		return arena_printf(arena,
+		    SENTENCE("refused-for-good node kind time excuse", "%s refused %s with error 11 at %s, %s"),
+		    series->node, words_article(arena, series->kind), time, fault_free_words(history));
+	return arena_printf(arena,
+	    SENTENCE(
+		"kind-refused-for-good who kind from count excuse", "%s refused every %s from %s on, %zu in a row, %s"),
+	    series->node != NULL ? series->node : "the cluster", series->kind, time, series->count,
+	    fault_free_words(history));
+}
+
 static struct fact
 fact_of(struct arena *arena, const struct history *history, const struct refusal_series *series)
 {
 	const struct op *first = &history->ops[series->first], *last = &history->ops[series->last];
-	struct named_error error = {.name = ALWAYS_REFUSED_ERROR};
-	const char *what = arena_printf(arena,
-	    SENTENCE(
-		"kind-refused-for-good who kind from count excuse", "%s refused every %s from %s on, %zu in a row, %s"),
-	    series->node != NULL ? series->node : "the cluster", series->kind, words_time(arena, first->time),
-	    series->count, fault_free_words(history));
+	struct named_error error = {.name = series->is_shed ? REFUSALS_ERROR : ALWAYS_REFUSED_ERROR};
+	const char *what = tell(arena, history, series);
 	const char *seen = series->node != NULL ? what : arena_printf(arena, "T%s", what + 1);
 
 	if (series->retried_ns > 0)
@@ -160,9 +185,9 @@ fact_of(struct arena *arena, const struct history *history, const struct refusal
 		    SENTENCE("refused-when-retried before time", "%s. eddy then repeated the last request for %s, with "
 								 "nothing else in flight, but it never succeeded"),
 		    seen, words_duration(arena, series->retried_ns));
-	named_error_tell(arena, &error, first, last, "%s.", seen);
+	named_error_tell(arena, &error, first != last ? first : NULL, last, "%s.", seen);
 	return (struct fact){.kind = FACT_ALWAYS_REFUSED,
-	    .signature = ALWAYS_REFUSED_ERROR,
+	    .signature = error.name,
 	    .text = what,
 	    .overlooked = what,
 	    .evidence = refusals_evidence(arena, &error, seen),

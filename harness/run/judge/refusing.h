@@ -17,6 +17,7 @@ struct refusal_series {
 	const char *node;   /* NULL: no node has answered since the first of them */
 	size_t first, last; /* places in the history */
 	size_t count;       /* 0 ends a list */
+	bool is_shed;       /* it is just one request, from refusals_find_shed() */
 	int64_t retried_ns; /* for how long rechecks (rechecks.h) have been refused, too */
 };
 
@@ -26,6 +27,8 @@ struct refusal_series {
  */
 struct refusal_series *refusing_find(
     struct arena *, const struct history *, const struct workload *, const struct check_options *, size_t final_from);
+/* Returns whether error 11 may mean that others hold what was asked for, even while no other request is in flight. */
+bool refusing_shares_resource(const struct workload *);
 /* Returns whether an error of this name, which came after this long, is a refusal. */
 bool refusing_counts(const struct workload *, const struct check_options *, const char *error, int64_t waited_ns);
 /* Returns the first series of a list that is long enough to need no rechecks, or NULL. */

@@ -3,13 +3,12 @@
  * pauses until the next round. A source supplies the questions, and says when there are no more. One source is at work
  * at a time, in this order:
  *
- *	source		asks						in the history	in a scenario
- *	survivors.c	every key, while a fault lasts (--core)		yes		no
- *	probes.c	each kind of operation at each node (--liveness)	yes		yes
- *	finals.c	the workload's final reads			yes		yes
- *	inspection.c	every node for everything			yes		no
- *	reminders.c	requests that got no reply, again		no		no
- *	rechecks.c	requests that were refused, again		no		no
+ *	survivors.c	every key, while a fault lasts (--core)
+ *	probes.c	each kind of operation at each node (--liveness)
+ *	finals.c	the workload's final reads
+ *	inspection.c	everything, at every node
+ *	reminders.c	requests that got no reply, outside the history
+ *	rechecks.c	requests that were refused, outside the history
  *
  * All times are on the clock of the history.
  */
@@ -20,6 +19,7 @@
 
 constexpr int64_t NEVER = INT64_MAX;
 
+struct client;
 struct generator;
 struct worker;
 

@@ -1,7 +1,8 @@
 /*
  * A node may refuse many requests in a row because others are in the way, or because an election takes long. So if a
  * run ends with a series of refusals (refusing.h), a new client repeats its last request, one at a time. The cluster
- * has until a whole settling time after its start is over to serve it. No checker sees these rechecks.
+ * has until a whole settling time after its start is over to serve it. The same tells a node that sheds load from one
+ * that dodges some requests. No checker sees these rechecks.
  */
 #ifndef RECHECKS_H
 #define RECHECKS_H

@@ -10,6 +10,7 @@ import sys
 workload, vice = (sys.argv + [""])[1:3]
 me, nodes, now = "", [], 0
 values, money, waiting = {}, dict.fromkeys("0123456789", 10), {}
+admitted = {}
 token = free_at = 0
 
 
@@ -77,10 +78,20 @@ def pn_counter(kind, body):
     return {} if kind == "add" else refuse(11) if now > 35000 else {"value": 0}
 
 
+def is_overloaded(kind):
+    """A correct node may admit only one request of each kind per second."""
+    if vice != "sheds" or now >= admitted.get(kind, -1000) + 1000:
+        admitted[kind] = now
+        return False
+    return True
+
+
 def g_set(kind, body):
     """It dodges the final reads or only their first tries, or it refuses some elements."""
-    if kind == "add" and vice == "picky" and body["element"] % 4 == 3:
-        return refuse(14)
+    if is_overloaded(kind):
+        return refuse(11)
+    if kind == "add" and vice in ("picky", "too-busy") and body["element"] % 4 == 3:
+        return refuse(14 if vice == "picky" else 11)
     if kind == "add":
         values[body["element"]] = True
         return {}

@@ -38,18 +38,23 @@ shirks 0 '^warning: n0 failed to answer its last read' txn-rw-register dodges -c
 shirks 1 '<<request-refused node=n0 request=\{"type":"add","element":[0-9]*\} error=abort...>>' g-set picky
 shirks 1 ':refused-request' g-set picky --swarm --seeds 1..20
 shirks 0 '^warning: n0 refused \{"type":"add"' g-set picky --as-maelstrom
+shirks 0 '^warning: <<may-shed-load>>' g-set sheds
+shirks 0 'all valid$' g-set sheds --seeds 1..3 --nemesis pause --recovery 2
+shirks 1 '<<refused-when-retried before=<<refused-for-good node=n0 kind=an add>>>>' g-set too-busy
+shirks 1 ':refused-request' g-set too-busy --seeds 1..2
 shirks 1 'n0 refused \{"type":"transfer"' bank picky --as-maelstrom
 
-# stored STATUS FLAG...: eddy check must judge the stored run of a picky node as the run did.
+# stored STATUS VICE FLAG...: eddy check must judge the stored run of a picky node as the run did.
 stored() {
-	stored_status=$1
-	shift
+	stored_status=$1 stored_vice=$2
+	shift 2
 	says "$stored_status" refused sim -w g-set --bin tests/programs/vtime/shirker.py --cooperative --node-count 1 \
-		--store "$scratch/store" "$@" -- g-set picky &&
+		--store "$scratch/store" "$@" -- g-set "$stored_vice" &&
 		expect "$stored_status" "$build/bin/eddy" check "$scratch/store/latest"
 }
-check 'eddy check finds the refusals of a run' stored 1
-check 'eddy check passes them with --as-maelstrom' stored 0 --as-maelstrom
+check 'eddy check finds the refusals of a run' stored 1 picky
+check 'also those that only a recheck has proved' stored 1 too-busy
+check 'eddy check passes them with --as-maelstrom' stored 0 picky --as-maelstrom
 shirks 1 '<<register-should-hold before=<<register-error kind=write key=[0-9]* code=20>>>>' lin-kv false-20 --strict
 shirks 0 '^warning: key .*Jepsen ignores' lin-kv null --as-maelstrom
 shirks 0 '^warning in 2 of 2 runs' lin-kv false-22 --seeds 1..2 --as-maelstrom --summary "$scratch/summary"
