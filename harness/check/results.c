@@ -359,27 +359,33 @@ write_fact(struct writer *w, const struct fact *fact)
 	w->gravest = MAX(w->gravest, weight);
 }
 
-/* Makes such a fact the failure, since no other fact is a proof. */
+/* Makes a chosen warning the failure, unless there is one already. */
 static void
-write_last_proof(struct writer *w, const struct facts *facts)
+write_chosen(struct writer *w, const struct facts *facts)
 {
-	const struct fact *first = NULL;
+	for (size_t i = 0; i < facts->count && w->gravest != WEIGHT_PROOF && w->result != NULL; i++)
+		if (judging_chooses(&w->judging, &facts->items[i])) {
+			put(w, CHECK_OVERLOOKED, NULL);
+			fail_on_warning(w, &facts->items[i]);
+			w->gravest = WEIGHT_PROOF;
+		}
+}
 
-	for (size_t i = 0; i < facts->count; i++) {
+/* The same for the first proof that yields. */
+static void
+write_yielded(struct writer *w, const struct facts *facts)
+{
+	for (size_t i = 0; i < facts->count && w->gravest != WEIGHT_PROOF && w->result != NULL; i++) {
 		const struct fact *fact = &facts->items[i];
 
-		if (judging_chooses(&w->judging, fact)) {
-			put(w, CHECK_OVERLOOKED, NULL);
-			fail_on_warning(w, fact);
-			return;
-		}
-		if (first == NULL && judging_weigh(&w->judging, fact) == WEIGHT_PROOF)
-			first = fact;
+		if (judging_weigh(&w->judging, fact) != WEIGHT_PROOF)
+			continue;
+		if (fact->kind == FACT_REFUSALS)
+			fail_with_refusals(w, fact);
+		else if (fact->kind == FACT_BROKEN_RULE && fact->evidence != NULL)
+			write_broken_rule(w, fact, WEIGHT_PROOF);
+		w->gravest = WEIGHT_PROOF;
 	}
-	if (first != NULL && first->kind == FACT_REFUSALS)
-		fail_with_refusals(w, first);
-	else if (first != NULL && first->kind == FACT_BROKEN_RULE)
-		write_broken_rule(w, first, WEIGHT_PROOF);
 }
 
 /* The reason comes first, so that it is the one that people read. */
@@ -413,10 +419,16 @@ results_write(const struct judging *judging, const struct facts *facts)
 	if (facts->parts == NULL)
 		return NULL;
 	w.judging.is_stalled = false; /* the results still show what was too slow */
-	for (size_t i = 0; i < facts->count; i++)
-		write_fact(&w, &facts->items[i]);
-	if (w.gravest != WEIGHT_PROOF && w.result != NULL)
-		write_last_proof(&w, facts);
+	for (size_t i = 0; i < facts->count; i++) {
+		const struct fact *fact = &facts->items[i];
+
+		if (fact->kind == FACT_ALWAYS_REFUSED ||
+		    fact->kind == FACT_MEMBERSHIP) /* the user's choice comes first */
+			write_chosen(&w, facts);
+		write_fact(&w, fact);
+	}
+	write_chosen(&w, facts);
+	write_yielded(&w, facts);
 	if (judging->is_unfinished)
 		withdraw_premature(&w);
 	return assemble(&w, judging_verdict(judging, facts), judging_reason(judging, facts));

@@ -1,6 +1,8 @@
 /* The function that turns facts into a verdict: a table of cases, and what holds for all facts in all circumstances. */
 #include "check_help.h"
+#include "harness/check/named_errors.h"
 #include "harness/check/results.h"
+#include "harness/run/judge/refusals.h"
 
 constexpr enum verdict VALID = VERDICT_VALID;
 constexpr enum verdict UNKNOWN = VERDICT_UNKNOWN;
@@ -189,6 +191,38 @@ the_first_doubt_is_the_reason(void **)
 	assert_string_equal(judging_reason(&(struct judging){.is_stalled = true}, &facts), JUDGING_STALLED);
 }
 
+/* Returns the name of the error that the results show for two facts, of which the second has that of refusals. */
+static const char *
+shown_error(struct arena *arena, struct judging judging, enum fact_kind second, bool yields)
+{
+	struct named_error error = {.name = "second"};
+	struct facts facts = {.arena = arena};
+	struct fact fact = fact_of(arena, &(struct verdict_case){.kind = second});
+	const struct value *names;
+
+	named_error_add(arena, &error, &value_nil);
+	fact.evidence = refusals_evidence(arena, &error, "it is so");
+	fact.yields = yields;
+	facts_put_part(&facts, "workload", facts_entry(&facts, "valid?", &value_true));
+	facts_add(&facts, fact_of(arena, &(struct verdict_case){.kind = FACT_SILENCE, .signature = RANKS_UNANSWERED}));
+	facts_add(&facts, fact);
+	names = value_get(value_get(results_write(&judging, &facts), "workload"), "bad-error-types");
+	return names != NULL ? names->items[0]->text : "";
+}
+
+static void
+the_results_show_a_proof(void **)
+{
+	const struct judging chooses = {FAIL_ON(RANKS_UNANSWERED)};
+	struct arena arena = {};
+
+	assert_string_equal(shown_error(&arena, (struct judging){}, FACT_ALWAYS_REFUSED, false), "second");
+	assert_string_equal(shown_error(&arena, (struct judging){}, FACT_REFUSALS, true), "second");
+	assert_string_equal(shown_error(&arena, chooses, FACT_ALWAYS_REFUSED, false), RANKS_UNANSWERED);
+	assert_string_equal(shown_error(&arena, chooses, FACT_MEMBERSHIP, false), RANKS_UNANSWERED);
+	arena_free(&arena);
+}
+
 /* Stored runs have these names. */
 static void
 kinds_keep_their_names(void **)
@@ -213,6 +247,7 @@ main(void)
 	    cmocka_unit_test(no_fact_hides_a_proof),
 	    cmocka_unit_test(eddy_passes_nothing_that_maelstrom_fails),
 	    cmocka_unit_test(the_first_doubt_is_the_reason),
+	    cmocka_unit_test(the_results_show_a_proof),
 	    cmocka_unit_test(kinds_keep_their_names),
 	};
 
