@@ -53,6 +53,14 @@ for name in wrong loses overcounts dies; do
 done
 check 'a challenge in real time' says 1 '^The machine stalled' "$eddy" glomers 1 bin/hangs --real
 
+# stalled STATUS WORKLOAD NAME: the run ends with this status in eddy's way, and so does the check of its store.
+stalled() {
+	# shellcheck disable=SC2086 # several flags
+	expect "$1" "$eddy" test -w "$2" --bin "bin/$3" $flags -q --store stalled && expect "$1" "$eddy" check -q stalled/latest
+}
+check "in eddy's way, a stall makes slowness a doubt" stalled 2 echo hangs
+check 'but no wrong answer' stalled 1 g-counter overcounts
+
 # The reader has gone before eddy writes.
 into_closed_pipe() {
 	{ until [ -e closed ]; do sleep 0.1; done && "$eddy" "$@" 2>errors; echo $? >status; } | { exec <&- && touch closed; }
