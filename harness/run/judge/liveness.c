@@ -126,6 +126,15 @@ liveness_encore(struct liveness *l, const struct history *history)
 	return true;
 }
 
+static bool
+is_served(const struct liveness *l, int kind)
+{
+	for (int i = kind; i < l->options->cluster.node_count * l->kinds; i += l->kinds)
+		if (!l->cells[i].excused && l->cells[i].proven)
+			return true;
+	return false;
+}
+
 bool
 liveness_extend(struct liveness *l)
 {
@@ -134,7 +143,7 @@ liveness_extend(struct liveness *l)
 	for (int i = 0; i < l->options->cluster.node_count * l->kinds; i++) {
 		const struct liveness_cell *cell = &l->cells[i];
 
-		if (!cell->proven && cell->tries > 0 && !cell->is_follower)
+		if (!cell->proven && cell->tries > 0 && !(cell->is_follower && is_served(l, i % l->kinds)))
 			return false;
 		has_unasked |= !cell->proven && cell->tries == 0;
 	}
@@ -257,15 +266,6 @@ unproven(const struct liveness *l, struct arena *arena)
 		value_push(arena, all, map);
 	}
 	return all;
-}
-
-static bool
-is_served(const struct liveness *l, int kind)
-{
-	for (int i = kind; i < l->options->cluster.node_count * l->kinds; i += l->kinds)
-		if (!l->cells[i].excused && l->cells[i].proven)
-			return true;
-	return false;
 }
 
 /* Returns whether the node lacks nothing, or only because it refuses like a follower. */

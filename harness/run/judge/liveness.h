@@ -65,7 +65,8 @@ bool liveness_encore(struct liveness *, const struct history *);
 
 /*
  * For when the time is up. Returns whether the phase deserves its time again, because all that nodes lack is what they
- * were never asked, or what they refuse as followers. It does so a limited number of times.
+ * were never asked, or what they refuse as followers while another node serves it. It does so a limited number of
+ * times.
  */
 bool liveness_extend(struct liveness *);
 

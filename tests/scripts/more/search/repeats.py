@@ -76,7 +76,7 @@ def replay_command(run):
 
 
 def differences(command, outcome, explains):
-    """Yields each way of repeating the run that has another outcome. Shrinking and explaining cost ten times as much."""
+    """Yields each way of repeating the run that has another outcome. `explains` adds the costly screen and shrinking."""
     status, run = outcome[0], Path("whole/latest")
     again = [word for word in replay_command(run) if explains or word != "--transcript"]
     for way, other in [

@@ -105,6 +105,9 @@ check 'one with a fault and a request at the same instant' records 0 g-counter-r
 check 'one whose nodes are not asked for every kind before --liveness ends' records 0 kafka-plain --seed 6 \
 	--node-count 3 --concurrency 2n --rate 30 --time-limit 8 --nemesis partition --nemesis-interval 2 --liveness 3 \
 	--core majority
+check 'nodes that all refuse get no more time' expect 1 "$eddy" sim lock lock-redlock --seed 234 --node-count 3 -q \
+	--concurrency 2n --rate 1 --time-limit 3 --latency 60 --liveness 10 --store "$scratch/refusing" -- --fence
+check 'their phase ends after those 10 s' has_line '"milliseconds":1[0-9]{4},' "$scratch/refusing/latest/results.json"
 sed 's/exit(0)/abort()/; s/echo_crashes_program/aborts_program/' tests/broken/echo-crashes.c >"$scratch/aborts.c"
 check 'a linked node ends eddy' \
 	expect 134 env EDDY_CHECKED=off "$eddy" sim -w echo --node "$scratch/aborts.c" --record "$file" -- --mistake exit
