@@ -108,8 +108,9 @@ a_few_occasions_are_a_warning(void **state)
 	assert_int_equal(after_success("text", EVERY(250, 5, ABORT, .f = "read")), INVALID);
 	assert_int_equal(after_success("text", EVERY(250, 4, ABORT, .f = "read")), WARNING);
 	assert_int_equal(after_success("text", EVERY(10, 100, ABORT, .f = "read")), WARNING);
-	assert_int_equal(after_success("text", EVERY(100, 41, UNAVAILABLE, .f = "read")), INVALID);
-	assert_int_equal(after_success("text", EVERY(100, 40, UNAVAILABLE, .f = "read")), WARNING);
+	assert_int_equal(after_success("text", EVERY(100, 41, ERROR("crash"), .f = "read")), INVALID);
+	assert_int_equal(after_success("text", EVERY(100, 40, ERROR("crash"), .f = "read")), WARNING);
+	assert_int_equal(after_success("text", EVERY(100, 41, UNAVAILABLE, .f = "read")), WARNING); /* it sheds load */
 }
 
 static void
@@ -141,7 +142,7 @@ only_a_busy_cluster_may_be_full(void **state)
 	struct buffer text = {0};
 
 	(void)state;
-	assert_int_equal(after_success("mapreduce", EVERY(1000, 5, UNAVAILABLE, .f = "job")), INVALID);
+	assert_int_equal(after_success("mapreduce", EVERY(1000, 5, UNAVAILABLE, .f = "job")), WARNING);
 	add(&text, (struct series){.outcome = OK, .f = "job"});
 	add_line(&text, &other, 1000, ":type :invoke");
 	add(&text, EVERY(1000, 5, UNAVAILABLE, .f = "job"));
