@@ -25,6 +25,8 @@ struct client {
 	int64_t next_msg_id;
 	int64_t answered_id; /* the msg_id of the last request that was sent once, and got its reply in time; 0: none */
 	bool may_retry;      /* see client_allow_retries() */
+	bool is_insistent;   /* see client_keep_session() */
+	int64_t session;     /* 0: it has none yet, or has given it up */
 	struct random random;
 
 	/* The request under way. */
@@ -313,10 +315,21 @@ read_body(struct client *client, const struct envelope *envelope)
 	return shared;
 }
 
+static bool
+has_code(const struct value *body, enum error wanted)
+{
+	const struct value *code = value_get(body, "code");
+
+	return code != NULL && code->type == VALUE_INT && code->integer == wanted;
+}
+
+/* Error 0 may mean that the session has expired, so the next request opens another one. */
 void
 client_answer(struct client *client, const struct value *body)
 {
 	body = keywordize(client->arena, body);
+	if (client->session != 0 && !client->is_insistent && has_code(body, ERROR_TIMEOUT))
+		client->session = 0;
 	finish(client, value_is_string(value_get(body, "type"), "error") ? ANSWER_ERROR : ANSWER_REPLY, body);
 }
 
@@ -340,14 +353,6 @@ receive(void *arg, const struct envelope *envelope)
 	client->answered_id = client->is_repeated ? 0 : client->msg_id;
 	client_answer(client, body);
 	return true;
-}
-
-static bool
-has_code(const struct value *body, enum error wanted)
-{
-	const struct value *code = value_get(body, "code");
-
-	return code != NULL && code->type == VALUE_INT && code->integer == wanted;
 }
 
 static bool
@@ -390,6 +395,13 @@ void
 client_forbid_retries(struct client *client)
 {
 	client->may_retry = false;
+	client->session = 0;
+}
+
+void
+client_keep_session(struct client *client)
+{
+	client->is_insistent = true;
 }
 
 static void retry(void *arg);
@@ -406,7 +418,9 @@ send_attempt(struct client *client, enum net_request request)
 	client->asked[client->plan.attempts_left] = client->dest;
 	net_hit_next(client->endpoint, client->plan.way, client->plan.delay_ms);
 	net_mark_request(all->net, request);
+	net_mark_session(all->net, client->session);
 	net_send(all->net, client_id(client), client->dest, client->line.bytes, client->line.length);
+	net_mark_session(all->net, 0);
 	net_mark_request(all->net, REQUEST_FIRST);
 	endpoint_resume(client->endpoint);
 }
@@ -476,6 +490,8 @@ client_request(struct client *client, const char *dest, struct arena *arena, con
 	client->timeout_ms = timeout_ms;
 	client->plan = (struct retry_plan){};
 	memset(client->asked, 0, sizeof(client->asked));
+	if (client->session == 0 && (client->may_retry || client->is_insistent))
+		client->session = net_open_session(client->all->net);
 	if (client->may_retry)
 		client->plan = retry_plan_draw(
 		    net_get_retry(client->all->net, dest), timeout_ms, client->all->node_count, &client->random);

@@ -90,7 +90,8 @@ void client_continue(struct client *);
 
 /*
  * Exposes the client's requests to the fault `retry` (client_retry.h), until client_forbid_retries(). Their fates
- * follow from the seed and from `key` alone.
+ * follow from the seed and from `key` alone. Meanwhile they have a session (net_open_session()), which the client
+ * replaces after each error 0.
  */
 void client_allow_retries(struct client *, uint64_t seed, uint64_t key);
 void client_forbid_retries(struct client *);
@@ -99,6 +100,8 @@ void client_forbid_retries(struct client *);
  * an answer, it is the node that answered if it was asked itself, or else the node that was asked last.
  */
 const char *client_last_node(const struct client *);
+/* For a client that uses client_repeat(): gives all its requests one session, whatever errors they get. */
+void client_keep_session(struct client *);
 /* Sends the last request again, with the same msg_id and callback. That request must have ended. */
 void client_repeat(struct client *, const char *dest);
 /*

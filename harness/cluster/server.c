@@ -411,7 +411,9 @@ send_parsed(struct server *server, const char *line, size_t length)
 		envelope_restore_surrogates(parsed, line);
 	if (server->events.reply != NULL && is_client(parsed->dest.bytes))
 		server->events.reply(server->events.arg, parsed->dest.bytes, parsed->body, parsed->length);
+	net_mark_session(server->net, parsed->session);
 	fault = net_send(server->net, parsed->src.bytes, parsed->dest.bytes, parsed->body, parsed->length);
+	net_mark_session(server->net, 0);
 	if ((fault == NET_OK || fault == NET_CLOSED_CLIENT) && answers_init_again(server)) {
 		refuse_second_init(server, line, length, fault == NET_CLOSED_CLIENT);
 		return;
@@ -480,6 +482,7 @@ server_output(struct server *server, const char *line, size_t length)
 	tail_add(&server->out, line, length);
 	if (server->cut_off)
 		return;
+	server->parsed.allows_session = net_has_sessions(server->net);
 	if (envelope_parse(&server->parsed, line, length) == NULL && line[length - 1] != '\r')
 		send_parsed(server, line, length);
 	else
@@ -737,4 +740,19 @@ server_confine_data_dir(struct arena *arena, char **args)
 		else
 			arg[0] = arena_printf(arena, "--data-dir=.");
 	}
+}
+
+int
+server_drop_data_dir(char **args)
+{
+	char **kept = args, **arg = args;
+
+	while (*arg != NULL) {
+		if (data_dir_at(arg) == NULL)
+			*kept++ = *arg++;
+		else
+			arg += data_dir_at(arg) == arg[1] ? 2 : 1;
+	}
+	*kept = NULL;
+	return (int)(arg - kept);
 }

@@ -91,6 +91,8 @@ const char *server_data_dir(const struct node_options *);
  * The new words are in the arena. The arguments may be NULL.
  */
 void server_confine_data_dir(struct arena *, char **args);
+/* Removes each --data-dir from these arguments, with its value. Returns how many words that were. */
+int server_drop_data_dir(char **args);
 
 /* Returns how many processors a traced node has. */
 static inline int

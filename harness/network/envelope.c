@@ -1,6 +1,7 @@
 /* Messages pass through eddy as bytes. So it only checks that a line is JSON, and finds its parts. */
 #include "envelope.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/json/plain.h"
@@ -9,7 +10,8 @@
 
 /* ---- the parts of a message --------------------------------------------------- */
 
-enum part { PART_ID, PART_SRC, PART_DEST, PART_BODY, PART_REPLY, PART_OTHER }; /* PART_REPLY is one of a body */
+/* PART_REPLY is one of a body. */
+enum part { PART_ID, PART_SESSION, PART_SRC, PART_DEST, PART_BODY, PART_REPLY, PART_OTHER };
 
 static enum part
 part_named(const char *name, size_t length)
@@ -22,6 +24,8 @@ part_named(const char *name, size_t length)
 		return PART_DEST;
 	if (length == 4 && memcmp(name, "body", 4) == 0)
 		return PART_BODY;
+	if (length == 7 && memcmp(name, "session", 7) == 0)
+		return PART_SESSION;
 	if (length == 11 && memcmp(name, "in_reply_to", 11) == 0)
 		return PART_REPLY;
 	return PART_OTHER;
@@ -108,7 +112,8 @@ judge(struct parsed_envelope *parsed, const struct json_span parts[PART_OTHER + 
 		return parts[PART_REPLY].start != NULL ? "it is only a body, and needs src, dest and body around it"
 						       : "it has no src, dest or body. If it is a body, it needs these "
 							 "around it. A log line belongs on stderr";
-	if (parts[PART_OTHER].start != NULL || parts[PART_REPLY].start != NULL)
+	if (parts[PART_OTHER].start != NULL || parts[PART_REPLY].start != NULL ||
+	    (parts[PART_SESSION].start != NULL && !parsed->allows_session))
 		return "a top-level key other than id, src, dest and body";
 	if (parts[PART_ID].start != NULL && !is_integer(parts[PART_ID]))
 		return "id is not an integer";
@@ -122,6 +127,8 @@ judge(struct parsed_envelope *parsed, const struct json_span parts[PART_OTHER + 
 		return "no dest";
 	if (*parts[PART_DEST].start != '"')
 		return "dest is not a string";
+	if (parts[PART_SESSION].start != NULL && is_integer(parts[PART_SESSION]))
+		parsed->session = strtoll(parts[PART_SESSION].start, NULL, 10);
 	decode(&parsed->src, parts[PART_SRC]);
 	decode(&parsed->dest, parts[PART_DEST]);
 	return judge_body(parsed, parts[PART_BODY]);
@@ -296,6 +303,7 @@ envelope_parse(struct parsed_envelope *parsed, const char *line, size_t length)
 {
 	parsed->dirty_length = 0;
 	parsed->used = length;
+	parsed->session = 0;
 	if (parse_usual(parsed, line, length))
 		return NULL;
 	return parse_line(parsed, line, line + length - (length > 0 && line[length - 1] == '\r'));

@@ -7,11 +7,14 @@
 #define ENVELOPE_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 #include "buffer.h"
 
 /* Zero-initialise once, then reuse it from line to line. */
 struct parsed_envelope {
+	bool allows_session;     /* set it if a node may pass on a client's "session" (net_has_sessions()) */
+	int64_t session;         /* 0: the line has none */
 	struct buffer src, dest; /* decoded; buffer_string() ends them with a NUL */
 	/* points into the line or into `clean`; "{}" where Maelstrom assumes an empty body */
 	const char *body;

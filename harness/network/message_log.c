@@ -18,6 +18,10 @@ envelope_write(struct buffer *buffer, const struct envelope *envelope)
 {
 	buffer_append(buffer, "{\"id\":", 6);
 	encode_integer(buffer, envelope->id);
+	if (envelope->session != 0) {
+		buffer_append_string(buffer, ",\"session\":");
+		encode_integer(buffer, envelope->session);
+	}
 	buffer_append_char(buffer, ',');
 	buffer_append(buffer, envelope->text, envelope->text_length);
 }

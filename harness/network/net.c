@@ -27,6 +27,7 @@ packet_envelope(const struct packet *packet, const struct endpoint *dest)
 {
 	return (struct envelope){
 	    .id = packet->id,
+	    .session = packet->session,
 	    .src = packet->src->id,
 	    .dest = dest->id,
 	    .body = packet_body(packet),
@@ -414,6 +415,7 @@ packet_make(struct net *net, int64_t now, struct endpoint *src, struct endpoint 
 	struct packet *packet = packet_new(&net->pool, &src->src, &dest->dest, body, length);
 
 	packet->id = net->next_id++;
+	packet->session = net->marked_session;
 	packet->src = src;
 	packet->untrue = false;
 	if (src->sent_at != now) {

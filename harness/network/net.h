@@ -50,6 +50,7 @@ struct endpoint; /* an address in the network: a node, a service or a client */
 /* A message on its way. All pointers are valid only during the call that passes it. */
 struct envelope {
 	int64_t id;
+	int64_t session; /* see net_open_session(); 0: none */
 	const char *src, *dest;
 	const char *body; /* JSON, without a newline */
 	size_t length;
@@ -261,6 +262,15 @@ void net_mark_old(struct net *, bool);
 /* The same for a client's request that is not the first one of its operation. */
 enum net_request { REQUEST_FIRST, REQUEST_SEQUEL, REQUEST_REPEATED };
 void net_mark_request(struct net *, enum net_request);
+/*
+ * Returns the identifier of a new client session. Identifiers increase. In real time they begin at the microseconds
+ * since 1970, so they also increase from one test to the next. In a simulation they begin at 1.
+ */
+int64_t net_open_session(struct net *);
+/* Returns whether that was called. Only then may a line have the key "session", which Maelstrom does not know. */
+bool net_has_sessions(const struct net *);
+/* While it is not 0, the messages that are sent have this "session" next to their "src". */
+void net_mark_session(struct net *, int64_t session);
 /* Why a simulated node has got a turn. A zeroed one is unknown. */
 struct net_trigger {
 	enum { TRIGGER_UNKNOWN, TRIGGER_DELIVERY, TRIGGER_TIMER } kind;

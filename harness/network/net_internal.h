@@ -118,6 +118,8 @@ struct net {
 	struct endpoint *cache[CACHE_SIZE];
 	unsigned endpoint_count;
 	int64_t next_id;
+	int64_t last_session;   /* net_open_session(); 0: there is none */
+	int64_t marked_session; /* net_mark_session() */
 	struct net_stats stats;
 	size_t bytes, endpoint_bytes_max, bytes_max;
 	struct packet_pool pool;

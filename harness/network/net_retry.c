@@ -1,9 +1,34 @@
-/* Loses and delays the messages of clients. */
+/* Loses and delays the messages of clients, and gives those clients their sessions. */
 #include "net_retry.h"
 
 #include <sys/param.h>
+#include <time.h>
 
 #include "net_internal.h"
+
+int64_t
+net_open_session(struct net *net)
+{
+	struct timespec now;
+
+	if (net->last_session == 0 && !loop_is_virtual(net->loop)) {
+		clock_gettime(CLOCK_REALTIME, &now);
+		net->last_session = now.tv_sec * INT64_C(1000000) + now.tv_nsec / 1000;
+	}
+	return ++net->last_session;
+}
+
+bool
+net_has_sessions(const struct net *net)
+{
+	return net->last_session != 0;
+}
+
+void
+net_mark_session(struct net *net, int64_t session)
+{
+	net->marked_session = session;
+}
 
 void
 net_set_retry(struct net *net, const char *node, struct net_retry retry)

@@ -17,10 +17,11 @@ struct packet {
 		struct endpoint *src;
 		struct packet *next; /* while it is in a pool */
 	};
+	int64_t session;           /* see struct envelope */
 	uint32_t body;             /* where the body begins in the text; it ends one byte before the text does */
 	uint32_t cargo;            /* bytes behind the text: see struct envelope */
-	size_t length;             /* of the text */
 	struct cascade *cascade;   /* that it belongs to (storm.h); NULL: nothing has caused it, or followed from it */
+	uint32_t length;           /* of the text */
 	uint32_t repeats;          /* how many repeats in a row end with it */
 	uint32_t key, steps, mark; /* for the search for a circle in the chain of its causes; 0 steps: there is none */
 	bool has_come_back;        /* that chain has one, and has said nothing new since */

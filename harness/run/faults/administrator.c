@@ -243,8 +243,10 @@ begin_change(struct administrator *a, const struct rpc *change, int node)
 	struct value *fields = value_collection(a->arena, VALUE_MAP);
 	struct seat *seat = &a->seats[node];
 
-	if (a->client == NULL)
+	if (a->client == NULL) {
 		a->client = client_open(a->clients);
+		client_keep_session(a->client);
+	}
 	a->change = change;
 	a->node = node;
 	a->receiver = (int)random_below(&a->random, (uint64_t)a->world.node_count);

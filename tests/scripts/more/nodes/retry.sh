@@ -64,6 +64,18 @@ check 'there is no fifth way' says 254 'way: expected an integer from 0 to 4' un
 has python3 || finish
 check 'in real time, a server without a table is caught' says 1 duplicate-elements lists test --store "$scratch/real" -- performs
 check 'in real time, one with a table passes' lists test --store "$scratch/real" -- recalls
+
+# sessions FLAG...: prints the sessions of the requests that reach n0 in a real test.
+sessions() {
+	"$eddy" test -w echo --bin tests/programs/extending/mirror.py --node-count 2 --rate 20 --time-limit 2 --seed 2 \
+		--store "$scratch/mirror" "$@" >&2 && sed -n 's/^session //p' "$scratch/mirror/latest/node-logs/n0.log" | sort -u
+}
+sessions_grow() {
+	first=$(sessions --nemesis retry) && second=$(sessions --nemesis retry) || return
+	[ "$(echo "$first" | wc -l)" -eq 2 ] && [ "$(echo "$first" | tail -n 1)" -lt "$(echo "$second" | head -n 1)" ]
+}
+check 'a node may copy and pass on sessions, which grow from test to test' sessions_grow
+check 'a client that does not retry has none' says 0 '^None$' sessions
 can_trace || skip_rest 'traced programs: no tracer'
 check 'a server without a table is caught' says 1 duplicate-elements lists sim -- performs
 check 'one with a table passes' says 0 'retry 1;' lists sim -v -- recalls
