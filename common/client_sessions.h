@@ -1,31 +1,31 @@
 /*
- * Performs each request of a client at most once, however often the client repeats it, and at whichever node (Ongaro,
- * Consensus: Bridging Theory and Practice, 2014, §6.3).
+ * Performs each request of a session at most once, however often it is repeated, and at whichever node (Ongaro,
+ * Consensus: Bridging Theory and Practice, 2014, §6.3). A request without a session is simply performed: neither its
+ * "src" nor its "msg_id" says that it is a copy, since the next test or script may use both again.
  *
- * A client has one request in flight, each has a higher msg_id than the one before, and no other client ever uses its
- * name. So it is enough to remember the last msg_id that was performed for each client, and its result. The table is a
- * part of the replicated state: all replicas perform the same requests on it in the same order, and snapshots hold it.
- * (sessions.h is for engines whose nodes are the clients, and repeat their own requests.)
+ * A client asks for a session by putting an identifier next to the "src" of its requests:
  *
- * The table is bounded. The oldest results are dropped first, and then the sessions that were idle longest. A request
- * that may have been performed, but whose result is gone, gets error 0 and is not performed.
+ *	{"src": "c1", "dest": "n0", "session": 1799558139000001, "body": {"type": "write", "msg_id": 1, ...}}
  *
- * The thesis lets clients register, so that an unknown client is one whose session has expired. Here they do not. So
- * the table keeps a summary of the expired sessions: it sorts names into CLIENT_SESSIONS_BUCKETS buckets, and keeps the
- * highest name and the highest msg_id of each. A request with a higher name or a higher msg_id is certainly new.
- * Clients that are numbered in the order of their arrival, as Maelstrom's are, are therefore never refused when they
- * begin. A client that returns after its session has expired is refused only if its bucket also had a client with a
- * higher msg_id, and only until its own msg_id has passed that one.
+ * No other client may ever have had that identifier, and later sessions must have higher ones. The microseconds since
+ * 1970 will do. A session has one request in flight, and each has a higher msg_id than the one before. So it is enough
+ * to remember each session's last request and its result.
+ *
+ * The table is a part of the replicated state: all replicas perform the same requests on it in the same order, and
+ * snapshots hold it. (sessions.h is for engines whose only clients are the nodes themselves.)
+ *
+ * The table is bounded. It drops the oldest results, and the sessions with the lowest identifiers. So one number says
+ * which sessions have expired, and a new session is never refused. A request that may have been performed, but whose
+ * result is gone, gets error 0 and is not performed. After error 0, a client should open a new session.
  */
 #ifndef CLIENT_SESSIONS_H
 #define CLIENT_SESSIONS_H
 
 #include "node.h"
 
-#define CLIENT_SESSIONS_MAX          4096                /* sessions in a table */
-#define CLIENT_SESSIONS_RESULT_BYTES ((size_t)256 << 10) /* of all its results, as JSON */
-#define CLIENT_SESSIONS_BUCKETS      4096                /* names whose numbers are closer than this never share one */
-#define CLIENT_SESSIONS_NAME_BYTES   256                 /* a client with a longer name gets no session */
+#define CLIENT_SESSIONS_MAX          4096                /* sessions of clients in a table */
+#define CLIENT_SESSIONS_RESULT_BYTES ((size_t)256 << 10) /* of all their results, as JSON */
+#define CLIENT_SESSIONS_RELAYED_MAX  16384               /* results of one relay in a table */
 
 struct client_sessions;
 
@@ -35,14 +35,20 @@ struct client_sessions *client_sessions_new(const struct node *);
 void client_sessions_free(struct client_sessions *);
 
 /*
- * Returns the tag of a client's request, [src, msg_id], as a new reference. Send it along with the command. Returns
- * NULL if the message has no msg_id, or does not come from a client.
+ * Returns the tag of a request, as a new reference: its session, its msg_id and a fingerprint of its body. Send it
+ * along with the command. Returns NULL if the message has no session or no msg_id.
  */
 json_t *client_sessions_tag(const struct message *);
+/*
+ * Returns whether a tag is from a stored log that knew clients by their names. The table decides on such entries as it
+ * did when they were written, so an old log still gives the same state.
+ */
+bool client_sessions_is_named(const json_t *tag);
 
 /*
  * Call it before you perform a command. Returns NULL if the request is new, or if `tag` is none. Otherwise do not
- * perform it: the result is the body of its reply (a new reference). That is the stored result, or else error 0.
+ * perform it: the result is the body of its reply (a new reference). That is the stored result, or error 12 if the
+ * session has used this msg_id for another request, or else error 0.
  */
 json_t *client_sessions_recall(struct client_sessions *, const json_t *tag);
 /*
@@ -51,9 +57,28 @@ json_t *client_sessions_recall(struct client_sessions *, const json_t *tag);
  */
 void client_sessions_record(struct client_sessions *, const json_t *tag, json_t *result);
 
-/* Returns the table as JSON (a new reference), or NULL if it is empty. */
+/* Returns the table as a JSON object (a new reference), or NULL if it is empty. */
 json_t *client_sessions_snapshot(const struct client_sessions *);
 /* Returns a new table from such a snapshot (borrowed, or NULL). Returns NULL if the value is not a snapshot. */
 struct client_sessions *client_sessions_restore(const struct node *, const json_t *snapshot);
+
+/* ---- a node that relays requests ----------------------------------------- */
+
+/*
+ * A request that a node passes on may be copied on the way, by the network or by that node's own retries. If the client
+ * has no session, the node uses its own. That session has many requests in flight, and never expires.
+ */
+struct client_relay;
+
+struct client_relay *client_relay_new(struct node *);
+/* NULL is ignored. */
+void client_relay_free(struct client_relay *);
+/* Returns the tag for all copies of a further request, as a new reference. */
+json_t *client_relay_begin(struct client_relay *);
+/*
+ * Call it when you stop waiting for that request, so that the tables can forget it. The reply may be NULL. If it has a
+ * member that is meant for the relay, this removes it. Any other tag, and NULL, is ignored.
+ */
+void client_relay_end(struct client_relay *, const json_t *tag, json_t *reply);
 
 #endif

@@ -42,6 +42,7 @@ struct decoded {
 	json_t *body;                                /* owned; NULL if the message's body is not an object */
 	const json_t *type, *msg_id, *in_reply_to;   /* members of the body, borrowed; NULL if absent */
 	int64_t id;                                  /* the "id" next to "src"; -1 if absent or not an integer */
+	int64_t session;                             /* the "session" there; 0 if absent or null, -1 if not above 0 */
 	int depth;                                   /* how deep the objects and arrays of the line are nested */
 	struct buffer src_text, dest_text, key_text; /* memory for the texts */
 	bool is_listed; /* the body is in `members`, and `body` is NULL until decoded_body() */

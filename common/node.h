@@ -73,6 +73,7 @@ struct message {
 	const char *src, *dest, *type;
 	int64_t msg_id, in_reply_to; /* -1 if absent */
 	json_t *body;
+	int64_t session; /* 0 unless the client has asked for one (client_sessions.h) */
 };
 
 typedef void handler_fn(struct node *, const struct message *);
@@ -130,9 +131,9 @@ const char *node_peer(const struct node *, int i);  /* the id of the node with i
 int node_find(const struct node *, const char *id); /* the index of the node with that id, or -1 */
 
 /*
- * A node that was removed from its cluster and has lost its disk finds "initial_member_ids" in every later init: the
- * members at that time. It joins an existing cluster, so it must not act on the first configuration, in which all nodes
- * are members. Without that field, a node is not joining, and all nodes are initial members.
+ * init may list the cluster's members as "initial_member_ids". A node that this list lacks is joining: it was removed
+ * from a running cluster and has lost its disk, so it must not act on the first configuration, in which all nodes are
+ * members. Without that field, all nodes are initial members.
  */
 bool node_is_joining(const struct node *);
 bool node_is_initial_member(const struct node *, int i); /* whether the list has the node with index i */

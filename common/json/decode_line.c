@@ -164,6 +164,17 @@ read_number(struct decode *d, int64_t *number)
 	return value != NULL;
 }
 
+/* Sets *session to -1 unless the value is an integer above 0. */
+static bool
+read_session(struct decode *d, int64_t *session)
+{
+	const bool good = read_number(d, session);
+
+	if (*session <= 0)
+		*session = -1;
+	return good;
+}
+
 static bool
 read_body(struct decode *d, struct decoded *decoded)
 {
@@ -196,6 +207,8 @@ member_of_line(struct decode *d, const struct quoted *key, void *arg)
 		return read_body(d, decoded);
 	if (is_key(plain, "id"))
 		return read_number(d, &decoded->id);
+	if (is_key(plain, "session") && decode_next(d) != 'n')
+		return read_session(d, &decoded->session);
 	return skip_value(d);
 }
 
@@ -219,6 +232,7 @@ read_line(struct decoded *decoded, const char *line, size_t length, bool partly)
 	decoded_clear(decoded);
 	decoded->src = decoded->dest = NULL;
 	decoded->id = -1;
+	decoded->session = 0;
 	return finish(&d, decoded, decode_next(&d) == '{' && decode_members(&d, member_of_line, decoded));
 }
 

@@ -1,135 +1,79 @@
 /*
- * A snapshot is {"live": [[client, msg_id, result], ...], "expired": {BUCKET: [client, msg_id], ...}}. The session that
- * was idle longest comes first, so a restored table expires the same sessions as the original. A result may be missing.
+ * A client's tag is [session, msg_id, fingerprint]. A snapshot has "clients", an array of such tags, and
+ * "expired_up_to". A tag there is followed by its result, if that is known. The oldest result comes first, so a
+ * restored table drops the same results as the original.
  */
 #include "client_sessions.h"
 
 #include <sys/param.h>
 #include <sys/queue.h>
 
-#include <ctype.h>
-#include <stdio.h>
+#include <inttypes.h>
 
+#include "client_sessions_internal.h"
 #include "encode.h"
-#include "fnv.h"
+#include "fingerprint.h"
 #include "map.h"
+#include "ordinal.h"
 
 struct client_session {
-	char *client;
-	int64_t msg_id; /* no request up to this one is performed any more */
-	json_t *result; /* of that request; owned. NULL: it is not known */
-	size_t bytes;   /* of the result */
+	int64_t id;
+	int64_t msg_id;      /* of its last request; no request up to this one is performed any more */
+	int64_t fingerprint; /* of that request */
+	json_t *result;      /* owned; NULL: it is not known */
+	size_t bytes;        /* of the result */
 	MAP_LINK(client_session);
-	TAILQ_ENTRY(client_session) by_use, by_result;
+	TAILQ_ENTRY(client_session) by_result;
 };
 
-MAP_BY_STRING(session_map, client_session, client);
+MAP_BY_NUMBER(session_map, client_session, id);
 TAILQ_HEAD(session_list, client_session);
 
 struct client_sessions {
 	struct session_map map;
-	struct session_list by_use;    /* all sessions, the oldest first */
-	struct session_list by_result; /* those that have a result, in the same order */
+	struct session_list by_result; /* those that have a result, the oldest first */
 	size_t count, count_max;
 	size_t bytes, bytes_max;
-	json_t *expired; /* as in a snapshot; owned. Its members are replaced and never changed */
+	int64_t expired_up_to; /* all sessions in the map have higher identifiers */
+	struct relay_sessions *relays;
+	struct named_sessions *named;
 };
 
 /* ---- tags ------------------------------------------------------------------- */
 
 struct tag {
-	const char *client;
-	int64_t msg_id;
+	int64_t session, msg_id, fingerprint;
 };
 
+/* The result may be NULL. */
 static json_t *
-encode_tag(struct tag tag)
+encode_tag(struct tag tag, json_t *result)
 {
-	json_t *json = json_array();
-
-	json_array_append_new(json, json_string(tag.client));
-	json_array_append_new(json, json_integer(tag.msg_id));
-	return json;
+	return json_pack(
+	    "[I, I, I, O*]", (json_int_t)tag.session, (json_int_t)tag.msg_id, (json_int_t)tag.fingerprint, result);
 }
 
 static bool
 decode_tag(const json_t *json, struct tag *tag)
 {
-	const json_t *client = json_array_get(json, 0);
-	const json_t *msg_id = json_array_get(json, 1);
-
-	*tag = (struct tag){.client = json_string_value(client), .msg_id = json_integer_value(msg_id)};
-	return tag->client != NULL && json_string_length(client) <= CLIENT_SESSIONS_NAME_BYTES &&
-	       json_is_integer(msg_id);
+	*tag = (struct tag){
+	    .session = json_integer_value(json_array_get(json, 0)),
+	    .msg_id = json_integer_value(json_array_get(json, 1)),
+	    .fingerprint = json_integer_value(json_array_get(json, 2)),
+	};
+	return tag->session > 0 && tag->fingerprint > 0;
 }
 
 json_t *
 client_sessions_tag(const struct message *m)
 {
-	if (!is_client(m->src) || m->msg_id == -1 || strlen(m->src) > CLIENT_SESSIONS_NAME_BYTES)
+	if (m->session == 0 || m->msg_id == -1)
 		return NULL;
-	return encode_tag((struct tag){.client = m->src, .msg_id = m->msg_id});
+	return encode_tag(
+	    (struct tag){.session = m->session, .msg_id = m->msg_id, .fingerprint = fingerprint(m->body)}, NULL);
 }
 
-/* ---- expired sessions ------------------------------------------------------- */
-
-struct bucket {
-	char key[8];
-};
-
-/* The digits of a name count as a number, so that clients with nearby numbers get different buckets. */
-static struct bucket
-bucket_of(const char *client)
-{
-	uint64_t letters = FNV_BASIS;
-	uint64_t number = 0;
-	struct bucket bucket;
-
-	for (; *client != '\0'; client++) {
-		if (isdigit((unsigned char)*client))
-			number = number * 10 + (uint64_t)(*client - '0');
-		else
-			letters = fnv_add(letters, (unsigned char)*client);
-	}
-	snprintf(bucket.key, sizeof(bucket.key), "%u", (unsigned)((letters + number) % CLIENT_SESSIONS_BUCKETS));
-	return bucket;
-}
-
-/* Shorter names come first, so c9 comes before c10. */
-static bool
-comes_after(const char *a, const char *b)
-{
-	return strlen(a) != strlen(b) ? strlen(a) > strlen(b) : strcmp(a, b) > 0;
-}
-
-static void
-note_expired(struct client_sessions *table, struct tag tag)
-{
-	const struct bucket bucket = bucket_of(tag.client);
-	struct tag highest;
-
-	if (decode_tag(json_object_get(table->expired, bucket.key), &highest)) {
-		tag.client = comes_after(tag.client, highest.client) ? tag.client : highest.client;
-		tag.msg_id = MAX(tag.msg_id, highest.msg_id);
-	}
-	json_object_set_new(table->expired, bucket.key, encode_tag(tag));
-}
-
-/* Returns whether a client may have had a session that has expired, and sets the highest msg_id that it can have had.
- */
-static bool
-may_have_expired(const struct client_sessions *table, const char *client, int64_t *msg_id)
-{
-	struct tag highest;
-
-	if (json_object_size(table->expired) == 0 ||
-	    !decode_tag(json_object_get(table->expired, bucket_of(client).key), &highest))
-		return false;
-	*msg_id = highest.msg_id;
-	return !comes_after(client, highest.client);
-}
-
-/* ---- live sessions ---------------------------------------------------------- */
+/* ---- the sessions of clients ------------------------------------------------ */
 
 static void
 drop_result(struct client_sessions *table, struct client_session *session)
@@ -140,18 +84,6 @@ drop_result(struct client_sessions *table, struct client_session *session)
 	table->bytes -= session->bytes;
 	json_decref(session->result);
 	session->result = NULL;
-}
-
-static void
-expire_oldest(struct client_sessions *table)
-{
-	struct client_session *session = TAILQ_FIRST(&table->by_use);
-
-	note_expired(table, (struct tag){.client = session->client, .msg_id = session->msg_id});
-	drop_result(table, session);
-	TAILQ_REMOVE(&table->by_use, session, by_use);
-	session_map_remove(&table->map, session);
-	table->count--;
 }
 
 /* A result that is too large for the table must not displace the others. */
@@ -168,58 +100,69 @@ keep_result(struct client_sessions *table, struct client_session *session, json_
 	TAILQ_INSERT_TAIL(&table->by_result, session, by_result);
 }
 
-/* Makes this request the last one of its session, and that session the newest. The result may be NULL. */
+static void
+expire_lowest(struct client_sessions *table)
+{
+	struct client_session *session = RB_MIN(session_map, &table->map);
+
+	table->expired_up_to = session->id;
+	drop_result(table, session);
+	session_map_remove(&table->map, session);
+	table->count--;
+}
+
+/* Makes this request the last one of its session. The result may be NULL. */
 static void
 put(struct client_sessions *table, struct tag tag, json_t *result)
 {
-	struct client_session *session = session_map_get(&table->map, tag.client);
+	struct client_session *session = session_map_get(&table->map, tag.session);
 
-	if (session != NULL) {
-		drop_result(table, session);
-		TAILQ_REMOVE(&table->by_use, session, by_use);
-	} else {
-		if (table->count == table->count_max)
-			expire_oldest(table);
-		session = session_map_add(&table->map, tag.client);
+	if (session == NULL) {
+		session = session_map_add(&table->map, tag.session);
 		table->count++;
 	}
+	drop_result(table, session);
 	session->msg_id = tag.msg_id;
-	TAILQ_INSERT_TAIL(&table->by_use, session, by_use);
+	session->fingerprint = tag.fingerprint;
 	if (result != NULL)
 		keep_result(table, session, result);
+	if (table->count > table->count_max)
+		expire_lowest(table);
 }
 
-/* A client that is refused gets a session again. So the msg_id that it must pass does not rise with its bucket's. */
 static json_t *
-recall_expired(struct client_sessions *table, struct tag tag)
+recall(const struct client_sessions *table, struct tag tag)
 {
-	int64_t highest;
+	const struct client_session *session = session_map_get(&table->map, tag.session);
 
-	if (!may_have_expired(table, tag.client, &highest) || tag.msg_id > highest)
+	if (tag.session <= table->expired_up_to)
+		return node_error_body(ERROR_TIMEOUT,
+		    "all sessions up to %" PRId64 " have expired: this request may have been performed",
+		    table->expired_up_to);
+	if (session == NULL || tag.msg_id > session->msg_id)
 		return NULL;
-	put(table, (struct tag){.client = tag.client, .msg_id = highest}, NULL);
-	return node_error_body(
-	    ERROR_TIMEOUT, "the session of %s has expired: this request may have been performed", tag.client);
+	if (tag.msg_id == session->msg_id && tag.fingerprint != session->fingerprint)
+		return node_error_body(ERROR_MALFORMED_REQUEST,
+		    "session %" PRId64 " has used msg_id %" PRId64 " for another request", tag.session, tag.msg_id);
+	if (tag.msg_id == session->msg_id && session->result != NULL)
+		return json_incref(session->result);
+	return node_error_body(ERROR_TIMEOUT,
+	    "session %" PRId64 " is at msg_id %" PRId64 ": this request may have been performed", tag.session,
+	    session->msg_id);
 }
+
+/* ---- tags of all kinds ------------------------------------------------------ */
 
 json_t *
 client_sessions_recall(struct client_sessions *table, const json_t *json)
 {
-	const struct client_session *session;
 	struct tag tag;
 
-	if (!decode_tag(json, &tag))
-		return NULL;
-	session = session_map_get(&table->map, tag.client);
-	if (session == NULL)
-		return recall_expired(table, tag);
-	if (tag.msg_id > session->msg_id)
-		return NULL;
-	if (tag.msg_id == session->msg_id && session->result != NULL)
-		return json_incref(session->result);
-	return node_error_body(ERROR_TIMEOUT,
-	    "the session of %s is at msg_id %lld: this request may have been performed", tag.client,
-	    (long long)session->msg_id);
+	if (json_is_object(json))
+		return relay_sessions_recall(table->relays, json);
+	if (client_sessions_is_named(json))
+		return named_sessions_recall(table->named, json);
+	return decode_tag(json, &tag) ? recall(table, tag) : NULL;
 }
 
 void
@@ -227,8 +170,13 @@ client_sessions_record(struct client_sessions *table, const json_t *json, json_t
 {
 	struct tag tag;
 
-	if (decode_tag(json, &tag) &&
-	    json_integer_value(json_object_get(result, "code")) != ERROR_TEMPORARILY_UNAVAILABLE)
+	if (json == NULL || ordinal(result, "code") == ERROR_TEMPORARILY_UNAVAILABLE)
+		return;
+	if (json_is_object(json))
+		relay_sessions_record(table->relays, json, result);
+	else if (client_sessions_is_named(json))
+		named_sessions_record(table->named, json);
+	else if (decode_tag(json, &tag))
 		put(table, tag, result);
 }
 
@@ -239,11 +187,11 @@ client_sessions_new(const struct node *node)
 {
 	struct client_sessions *table = memory_zero(sizeof(*table));
 
-	TAILQ_INIT(&table->by_use);
 	TAILQ_INIT(&table->by_result);
 	table->count_max = node_limit(node, "client sessions", CLIENT_SESSIONS_MAX, 2);
 	table->bytes_max = node_limit(node, "client session bytes", CLIENT_SESSIONS_RESULT_BYTES, 256);
-	table->expired = json_object();
+	table->relays = relay_sessions_new(node);
+	table->named = named_sessions_new(table->count_max);
 	return table;
 }
 
@@ -259,44 +207,68 @@ client_sessions_free(struct client_sessions *table)
 	if (table == NULL)
 		return;
 	session_map_clear(&table->map, free_result);
-	json_decref(table->expired);
+	relay_sessions_free(table->relays);
+	named_sessions_free(table->named);
 	free(table);
+}
+
+static json_t *
+encode_session(const struct client_session *session)
+{
+	return encode_tag(
+	    (struct tag){.session = session->id, .msg_id = session->msg_id, .fingerprint = session->fingerprint},
+	    session->result);
+}
+
+static json_t *
+encode_clients(const struct client_sessions *table)
+{
+	struct session_map map = table->map; /* the macros take no const tree */
+	struct client_session *session;
+	json_t *clients = json_array();
+
+	MAP_FOREACH (session, session_map, &map)
+		if (session->result == NULL)
+			json_array_append_new(clients, encode_session(session));
+	TAILQ_FOREACH (session, &table->by_result, by_result)
+		json_array_append_new(clients, encode_session(session));
+	return clients;
 }
 
 json_t *
 client_sessions_snapshot(const struct client_sessions *table)
 {
-	const struct client_session *session;
-	json_t *live;
+	json_auto_t *snapshot = json_object();
 
-	if (table->count == 0)
-		return NULL;
-	live = json_array();
-	TAILQ_FOREACH (session, &table->by_use, by_use)
-		json_array_append_new(
-		    live, json_pack("[s, I, O*]", session->client, (json_int_t)session->msg_id, session->result));
-	return json_pack("{s:o, s:o}", "live", live, "expired", json_copy(table->expired));
+	if (table->count > 0)
+		json_object_set_new(snapshot, "clients", encode_clients(table));
+	if (table->expired_up_to > 0)
+		json_object_set_new(snapshot, "expired_up_to", json_integer(table->expired_up_to));
+	relay_sessions_snapshot(table->relays, snapshot);
+	named_sessions_snapshot(table->named, snapshot);
+	return json_object_size(snapshot) > 0 ? json_incref(snapshot) : NULL;
 }
 
 static bool
-take_snapshot(struct client_sessions *table, const json_t *snapshot)
+restore_clients(struct client_sessions *table, const json_t *snapshot)
 {
-	const json_t *live = json_object_get(snapshot, "live");
-	json_t *expired = json_object_get(snapshot, "expired");
+	const json_t *clients = json_object_get(snapshot, "clients");
+	const int64_t expired_up_to = MAX(json_integer_value(json_object_get(snapshot, "expired_up_to")), 0);
 	const json_t *session;
 	size_t i;
 
-	if (!json_is_array(live) || json_object_update(table->expired, expired) != 0)
-		return false;
-	json_array_foreach (live, i, session) {
-		json_t *result = json_array_get(session, 2);
+	table->expired_up_to = expired_up_to;
+	json_array_foreach (clients, i, session) {
+		json_t *result = json_array_get(session, 3);
 		struct tag tag;
 
-		if (!decode_tag(session, &tag) || (result != NULL && !json_is_object(result)))
+		if (!decode_tag(session, &tag) || tag.session <= expired_up_to ||
+		    (result != NULL && !json_is_object(result)))
 			return false;
-		put(table, tag, result);
+		if (tag.session > table->expired_up_to) /* a table with a lower limit is full before the end */
+			put(table, tag, result);
 	}
-	return true;
+	return clients == NULL || json_is_array(clients);
 }
 
 struct client_sessions *
@@ -304,7 +276,9 @@ client_sessions_restore(const struct node *node, const json_t *snapshot)
 {
 	struct client_sessions *table = client_sessions_new(node);
 
-	if (snapshot == NULL || take_snapshot(table, snapshot))
+	if (snapshot == NULL ||
+	    (json_is_object(snapshot) && restore_clients(table, snapshot) &&
+		relay_sessions_restore(table->relays, snapshot) && named_sessions_restore(table->named, snapshot)))
 		return table;
 	client_sessions_free(table);
 	return NULL;

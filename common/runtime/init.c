@@ -37,7 +37,7 @@ node_peer(const struct node *node, int i)
 bool
 node_is_joining(const struct node *node)
 {
-	return node->initial_members != NULL;
+	return !node_is_initial_member(node, node->index);
 }
 
 bool

@@ -87,6 +87,7 @@ read_message(struct message *message, const struct decoded *decoded)
 		return "msg_id is no id";
 	if (!id(decoded->in_reply_to, &message->in_reply_to))
 		return "in_reply_to is no id";
+	message->session = decoded->session;
 	return NULL;
 }
 
@@ -149,6 +150,8 @@ message_parse(struct node *node, const char *line, size_t length, struct message
 		log_skipped(node, line, length, why);
 	else if (is_client(message->src) && node->decoded.depth > NODE_DEPTH_MAX) /* could not be passed on to a peer */
 		answer_malformed(node, &node->decoded, "nested too deeply");
+	else if (message->session == -1)
+		answer_malformed(node, &node->decoded, "session must be an integer above 0");
 	else
 		return true;
 	decoded_clear(&node->decoded);

@@ -13,7 +13,7 @@
  * majority of the nodes can talk to each other. After a partition, the median time to recover is within two election
  * time-outs (RAFT_TIMEOUT_MIN_MS on a fast network). Error 20 means that there is no such key, and error 22 that a cas
  * found a different value. After error 11 the operation has not happened and never will. After error 0 its outcome is
- * unknown. A client may repeat its latest request with the same msg_id, at any node: it is performed once
+ * unknown. A client with a session may repeat its latest request, at any node: it is performed once
  * (client_sessions.h).
  *
  * With --reconfigure-every the leader keeps moving the right to vote to other nodes, by joint consensus (Raft §6).

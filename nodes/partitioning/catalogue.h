@@ -24,8 +24,10 @@ static const struct node_about partitioning_catalogue[] = {
 	.source = "Karger et al. 1997; Mirrokni et al. 2018",
 	.promise = "linearizable, also while shards move and groups join or leave",
 	.available = "where a majority of the key's group can be reached. With fewer than six nodes, or with "
-		     "`--everywhere`, that is any connected majority",
-	.without_disk = "the node no longer takes part",
+		     "`--everywhere`, that is any connected majority. Disjoint groups start once the first group has "
+		     "reached a majority of all nodes",
+	.without_disk = "the node no longer takes part in its group. If most nodes of a group have restarted, its keys "
+			"get errors",
 	.state_limit = "16 MiB for each of the 8 shards",
 	.play = "--node-count 3 --latency 25 --live-keys 8",
 	.breaks = {{.assumes = "disks, or a majority that survives",

@@ -5,16 +5,19 @@
  * node stores only a part of the data, and a request involves only the few nodes of one group. A controller on the
  * nodes of the first group moves the shards, one at a time. sharding/README.md says why that is safe.
  *
- * Clients send read, write and cas to any node. They may repeat their latest request with the same msg_id: it is
- * performed once, also if its shard has moved meanwhile. An administrator sends remove_member and add_member. The whole
- * group of the named node then leaves or joins, and a group that has left may be wiped. With fewer than six nodes, or
- * with --everywhere, every group runs on every node, and such a change concerns only the named node.
+ * Clients send read, write and cas to any node. A client with a session (client_sessions.h) may repeat its latest
+ * request: it is performed once, also if its shard has moved meanwhile. An administrator sends remove_member and
+ * add_member. The whole group of the named node then leaves or joins, and a group that has left may be wiped. With
+ * fewer than six nodes, or with --everywhere, every group runs on every node, and such a change concerns only the named
+ * node.
  *
  * Promises and assumptions are the same as for lin-kv, except that a shard is available only where a majority of its
- * own group can be reached. Each shard has its own size limit.
+ * own group can be reached. Each shard has its own size limit. A node that has lost its data does not run its group
+ * again, so a group that has lost a majority in this way serves nothing.
  */
 #include "client_sessions.h"
 #include "kv_machine.h"
+#include "quorum.h"
 #include "sharding.h"
 #include "task.h"
 
@@ -103,6 +106,18 @@ handle_shard_request(struct node *n, const struct message *m)
 		node_answer_by_task(n, m, serve, json_incref(m->body));
 }
 
+static json_t *
+witness(struct node *n, json_t *question)
+{
+	return sharding_witness(sharding_of(n), question);
+}
+
+static void
+handle_shard_layout(struct node *n, const struct message *m)
+{
+	quorum_serve(n, m, witness);
+}
+
 static void
 handle_raft(struct node *n, const struct message *m)
 {
@@ -138,6 +153,7 @@ static const struct route routes[] = {
     {"add_member", handle_member},
     {"remove_member", handle_member},
     {"shard_request", handle_shard_request},
+    {"shard_layout", handle_shard_layout},
     RAFT_ROUTES(handle_raft),
     {},
 };

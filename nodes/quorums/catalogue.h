@@ -70,7 +70,7 @@ static const struct node_about quorums_catalogue[] = {
 	.order = 712,
 	.algorithm = "a primary and a backup, which the first node chooses as the view service",
 	.source = "Alsberg and Day 1976; Lamport, Malkhi and Zhou 2009",
-	.promise = "linearizable, and a repeated request is performed at most once",
+	.promise = "linearizable, and a request that a session repeats is performed at most once",
 	.available = "at the nodes that know and reach the primary, while that reaches its backup. Replacing a server "
 		     "takes the first node",
 	.after_kill = "the server comes back empty, and may become the next backup. The first node must not be killed, "

@@ -25,10 +25,10 @@
  *
  * The view service may be wrong about who is dead. That costs a state transfer, and never a wrong answer.
  *
- * Promises: linearizability, even if the network loses, delays or repeats messages. A request that a client repeats is
- * performed at most once. The store works while the primary reaches its backup, even without the view service. If a
- * server dies or is cut off, it works again after about DEAD_MS. After error 11 this copy of the request has not
- * happened and never will. After error 0 or 13 its outcome is unknown.
+ * Promises: linearizability, even if the network loses, delays or repeats messages. A client with a session
+ * (client_sessions.h) may repeat a request: it is performed at most once. The store works while the primary reaches its
+ *backup, even without the view service. If a server dies or is cut off, it works again after about DEAD_MS. After error
+ *11 this copy of the request has not happened and never will. After error 0 or 13 its outcome is unknown.
  *
  * Assumes: the first node is never killed, and servers fail one at a time, with a few seconds in between. If the last
  * server with the state is killed, the store stops for good. A cut link between the primary and the backup stops it
@@ -147,6 +147,7 @@ STAILQ_HEAD(held_replies, held_reply);
 
 struct store {
 	struct view view;
+	struct client_relay *relay; /* the session for requests that have none */
 
 	/* The view service. */
 	struct sign_of_life *signs; /* by node */
@@ -497,16 +498,48 @@ handle_relay(struct node *n, const struct message *m)
 		serve(n, m, packet.call);
 }
 
+/* A client's request that this node has handed to the primary. */
+struct relayed {
+	struct request *request;
+	json_t *tag; /* owned; NULL for a read */
+};
+
 static void
-on_result(struct node *, const struct message *reply, void *request)
+free_relayed(void *arg)
 {
-	if (reply != NULL)
-		request_reply(request, json_copy(reply->body));
-	else
-		request_error(request, ERROR_TIMEOUT, "the primary did not answer");
+	json_decref(((struct relayed *)arg)->tag);
+	free(arg);
 }
 
-/* The tag names the client and its msg_id, so a request is recognised whichever node relays it. */
+static void
+on_result(struct node *n, const struct message *reply, void *arg)
+{
+	const struct store *s = node_state(n);
+	const struct relayed *relayed = arg;
+	json_t *body =
+	    reply != NULL ? json_copy(reply->body) : node_error_body(ERROR_TIMEOUT, "the primary did not answer");
+
+	client_relay_end(s->relay, relayed->tag, body);
+	request_reply(relayed->request, body);
+	free_relayed(arg);
+}
+
+/* The network may double a relay. So a write whose client has no session gets this node's. */
+static void
+relay_to_primary(struct node *n, const struct message *m, json_t *call)
+{
+	const struct store *s = node_state(n);
+	struct relayed *relayed = memory_alloc(sizeof(*relayed));
+
+	if (!register_reads(json_object_get(call, "command")) && json_object_get(call, "tag") == NULL)
+		json_object_set_new(call, "tag", client_relay_begin(s->relay));
+	*relayed = (struct relayed){.request = node_defer(n, m), .tag = json_incref(json_object_get(call, "tag"))};
+	node_rpc(n, node_peer(n, s->view.primary.node),
+	    wire_message(n, &relay_type, &(struct packet){.view = s->view, .call = call}), NODE_DEADLINE_MS, on_result,
+	    relayed, free_relayed);
+}
+
+/* The tag names the client's session and its msg_id, so a request is recognised whichever node relays it. */
 static void
 handle_client(struct node *n, const struct message *m)
 {
@@ -523,9 +556,7 @@ handle_client(struct node *n, const struct message *m)
 	else if (s->view.primary.node == node_index(n))
 		serve(n, m, call);
 	else
-		node_rpc(n, node_peer(n, s->view.primary.node),
-		    wire_message(n, &relay_type, &(struct packet){.view = s->view, .call = call}), NODE_DEADLINE_MS,
-		    on_result, node_defer(n, m), NULL);
+		relay_to_primary(n, m, call);
 }
 
 static void
@@ -537,6 +568,7 @@ start(struct node *n)
 	s->self = (struct server){.node = node_index(n), .incarnation = (int64_t)node_random(n, (uint64_t)1 << 48)};
 	s->map.values = json_object();
 	s->sessions = client_sessions_new(n);
+	s->relay = client_relay_new(n);
 	s->calls = json_array();
 	STAILQ_INIT(&s->in_flight);
 	STAILQ_INIT(&s->waiting);
@@ -559,6 +591,7 @@ stop(struct node *n)
 	json_decref(s->calls);
 	json_decref(s->map.values);
 	client_sessions_free(s->sessions);
+	client_relay_free(s->relay);
 }
 
 static json_t *
@@ -594,5 +627,5 @@ const struct program lin_kv_primary_backup_program = {
     .stop = stop,
     .routes = routes,
     .describe = describe,
-    .about = NODE_CATALOGUE("lin-kv-primary-backup"),
+    .about = NODE_CATALOGUE("lin-kv-primary-backup", .durable_sibling = "lin-kv"),
 };

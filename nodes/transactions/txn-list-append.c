@@ -10,8 +10,8 @@
  * majority of nodes can talk. No transaction is ever aborted because of
  * another. After error 11 the transaction has not happened and never will.
  * After error 0 its outcome is unknown. Error 12 means that the request is not
- * a valid transaction, and no part of it has happened. A client may repeat its
- * latest request with the same msg_id, at any node: it is performed once
+ * a valid transaction, and no part of it has happened. A client with a session
+ * may repeat its latest request, at any node: it is performed once
  * (client_sessions.h). An administrator may send remove_member and add_member.
  *
  * Assumes: with --data-dir, disks keep what they have synced. A node may then

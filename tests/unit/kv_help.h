@@ -17,15 +17,16 @@ constexpr int KV_DONE = -1; /* in place of an error's code */
 /* A request that can be sent any number of times. */
 struct kv_request {
 	const char *client;
+	int64_t session; /* 0: none */
 	int64_t msg_id;
 	char body[128];
 };
 
-/* Makes a client's next request. Steals the body. */
+/* Makes a client's next request, in the session with that client's number. Steals the body. */
 static inline struct kv_request
 kv_request(struct world *w, const char *client, json_t *body)
 {
-	struct kv_request request = {.client = client, .msg_id = ++w->next_msg_id};
+	struct kv_request request = {.client = client, .session = atoi(client + 1), .msg_id = ++w->next_msg_id};
 
 	json_object_set_new(body, "msg_id", json_integer(request.msg_id));
 	assert_in_range(json_dumpb(body, request.body, sizeof(request.body) - 1, 0), 1, sizeof(request.body) - 1);
@@ -52,6 +53,13 @@ kv_changing(struct world *w, const char *type, int node)
 	return kv_request(w, "c9", json_pack("{s:s, s:o}", "type", type, "node_id", json_sprintf("n%d", node)));
 }
 
+static inline struct kv_request
+kv_without_session(struct kv_request request)
+{
+	request.session = 0;
+	return request;
+}
+
 /* Sends a request, and forgets the reply to its last copy. */
 static inline void
 kv_send(struct world *w, int node, struct kv_request request)
@@ -59,7 +67,9 @@ kv_send(struct world *w, int node, struct kv_request request)
 	json_auto_t *key = json_sprintf("%lld", (long long)request.msg_id);
 
 	json_object_del(w->replies, json_string_value(key));
+	net_mark_session(w->net, request.session);
 	world_tell(w, request.client, node, json_loads(request.body, 0, NULL));
+	net_mark_session(w->net, 0);
 }
 
 /* Waits for its reply, and returns the code of the error, or KV_DONE. */

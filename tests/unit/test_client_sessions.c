@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <limits.h>
 
 #include "client_sessions.h"
 #include "encode.h"
@@ -19,7 +20,7 @@ static struct client_sessions *table;
 static int
 set_up(void **)
 {
-	fake_open(&fake, &program);
+	fake_init(&fake, &program);
 	table = client_sessions_new(fake.node);
 	return 0;
 }
@@ -32,12 +33,12 @@ tear_down(void **)
 	return 0;
 }
 
-/* A request of client c<number>, whose result would be that. Steals the result. */
+/* A request in session `number`, whose result would be that. Steals the result. */
 static enum outcome
 request_with(int number, int msg_id, json_t *stolen)
 {
 	json_auto_t *result = stolen;
-	json_auto_t *tag = json_pack("[o, i]", json_sprintf("c%d", number), msg_id);
+	json_auto_t *tag = client_sessions_tag(&(struct message){.session = number, .msg_id = msg_id, .body = result});
 	json_auto_t *recalled = client_sessions_recall(table, tag);
 
 	if (recalled == NULL) {
@@ -104,64 +105,56 @@ errors_are_results_except_11(void **)
 }
 
 static void
-only_requests_of_clients_have_tags(void **)
+only_requests_with_a_session_have_tags(void **)
 {
-	json_auto_t *tag = client_sessions_tag(&(struct message){.src = "c7", .msg_id = 3});
-	json_auto_t *expected = json_pack("[s, i]", "c7", 3);
+	assert_null(client_sessions_tag(&(struct message){.src = "c7", .msg_id = 3}));
+	assert_null(client_sessions_tag(&(struct message){.src = "c7", .session = 1, .msg_id = -1}));
+}
 
-	assert_true(json_equal(tag, expected));
-	assert_null(client_sessions_tag(&(struct message){.src = "n7", .msg_id = 3}));
-	assert_null(client_sessions_tag(&(struct message){.src = "c7", .msg_id = -1}));
+static void
+another_request_with_a_known_msg_id_gets_a_definite_error(void **)
+{
+	json_auto_t *other = json_pack("{s:i}", "other", 1);
+	json_auto_t *tag = client_sessions_tag(&(struct message){.session = 1, .msg_id = 5, .body = other});
+	json_auto_t *reply = NULL;
+
+	assert_int_equal(request(1, 5), PERFORMED);
+	go_through_a_snapshot();
+	reply = client_sessions_recall(table, tag);
+	assert_int_equal(json_integer_value(json_object_get(reply, "code")), ERROR_MALFORMED_REQUEST);
+	assert_int_equal(request(1, 5), RECALLED);
 }
 
 /* However many clients have come and gone, a new one is served, and no old request is performed again. */
 static void
 the_table_is_bounded_and_forgets_nothing_that_matters(void **)
 {
-	size_t bytes;
+	json_auto_t *snapshot = NULL;
 
-	crowd(10000);
-	crowd(20000);
-	bytes = snapshot_bytes();
-	for (int first = 30000; first < 70000; first += 10000)
+	for (int first = 10000; first < 70000; first += 10000)
 		crowd(first);
-	assert_in_range(snapshot_bytes(), 1, bytes);
+	snapshot = client_sessions_snapshot(table);
+	assert_int_equal(json_array_size(json_object_get(snapshot, "clients")), CLIENT_SESSIONS_MAX);
+	assert_int_equal(json_object_size(snapshot), 2); /* and the one number */
 	go_through_a_snapshot();
 	for (int first = 10000; first < 70000; first += 10000)
 		for (int number = first; number < first + CLIENT_SESSIONS_MAX; number += 7)
 			assert_int_not_equal(request(number, 1), PERFORMED);
 }
 
+/* Neither a session that opens late, nor one with a far too high identifier, locks out others. */
 static void
-a_client_returns_after_its_session_has_expired(void **)
+only_the_lowest_sessions_expire(void **)
 {
-	assert_int_equal(request(1, 40), PERFORMED);
-	assert_int_equal(request(2, 40), PERFORMED);
-	crowd(3);
-	assert_int_equal(request(1, 41), PERFORMED);
-	assert_int_equal(request(1, 40), REFUSED);
-	assert_int_equal(request(2, 39), REFUSED);
-	assert_int_equal(request(2, 40), REFUSED);
-	assert_int_equal(request(2, 41), PERFORMED);
-}
-
-/* Busier clients of its bucket keep expiring. The quiet one has to pass only those that had expired when it returned.
- */
-static void
-a_quiet_client_is_not_locked_out(void **)
-{
-	int next = 2;
-
+	assert_int_equal(request(INT_MAX, 1), PERFORMED);
 	assert_int_equal(request(1, 1), PERFORMED);
-	assert_int_equal(request(1 + CLIENT_SESSIONS_BUCKETS, 3), PERFORMED);
 	crowd(10000);
-	assert_int_equal(request(1 + 10 * CLIENT_SESSIONS_BUCKETS, 1000), PERFORMED);
-	for (int number = 50000; number < 50000 + CLIENT_SESSIONS_MAX; number++) {
-		assert_int_equal(request(number, 1), PERFORMED);
-		if (number == 51000 || number == 52000)
-			assert_int_equal(request(1, next++), REFUSED);
-	}
-	assert_int_equal(request(1, next), PERFORMED);
+	go_through_a_snapshot();
+	assert_int_equal(request(1, 2), REFUSED);
+	assert_int_equal(request(10000, 2), REFUSED);
+	assert_int_equal(request(10001, 1), RECALLED);
+	assert_int_equal(request(20001, 1), PERFORMED);
+	assert_int_equal(request(20000, 1), PERFORMED);
 }
 
 static json_t *
@@ -186,24 +179,99 @@ old_results_make_room(void **)
 	assert_int_equal(request(1, 2), PERFORMED);
 }
 
-/* Replicas that were restored must expire the same sessions as the others. */
+/* Replicas that were restored must drop the same results as the others. */
 static void
-a_snapshot_keeps_the_order_of_use(void **)
+a_snapshot_keeps_the_order_of_results(void **)
 {
-	crowd(1);
-	assert_int_equal(request(1, 2), PERFORMED);
+	const int third = CLIENT_SESSIONS_RESULT_BYTES / 3;
+
+	assert_int_equal(request_with(2, 1, result_of(third)), PERFORMED);
+	assert_int_equal(request_with(1, 1, result_of(third)), PERFORMED);
 	go_through_a_snapshot();
-	assert_int_equal(request(9000, 1), PERFORMED);
-	assert_int_equal(request(1, 2), RECALLED);
-	assert_int_equal(request(3, 1), RECALLED);
-	assert_int_equal(request(2, 1), REFUSED);
+	assert_int_equal(request_with(3, 1, result_of(third)), PERFORMED);
+	assert_int_equal(request_with(1, 1, result_of(third)), RECALLED);
+	assert_int_equal(request_with(2, 1, result_of(third)), REFUSED);
+}
+
+/* ---- relays -------------------------------------------------------------- */
+
+/* A copy of a relayed request. The relay is told of a refusal, unless it is NULL. */
+static enum outcome
+relayed(struct client_relay *relay, const json_t *tag)
+{
+	json_auto_t *result = json_object();
+	json_auto_t *recalled = client_sessions_recall(table, tag);
+
+	if (recalled == NULL) {
+		client_sessions_record(table, tag, result);
+		return PERFORMED;
+	}
+	if (json_equal(recalled, result))
+		return RECALLED;
+	if (relay != NULL) {
+		client_relay_end(relay, tag, recalled);
+		assert_int_equal(json_object_size(recalled), 3); /* type, code and text */
+	}
+	return REFUSED;
+}
+
+static void
+a_relay_has_many_requests_in_flight(void **)
+{
+	struct client_relay *relay = client_relay_new(fake.node);
+	json_auto_t *first = client_relay_begin(relay), *second = client_relay_begin(relay), *third = NULL;
+
+	assert_int_equal(relayed(NULL, second), PERFORMED);
+	assert_int_equal(relayed(NULL, first), PERFORMED);
+	go_through_a_snapshot();
+	assert_int_equal(relayed(NULL, first), RECALLED);
+	client_relay_end(relay, first, NULL);
+	third = client_relay_begin(relay);
+	assert_int_equal(relayed(NULL, third), PERFORMED);
+	go_through_a_snapshot();
+	assert_int_equal(relayed(NULL, first), REFUSED);
+	assert_int_equal(relayed(NULL, second), RECALLED);
+	client_relay_free(relay);
+}
+
+static void
+a_relay_is_never_refused_and_takes_little_room(void **)
+{
+	struct client_relay *relay = client_relay_new(fake.node);
+
+	for (int i = 0; i < 3 * CLIENT_SESSIONS_RELAYED_MAX; i++) {
+		json_auto_t *tag = client_relay_begin(relay);
+
+		assert_int_equal(relayed(NULL, tag), PERFORMED);
+		client_relay_end(relay, tag, NULL);
+	}
+	assert_in_range(snapshot_bytes(), 1, 200);
+	client_relay_free(relay);
+}
+
+/* The clock stands still, so the next incarnation uses the same numbers again. */
+static void
+a_restarted_relay_gets_no_result_of_the_earlier_one(void **)
+{
+	for (int requests = 1; requests < 4; requests++) {
+		struct client_relay *relay = client_relay_new(fake.node);
+
+		for (int i = 0; i <= requests; i++) {
+			json_auto_t *tag = client_relay_begin(relay);
+
+			assert_int_equal(relayed(relay, tag), i == 0 && requests > 1 ? REFUSED : PERFORMED);
+			if (requests > 1) /* the first incarnation dies with its requests in flight */
+				client_relay_end(relay, tag, NULL);
+		}
+		client_relay_free(relay);
+	}
 }
 
 static void
 refuses_what_is_no_snapshot(void **)
 {
-	static const char *const texts[] = {
-	    "[]", "{\"live\":[]}", "{\"live\":[[1,1]],\"expired\":{}}", "{\"live\":[[\"c1\",1,7]],\"expired\":{}}"};
+	static const char *const texts[] = {"[]", "{\"live\":[]}", "{\"live\":[[1,1]],\"expired\":{}}",
+	    "{\"clients\":[[1,1,1,7]]}", "{\"clients\":[[1,1,1]],\"expired_up_to\":1}", "{\"relayed\":[{}]}"};
 
 	assert_null(client_sessions_snapshot(table));
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
@@ -222,12 +290,15 @@ main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(a_copy_gets_the_result_and_a_stale_request_none),
 	    TEST(errors_are_results_except_11),
-	    TEST(only_requests_of_clients_have_tags),
+	    TEST(only_requests_with_a_session_have_tags),
+	    TEST(another_request_with_a_known_msg_id_gets_a_definite_error),
 	    TEST(the_table_is_bounded_and_forgets_nothing_that_matters),
-	    TEST(a_client_returns_after_its_session_has_expired),
-	    TEST(a_quiet_client_is_not_locked_out),
+	    TEST(only_the_lowest_sessions_expire),
 	    TEST(old_results_make_room),
-	    TEST(a_snapshot_keeps_the_order_of_use),
+	    TEST(a_snapshot_keeps_the_order_of_results),
+	    TEST(a_relay_has_many_requests_in_flight),
+	    TEST(a_relay_is_never_refused_and_takes_little_room),
+	    TEST(a_restarted_relay_gets_no_result_of_the_earlier_one),
 	    TEST(refuses_what_is_no_snapshot),
 	};
 

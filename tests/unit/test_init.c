@@ -158,6 +158,12 @@ knows_the_cluster_that_it_joins(void **)
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(node_is_initial_member(fake.node, i), i == 2);
 	fake_close(&fake);
+
+	fake_open(&fake, &starter);
+	fake_from(&fake, "c0",
+	    "{'type':'init','msg_id':1,'node_id':'n0','node_ids':['n0','n1'],'initial_member_ids':['n0','n1']}");
+	assert_false(node_is_joining(fake.node));
+	fake_close(&fake);
 }
 
 /* ---- before init ----------------------------------------------------------- */

@@ -94,6 +94,53 @@ a_sent_snapshot_has_the_sessions(void **)
 	world_free(&w);
 }
 
+/* The same script may rightly be run twice. */
+static void
+a_request_without_a_session_is_performed_again(void **)
+{
+	struct kv_request write;
+	struct world w;
+
+	begin(&w, 3, with_disk);
+	write = kv_without_session(kv_writing(&w, "c2", 0, 2));
+	for (int round = 0; round < 2; round++) {
+		kv_write(&w, 0, 0, 1);
+		assert_int_equal(kv_ask(&w, 1, write), KV_DONE);
+		assert_int_equal(kv_read(&w, 2, 0), 2);
+	}
+	world_free(&w);
+}
+
+static void
+a_malformed_session_is_refused(void **)
+{
+	struct kv_request write;
+	struct world w;
+
+	begin(&w, 1, NULL);
+	write = kv_writing(&w, "c2", 0, 2);
+	write.session = -5;
+	assert_int_equal(kv_ask(&w, 0, write), ERROR_MALFORMED_REQUEST);
+	assert_int_equal(kv_read(&w, 0, 0), 1);
+	world_free(&w);
+}
+
+static void
+a_restarted_node_applies_its_log_only_once_more(void **)
+{
+	struct world w;
+
+	begin(&w, 1, with_disk);
+	for (int i = 0; i < RAFT_REPLAYED_ENTRIES; i++)
+		kv_write(&w, 0, 0, i);
+	world_restart(&w, w.options.program, 0, with_disk);
+	world_run(&w, 1000);
+	world_restart(&w, w.options.program, 0, with_disk);
+	assert_true(raft_of(&w, 0)->log.base > RAFT_REPLAYED_ENTRIES);
+	assert_int_equal(kv_read(&w, 0, 0), RAFT_REPLAYED_ENTRIES - 1);
+	world_free(&w);
+}
+
 /* ---- the administrator --------------------------------------------------- */
 
 static void
@@ -135,7 +182,18 @@ an_unfinished_change_is_not_acknowledged(void **)
 }
 
 static void
-a_change_is_acknowledged_after_its_session_has_expired(void **)
+an_administrator_needs_no_session(void **)
+{
+	struct world w;
+
+	begin(&w, 3, NULL);
+	assert_int_equal(kv_ask(&w, 1, kv_without_session(kv_changing(&w, "remove_member", 2))), KV_DONE);
+	assert_false(raft_is_voter(raft_of(&w, 0), 2));
+	world_free(&w);
+}
+
+static void
+clients_cannot_make_an_administrators_session_expire(void **)
 {
 	struct kv_request removal;
 	struct world w;
@@ -149,6 +207,7 @@ a_change_is_acknowledged_after_its_session_has_expired(void **)
 	}
 	world_run(&w, 100);
 	assert_int_equal(kv_ask(&w, 0, removal), KV_DONE);
+	kv_change(&w, 0, "add_member", 1);
 	world_free(&w);
 }
 
@@ -342,9 +401,13 @@ main(void)
 	    cmocka_unit_test(a_copy_is_not_performed_by_the_next_leader),
 	    cmocka_unit_test(a_stored_snapshot_has_the_sessions),
 	    cmocka_unit_test(a_sent_snapshot_has_the_sessions),
+	    cmocka_unit_test(a_request_without_a_session_is_performed_again),
+	    cmocka_unit_test(a_malformed_session_is_refused),
+	    cmocka_unit_test(a_restarted_node_applies_its_log_only_once_more),
 	    cmocka_unit_test(all_members_but_the_last_can_be_removed),
 	    cmocka_unit_test(an_unfinished_change_is_not_acknowledged),
-	    cmocka_unit_test(a_change_is_acknowledged_after_its_session_has_expired),
+	    cmocka_unit_test(an_administrator_needs_no_session),
+	    cmocka_unit_test(clients_cannot_make_an_administrators_session_expire),
 	    cmocka_unit_test(an_old_change_undoes_nothing),
 	    cmocka_unit_test(every_node_can_be_replaced),
 	    cmocka_unit_test(wiped_nodes_elect_no_stale_candidate),

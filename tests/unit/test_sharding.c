@@ -141,6 +141,130 @@ a_group_may_be_wiped_once_it_has_left(void **)
 	}
 }
 
+/* Returns how many keys this node can read. No key may have a wrong value, or none. */
+static int
+count_readable(struct world *w, int node)
+{
+	struct kv_request reads[KEYS];
+	int count = 0;
+
+	for (int key = 0; key < KEYS; key++)
+		kv_send(w, node, reads[key] = kv_request(w, "c8", json_pack("{s:s, s:i}", "type", "read", "key", key)));
+	for (int key = 0; key < KEYS; key++) {
+		const int code = kv_await(w, reads[key]);
+
+		count += code == KV_DONE;
+		if (code == KV_DONE)
+			assert_int_equal(
+			    json_integer_value(json_object_get(world_reply(w, reads[key].msg_id), "value")),
+			    MARK + key);
+		else
+			assert_true(code == ERROR_TIMEOUT || code == ERROR_TEMPORARILY_UNAVAILABLE);
+	}
+	return count;
+}
+
+/* Each minority that has most nodes of some group, with disks and without. These nodes get an ordinary init. */
+static void
+a_group_that_has_lost_its_data_does_not_serve(void **)
+{
+	static const uint32_t minorities[] = {0x007, 0x003, 0x00f, 0x106, 0x038, 0x1c0, 0x0d8, 0x033};
+
+	for (size_t i = 0; i < 2 * sizeof(minorities) / sizeof(*minorities); i++) {
+		char *const *args = i % 2 == 0 ? at_rest : (char *[]){name, never, NULL};
+		struct world w;
+
+		begin(&w, args);
+		for (int node = 0; node < NODES; node++)
+			if (minorities[i / 2] >> node & 1)
+				world_kill(&w, node);
+		for (int node = 0; node < NODES; node++)
+			if (minorities[i / 2] >> node & 1)
+				world_wipe(&w, node, 0, args);
+		world_run(&w, 5000);
+		for (int node = 0; node < NODES; node += 2)
+			assert_in_range(count_readable(&w, node), 0, KEYS - 1);
+		world_free(&w);
+	}
+}
+
+static void
+a_node_that_has_lost_its_data_passes_requests_on(void **)
+{
+	struct world w;
+
+	begin(&w, at_rest);
+	for (int node = 0; node < NODES; node += 3)
+		world_wipe(&w, node, 0, at_rest);
+	world_run(&w, 5000);
+	for (int node = 0; node < NODES; node += 3)
+		assert_all_keys(&w, node);
+	world_free(&w);
+}
+
+/* Nothing in init tells these nodes that they were wiped, or only the first one does. */
+static void
+a_wiped_group_needs_no_word_from_init(void **)
+{
+	for (int round = 0; round < 2; round++) {
+		struct world w;
+
+		begin(&w, at_rest);
+		kv_change(&w, 0, "remove_member", 3);
+		wipe_group(&w, 1, round == 0 ? 0 : 0x1c7, at_rest);
+		for (int node = 3; node < 6; node++) {
+			w.nodes[node].initial_members = 0;
+			world_restart(&w, w.options.program, node, at_rest);
+		}
+		world_run(&w, 3000);
+		assert_all_keys(&w, 4);
+		kv_change(&w, 0, "add_member", 3);
+		world_run(&w, 2000);
+		assert_true(count_keys(&w, 1) > 0);
+		assert_all_keys(&w, 5);
+		world_free(&w);
+	}
+}
+
+static void
+a_wiped_node_learns_the_layout(void **)
+{
+	static char everywhere[] = "--everywhere";
+
+	for (int node = 0; node < NODES; node += 8) {
+		struct world w;
+
+		begin(&w, (char *[]){name, disk, never, everywhere, NULL});
+		kv_change(&w, 1, "remove_member", node);
+		world_wipe(&w, node, 0x1ff & ~(1u << node), at_rest);
+		world_run(&w, 3000);
+		kv_change(&w, 1, "add_member", node);
+		assert_all_keys(&w, node);
+		world_free(&w);
+	}
+}
+
+/* n0 asks the members of group 1 in turn, since their replies are lost. Each of them proposes the write. */
+static void
+a_write_without_a_session_is_performed_once(void **)
+{
+	struct kv_request swap;
+	struct world w;
+	int key;
+
+	begin(&w, at_rest);
+	key = key_of(&w, 1);
+	for (int node = 3; node < 6; node++)
+		w.blocked[node][0] = true;
+	swap = kv_without_session(kv_swapping(&w, "c2", key, MARK + key, 1));
+	kv_send(&w, 0, swap);
+	world_run(&w, 100);
+	for (int node = 3; node < 6; node++)
+		w.blocked[node][0] = false;
+	assert_int_equal(kv_await(&w, swap), KV_DONE);
+	world_free(&w);
+}
+
 static size_t
 count_served_shards(const struct world *w, int node, const char *group)
 {
@@ -361,6 +485,11 @@ main(void)
 	    cmocka_unit_test(a_node_stores_only_the_shards_of_its_group),
 	    cmocka_unit_test(a_group_leaves_and_joins_as_a_whole),
 	    cmocka_unit_test(a_group_may_be_wiped_once_it_has_left),
+	    cmocka_unit_test(a_group_that_has_lost_its_data_does_not_serve),
+	    cmocka_unit_test(a_node_that_has_lost_its_data_passes_requests_on),
+	    cmocka_unit_test(a_wiped_group_needs_no_word_from_init),
+	    cmocka_unit_test(a_wiped_node_learns_the_layout),
+	    cmocka_unit_test(a_write_without_a_session_is_performed_once),
 	    cmocka_unit_test(a_step_for_an_earlier_era_is_refused),
 	    cmocka_unit_test(the_first_plan_for_a_move_stands),
 	    cmocka_unit_test(a_restarted_group_needs_no_controller),

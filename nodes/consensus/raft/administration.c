@@ -2,7 +2,7 @@
  * An administrator's add_member and remove_member (Raft thesis §4.1 has them as AddServer and RemoveServer).
  *
  * The administrator repeats its request at other nodes, and a late copy must not undo a later change. So the request is
- * a command of the log, with a session like any other (sessions.c):
+ * a command of the log, with the tag of its session like any other (sessions.c). Without a session its tag is [].
  *
  *	{"raft_member": ID, "votes": true or false}
  *
@@ -67,13 +67,14 @@ administration_apply(struct raft *r, int64_t index, const json_t *command, const
 {
 	const char *id = json_string_value(json_object_get(command, "raft_member"));
 	const int node = id != NULL ? node_find(r->node, id) : -1;
+	struct client_sessions *sessions = client_sessions_is_named(tag) ? r->sessions : r->administrators;
 	struct raft_voters voters = {};
 	json_auto_t *recalled = NULL;
 	json_t *result = NULL;
 
 	if (node == -1 || !r->members.has[node])
 		return node_error_body(ERROR_NODE_NOT_FOUND, "this cluster has no such node");
-	recalled = client_sessions_recall(r->sessions, tag);
+	recalled = client_sessions_recall(sessions, tag);
 	if (recalled != NULL && ordinal(recalled, "code") != ERROR_TIMEOUT)
 		return json_incref(recalled);
 	if (configuration_voters_at(r, index, &voters)) {
@@ -86,7 +87,7 @@ administration_apply(struct raft *r, int64_t index, const json_t *command, const
 		return result != NULL ? result : json_incref(recalled);
 	if (result == NULL)
 		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "the voters are changing");
-	client_sessions_record(r->sessions, tag, result);
+	client_sessions_record(sessions, tag, result);
 	return result;
 }
 
@@ -95,20 +96,16 @@ administration_apply(struct raft *r, int64_t index, const json_t *command, const
 json_t *
 raft_member_change(struct node *n, const struct message *m)
 {
-	json_auto_t *tag = client_sessions_tag(m);
 	const char *id;
 
-	if (tag == NULL) {
-		node_error(n, m, ERROR_NOT_SUPPORTED, "only clients may send %s, with a msg_id", m->type);
-		return NULL;
-	}
 	if (!node_unpack(n, m, "{s:s}", "node_id", &id))
 		return NULL;
 	if (node_find(n, id) == -1) {
 		node_error(n, m, ERROR_NODE_NOT_FOUND, "this cluster has no such node");
 		return NULL;
 	}
-	return json_pack("{s:s, s:b, s:O}", "node_id", id, "is_member", strcmp(m->type, "add_member") == 0, "tag", tag);
+	return json_pack("{s:s, s:b, s:o*}", "node_id", id, "is_member", strcmp(m->type, "add_member") == 0, "tag",
+	    client_sessions_tag(m));
 }
 
 /* The change may yet happen after an error 11, so the administrator never gets that one. */
@@ -119,9 +116,12 @@ task_raft_change_member(struct raft *r, const json_t *change)
 	const int64_t end_ms = node_now_ms(n) + NODE_DEADLINE_MS;
 	json_auto_t *command = json_pack("{s:O, s:O}", "raft_member", json_object_get(change, "node_id"), "votes",
 	    json_object_get(change, "is_member"));
+	json_auto_t *tag = json_incref(json_object_get(change, "tag"));
 
+	if (tag == NULL)
+		tag = json_array();
 	for (int64_t pause_ms = AGAIN_MIN_MS; node_now_ms(n) < end_ms; pause_ms = MIN(2 * pause_ms, AGAIN_MAX_MS)) {
-		json_t *reply = raft_call(r, false, json_incref(command), json_incref(json_object_get(change, "tag")));
+		json_t *reply = raft_call(r, false, json_incref(command), json_incref(tag));
 
 		if (json_integer_value(json_object_get(reply, "code")) != ERROR_TEMPORARILY_UNAVAILABLE)
 			return reply;

@@ -16,6 +16,8 @@
 void
 identity_begin(struct raft *r)
 {
+	if (r->options.never_wiped)
+		return;
 	for (int i = 0; i < r->count; i++)
 		if (r->members.has[i] && node_is_initial_member(r->node, i))
 			r->peers[r->self].identity = r->groups->identity;

@@ -239,6 +239,7 @@ raft_create(struct node *node, const int *members, int count, const struct raft_
 	configuration_begin(r);
 	detour_forget(r);
 	r->sessions = client_sessions_new(node);
+	r->administrators = client_sessions_new(node);
 	r->voted_for = r->leader = r->handover.to = -1;
 	r->turn.timer_due = INT64_MAX;
 	for (int i = 0; i < REQUEST_STAGES; i++)
@@ -270,6 +271,7 @@ raft_end(struct raft *r)
 	log_reset(&r->log, 0, 0, NULL);
 	configuration_end(r);
 	client_sessions_free(r->sessions);
+	client_sessions_free(r->administrators);
 	buffer_free(&r->incoming.text);
 	if (r->incarnations == &r->own_incarnations)
 		incarnations_free(r->incarnations);

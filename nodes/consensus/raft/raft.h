@@ -61,6 +61,9 @@ struct raft; /* one node's part in the cluster */
 #define RAFT_STORED_FACTOR 4
 #define RAFT_STORED_BYTES  ((size_t)1 << 20)
 
+/* They are also rewritten after a restart that has applied at least this many entries again. */
+#define RAFT_REPLAYED_ENTRIES 64
+
 #define RAFT_TERM_MAX ((int64_t)1 << 60) /* messages with higher terms or indices are dropped as impossible */
 
 #define RAFT_TIMEOUT_MIN_MS 300  /* the shortest election time-out; each one is drawn from [1, 5/4) of it */
@@ -105,6 +108,8 @@ struct raft_options {
 	 * clocks.
 	 */
 	bool lease;
+	/* The program lets no node run this group again after it has lost its data. Then init does not matter. */
+	bool never_wiped;
 };
 
 /* ---- functions ----------------------------------------------------------- */
@@ -145,11 +150,11 @@ void raft_receive(struct raft *, const struct message *);
 void raft_propose(struct raft *, struct request *, json_t *command);
 
 /*
- * The same for a client that may send its request again, with the same msg_id and to any node (Raft thesis §6.3). Call
- * it in the handler of that request, which it defers. The command is performed once, and each copy gets its result. A
- * request that is older than its client's last one, or whose result is forgotten, gets error 0 and is not performed.
- * Error 11 only says that this copy has done nothing. client_sessions.h says what clients must keep to, and has the
- * limits. The sessions are a part of Raft's snapshots, so the state machine need not know of them.
+ * The same for a client that may send its request again, to any node (Raft thesis §6.3). Call it in the handler of that
+ * request, which it defers. If the request has a session, the command is performed once, and each copy gets its result.
+ * Error 11 then only says that this copy has done nothing. client_sessions.h says how a client asks for a session, and
+ * has the other errors and the limits. A request without a session is performed as by raft_propose(). The sessions are
+ * a part of Raft's snapshots, so the state machine need not know of them.
  *
  * The command must not be an object with the member "raft_member", and a reply must not change after apply().
  */
@@ -209,7 +214,7 @@ json_t *raft_describe_consensus(const struct raft *, raft_command_text_fn *);
  * state machine and takes requests like any follower, but the others go on without it. The configuration, which says
  * who votes, is part of the log: with --data-dir it outlives restarts, and it holds until the program changes it again.
  *
- * A learner's disk may be wiped, if its later inits have "initial_member_ids" (node_is_joining()). It is then a new
+ * A learner's disk may be wiped, if its later inits say so (node_is_joining()). It is then a new
  * server under the old name: it catches up as a learner, and only configurations that add it from then on count it.
  */
 
@@ -241,16 +246,16 @@ bool raft_is_voter(const struct raft *, int node);
 
 /*
  * Handles an administrator's {"type": "add_member" or "remove_member", "node_id": ID} at any node. It makes that node
- * a voter or a learner, and replies once the change is committed: from then on a removed node may be wiped. The
- * request has a session, as in raft_propose_once(), so a late copy undoes nothing. Error 22: it is the last voter.
+ * a voter or a learner, and replies once the change is committed: from then on a removed node may be wiped. If the
+ * request has a session, as in raft_propose_once(), a late copy undoes nothing. Error 22: it is the last voter.
  * Error 1: there is no such node. Error 0: the change is not complete, and the request should be repeated.
  */
 void raft_administer(struct raft *, const struct message *);
 
 /*
  * The two halves of that, for a program with several groups. raft_member_change() returns the request as
- * {"node_id", "is_member", "tag"} (a new reference), or answers it with an error and returns NULL.
- * task_raft_change_member() makes such a change (borrowed) in one group, and returns like task_raft_propose().
+ * {"node_id", "is_member"} (a new reference), with a "tag" if it has a session, or answers it with an error and returns
+ * NULL. task_raft_change_member() makes such a change (borrowed) in one group, and returns like task_raft_propose().
  */
 json_t *raft_member_change(struct node *, const struct message *);
 json_t *task_raft_change_member(struct raft *, const json_t *change);
@@ -308,6 +313,11 @@ void raft_groups_remove(struct raft *);
  * raft_store_snapshot() was called.
  */
 json_t *raft_groups_stored(const struct raft_groups *);
+/*
+ * Returns this node's directory id: a random number above 0 that lasts exactly as long as the node's data, and so
+ * without --data-dir as long as its process. It is durable before any message of this turn leaves.
+ */
+int64_t raft_groups_directory(struct raft_groups *);
 /*
  * For a program that adds all its groups in start(), after the last one. If the node has loaded only records of
  * other groups, they are another program's: the node fails, and leaves them alone.

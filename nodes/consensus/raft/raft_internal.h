@@ -331,6 +331,8 @@ json_t *administration_apply(struct raft *, int64_t index, const json_t *command
 
 /* Performs the command of the entry at `index`, unless its tag shows it to be a copy. Returns the body of the reply. */
 json_t *raft_sessions_apply(struct raft *, int64_t index, json_t *command, const json_t *tag);
+/* Returns the sessions of clients and administrators as new JSON, or NULL if there are none. */
+json_t *raft_sessions_snapshot(const struct raft *);
 /* Replaces both the state machine's state and the sessions (NULL: none), or else neither. Both are borrowed. */
 bool raft_sessions_restore(struct raft *, json_t *state, const json_t *sessions);
 

@@ -201,6 +201,7 @@ struct raft_storage {
 	int voted_for;          /* as stored */
 	int64_t promise_ms;     /* the longest promise not to vote that was ever given, rounded up */
 	int64_t snapshot_index; /* of the stored snapshot */
+	int64_t loaded_index;   /* the last entry that this incarnation found at its start */
 	int64_t written;        /* the last entry that was written; it is durable ... */
 	uint64_t syncs;         /* ... as soon as the node has done more syncs than these; ... */
 	int64_t synced;         /* ... until then only entries up to here are */
@@ -310,6 +311,7 @@ struct raft {
 	struct raft_clients clients;
 	struct raft_storage storage;
 	struct client_sessions *sessions;
+	struct client_sessions *administrators; /* apart, so that busy clients cannot make their sessions expire */
 
 	struct rtt latency;        /* latency.c */
 	int64_t leader_timeout_ms; /* latency.c: the election time-out that the leader has announced; 0: none */
@@ -332,6 +334,7 @@ struct raft_groups {
 
 	/* storage.c */
 	bool durable;
+	int64_t directory; /* raft_groups_directory(); 0: nobody has asked for it yet */
 	int64_t starts;    /* how often this node was started, this time included */
 	json_t *unclaimed; /* arrays of records, by name, of groups that were not added yet; owned */
 	bool has_claimed;  /* a group has found records of its own among them */

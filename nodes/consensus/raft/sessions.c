@@ -4,7 +4,7 @@
  * "if the leader crashes after committing the log entry but before responding to the client, the client will retry the
  * command with a new leader, causing it to be executed a second time" (Raft §8)
  *
- * So an entry carries the tag of its client's request, and each copy becomes an entry of its own. The table of
+ * So if a request has a session, its entry carries a tag, and each copy becomes an entry of its own. The table of
  * client_sessions.h decides which of them the state machine gets. All nodes have the same table after the same entry,
  * so it is a part of every snapshot.
  */
@@ -37,16 +37,33 @@ raft_sessions_apply(struct raft *r, int64_t index, json_t *command, const json_t
 	return result;
 }
 
+json_t *
+raft_sessions_snapshot(const struct raft *r)
+{
+	json_t *sessions = client_sessions_snapshot(r->sessions);
+	json_t *administrators = client_sessions_snapshot(r->administrators);
+
+	if (administrators == NULL)
+		return sessions;
+	if (sessions == NULL)
+		sessions = json_object();
+	json_object_set_new(sessions, "administrators", administrators);
+	return sessions;
+}
+
 bool
 raft_sessions_restore(struct raft *r, json_t *state, const json_t *sessions)
 {
-	struct client_sessions *table = client_sessions_restore(r->node, sessions);
+	struct client_sessions *clients = client_sessions_restore(r->node, sessions);
+	struct client_sessions *administrators =
+	    client_sessions_restore(r->node, json_object_get(sessions, "administrators"));
+	const bool is_valid = clients != NULL && administrators != NULL && r->machine->restore(r->state, state);
 
-	if (table == NULL || !r->machine->restore(r->state, state)) {
-		client_sessions_free(table);
-		return false;
+	client_sessions_free(is_valid ? r->sessions : clients);
+	client_sessions_free(is_valid ? r->administrators : administrators);
+	if (is_valid) {
+		r->sessions = clients;
+		r->administrators = administrators;
 	}
-	client_sessions_free(r->sessions);
-	r->sessions = table;
-	return true;
+	return is_valid;
 }

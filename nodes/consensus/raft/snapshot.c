@@ -76,7 +76,7 @@ static void
 make(struct raft *r)
 {
 	json_t *state = r->machine->snapshot(r->state);
-	json_t *sessions = client_sessions_snapshot(r->sessions);
+	json_t *sessions = raft_sessions_snapshot(r);
 
 	r->outgoing.has_sessions = sessions != NULL;
 	if (sessions != NULL)

@@ -36,17 +36,18 @@ constexpr int PROMISE_MIN_MS = 256;   /* the shortest promise that is stored */
 /* ---- records ------------------------------------------------------------- */
 
 struct record {
-	int64_t starts, identity, index, term, promise_ms;
+	int64_t starts, identity, directory, index, term, promise_ms;
 	int voted_for;
 	json_t *command, *configuration, *state, *sessions;
 };
 
 #define R struct record
 
-/* This node was started for the Nth time. A wiped node also has its identity (identity.c). */
+/* This node was started for the Nth time. It may have an identity (identity.c) and a directory id. */
 static const struct wire_member start[] = {
     {WIRE_NUMBER(R, starts), .as = "life", .max = INCARNATIONS_MAX - 1},
     {WIRE_INTEGER(R, identity), .optional = true},
+    {WIRE_INTEGER(R, directory), .optional = true},
     {},
 };
 
@@ -80,7 +81,10 @@ static json_t *
 incarnation_record(const struct raft_groups *groups)
 {
 	const struct record record = {
-	    .starts = groups->starts, .identity = groups->identity != 0 ? groups->identity : -1};
+	    .starts = groups->starts,
+	    .identity = groups->identity != 0 ? groups->identity : -1,
+	    .directory = groups->directory != 0 ? groups->directory : -1,
+	};
 
 	return wire_encode(groups->node, start, &record);
 }
@@ -107,7 +111,7 @@ static json_t *
 snapshot_record(struct raft *r)
 {
 	json_auto_t *state = r->machine->snapshot(r->state);
-	json_auto_t *sessions = client_sessions_snapshot(r->sessions);
+	json_auto_t *sessions = raft_sessions_snapshot(r);
 	const struct record record = {
 	    .index = r->last_applied,
 	    .term = log_term(&r->log, r->last_applied),
@@ -140,6 +144,7 @@ take_incarnation(struct raft_groups *groups, struct decoded *stored)
 		return false;
 	groups->starts = record.starts;
 	groups->identity = record.identity > 0 ? record.identity : 0;
+	groups->directory = record.directory > 0 ? record.directory : 0;
 	return true;
 }
 
@@ -336,7 +341,7 @@ begin_durable(struct raft *r)
 	if (r->groups->starts > 1)
 		resume(r);
 	r->clients.next_forward = r->groups->starts << INCARNATION_SHIFT;
-	s->written = log_last(&r->log);
+	s->written = s->loaded_index = log_last(&r->log);
 	r->log.changed = s->written + 1;
 	s->syncs = node_syncs(r->node);
 }
@@ -477,6 +482,16 @@ raft_store_snapshot(struct raft *r)
 	storage_rewrite(r->groups);
 }
 
+int64_t
+raft_groups_directory(struct raft_groups *groups)
+{
+	if (groups->directory == 0) {
+		groups->directory = groups->incarnation;
+		storage_rewrite(groups);
+	}
+	return groups->directory;
+}
+
 /* Whether most of what is stored is out of date: RAFT_STORED_FACTOR, RAFT_STORED_BYTES. */
 static bool
 is_large(const struct raft *r)
@@ -486,13 +501,25 @@ is_large(const struct raft *r)
 	       r->last_applied > r->storage.snapshot_index;
 }
 
+/*
+ * Whether this incarnation has applied a long log that it found at its start. Without a snapshot now, a node that
+ * restarts often would apply the same entries each time, and ever more of them.
+ */
+static bool
+has_replayed(const struct raft *r)
+{
+	const struct raft_storage *s = &r->storage;
+
+	return s->loaded_index >= s->snapshot_index + RAFT_REPLAYED_ENTRIES && r->last_applied >= s->loaded_index;
+}
+
 /* Entries that were compacted before they were written, or covered by a snapshot, cannot be appended: that rewrites. */
 void
 storage_save(struct raft *r)
 {
 	if (!r->groups->durable)
 		return;
-	if (r->log.changed <= r->log.base || is_large(r)) {
+	if (r->log.changed <= r->log.base || is_large(r) || has_replayed(r)) {
 		raft_trace(r, "stores a snapshot up to %" PRId64, r->last_applied);
 		storage_rewrite(r->groups);
 		return;

@@ -1,5 +1,5 @@
 /*
- * Asking a group, wherever it runs. If this node is a member, the call goes straight to Raft. Otherwise it goes to a
+ * Asking a group, wherever it runs. If it runs on this node, the call goes straight to Raft. Otherwise it goes to a
  * member, which does that for us:
  *
  *	shard_request		{"group", "era", "query", "command"}
@@ -72,7 +72,7 @@ task_sharding_serve(struct sharding *s, json_t *request)
 	if (reply == NULL)
 		return NULL;
 	body = json_pack("{s:s, s:o}", "type", "shard_request_ok", "reply", reply);
-	if (!sharding_is_refusal(reply) || replica_shard_of(call.command) == -1)
+	if (!sharding_is_refusal(reply) || replica_shard_of(call.command) == -1 || s->layout == LAYOUT_UNKNOWN)
 		return body;
 	way = routing_find(s, replica_shard_of(call.command));
 	json_object_set_new(body, "owner", json_integer(way.owner));
@@ -151,15 +151,17 @@ static bool
 ask_members(struct sharding *s, const struct call *call, struct waiting *waiting)
 {
 	const int64_t end_ms = node_now_ms(s->node) + WAIT_MAX_MS;
-	const int count = sharding_members(s, call->group).count;
+	const struct members members = sharding_members(s, call->group);
 	int64_t wait_ms = MAX(NEXT_MEMBER_MS, rtt_bound(&s->round_trips));
 	int member = s->contacts[call->group];
 	int outcome = TASK_OK;
 
 	while (outcome == TASK_OK && waiting->answer == NULL && waiting->count < ATTEMPTS_MAX &&
 	       node_now_ms(s->node) < end_ms) {
+		if (members.first + member == node_index(s->node))
+			member = (member + 1) % members.count;
 		outcome = ask_next(s, call, waiting, member, MIN(wait_ms, end_ms - node_now_ms(s->node)));
-		member = (member + 1) % count;
+		member = (member + 1) % members.count;
 		wait_ms *= 2;
 	}
 	for (int i = 0; i < waiting->count; i++)
@@ -202,10 +204,5 @@ call_elsewhere(struct sharding *s, struct call *call)
 json_t *
 task_sharding_call(struct sharding *s, struct call *call)
 {
-	const struct members members = sharding_members(s, call->group);
-	const int self = node_index(s->node);
-
-	if (self >= members.first && self < members.first + members.count)
-		return call_here(s, call);
-	return call_elsewhere(s, call);
+	return sharding_raft(s, call->group) != NULL ? call_here(s, call) : call_elsewhere(s, call);
 }

@@ -67,13 +67,12 @@ name_members(const struct sharding *s, int group, json_t *reply)
 
 /* The controller answers with error 11 until the change is complete. */
 static json_t *
-change_group(struct sharding *s, const json_t *change)
+change_group(struct sharding *s, const json_t *change, json_t *tag)
 {
 	const int64_t end_ms = node_now_ms(s->node) + WAIT_MAX_MS;
 	const int group =
 	    sharding_group_of(s, node_find(s->node, json_string_value(json_object_get(change, "node_id"))));
-	json_auto_t *command = controller_change(
-	    group, json_is_true(json_object_get(change, "is_member")), json_object_get(change, "tag"));
+	json_auto_t *command = controller_change(group, json_is_true(json_object_get(change, "is_member")), tag);
 
 	for (int64_t pause_ms = RETRY_MS; node_now_ms(s->node) < end_ms; pause_ms = MIN(2 * pause_ms, AGAIN_MAX_MS)) {
 		json_auto_t *reply =
@@ -87,8 +86,20 @@ change_group(struct sharding *s, const json_t *change)
 	return node_error_body(ERROR_TIMEOUT, "the change is not complete yet");
 }
 
+/* Calls make copies, and a late one must not undo a later change. So a change without a session gets this node's. */
 json_t *
 task_sharding_change(struct sharding *s, const json_t *change)
 {
-	return s->options.everywhere ? change_voters(s, change) : change_group(s, change);
+	json_auto_t *tag = json_incref(json_object_get(change, "tag"));
+	json_t *reply;
+
+	if (s->layout == LAYOUT_UNKNOWN)
+		return node_error_body(ERROR_TEMPORARILY_UNAVAILABLE, "this node has not found the controller yet");
+	if (s->layout == LAYOUT_EVERYWHERE)
+		return change_voters(s, change);
+	if (tag == NULL)
+		tag = client_relay_begin(s->relay);
+	reply = change_group(s, change, tag);
+	client_relay_end(s->relay, tag, reply);
+	return reply;
 }

@@ -4,6 +4,7 @@
  *	{"shard", "move": {"step", "from", "to"}}	plans a move, whose number is "step"
  *	{"finished"}					all moves up to this one are finished
  *	{"group", "is_member", "tag"}			an administrator wants this group to join or to leave
+ *	{"node", "era", "directory", "is_founder"}	this directory wants to run the node's group (admission.c)
  *
  * A group that has left may be wiped, and comes back in a new era: as a new Raft group, which has no shards yet.
  *
@@ -55,9 +56,21 @@ controller_change(int group, bool is_member, json_t *tag)
 	return json_pack("{s:i, s:b, s:O}", "group", group, "is_member", is_member, "tag", tag);
 }
 
-/* Steals the sessions, which may be NULL. */
+json_t *
+controller_seat(int node, int64_t era, int64_t directory, bool is_founder)
+{
+	return json_pack("{s:i, s:I, s:I, s:b}", "node", node, "era", (json_int_t)era, "directory",
+	    (json_int_t)directory, "is_founder", is_founder);
+}
+
+json_t *
+controller_query(int node)
+{
+	return json_pack("{s:i}", "node", node);
+}
+
 static json_t *
-encode_configuration(const struct configuration *c, json_t *sessions)
+encode_configuration(const struct configuration *c)
 {
 	json_t *json = json_array();
 	json_t *groups = json_array();
@@ -67,8 +80,7 @@ encode_configuration(const struct configuration *c, json_t *sessions)
 	for (int g = 0; g < c->group_count; g++)
 		json_array_append_new(
 		    groups, json_pack("{s:i, s:I}", "standing", (int)c->standings[g], "era", (json_int_t)c->eras[g]));
-	json_array_append_new(json,
-	    json_pack("{s:I, s:o, s:o*}", "finished", (json_int_t)c->finished, "groups", groups, "sessions", sessions));
+	json_array_append_new(json, json_pack("{s:I, s:o}", "finished", (json_int_t)c->finished, "groups", groups));
 	return json;
 }
 
@@ -133,6 +145,60 @@ apply_finish(struct configuration *c, int64_t move)
 	return json_object();
 }
 
+/* ---- seats --------------------------------------------------------------- */
+
+static void
+free_seats(struct controller *controller, struct members members)
+{
+	for (int i = 0; i < members.count; i++)
+		controller->seats[members.first + i] = SEAT_FREE;
+}
+
+/* A group that began to join before there were seats must be able to finish that. */
+static int64_t
+seat_of(const struct controller *controller, int node)
+{
+	const enum standing standing =
+	    controller->configuration.standings[sharding_group_of(controller->sharding, node)];
+
+	return controller->seats[node] == SEAT_CLOSED && standing == GROUP_JOINING ? SEAT_FREE
+										   : controller->seats[node];
+}
+
+static json_t *
+query(void *state, json_t *command)
+{
+	const struct controller *controller = state;
+	const int64_t node = ordinal(command, "node");
+
+	if (controller->sharding->layout == LAYOUT_EVERYWHERE)
+		return json_pack("{s:b}", "everywhere", true);
+	if (node == -1 || node >= node_count(controller->sharding->node))
+		return malformed();
+	return json_pack("{s:o, s:I}", "configuration", encode_configuration(&controller->configuration), "seat",
+	    (json_int_t)seat_of(controller, (int)node));
+}
+
+/* The first directory to ask keeps the seat for the whole era. The first group's seats are closed only before a
+ * founder's command. */
+static json_t *
+apply_seat(struct controller *controller, json_t *command)
+{
+	const int count = node_count(controller->sharding->node);
+	const int64_t node = ordinal(command, "node");
+	const int64_t directory = ordinal(command, "directory");
+
+	if (node >= count || directory <= 0)
+		return malformed();
+	if (json_is_true(json_object_get(command, "is_founder")) && controller->seats[0] == SEAT_CLOSED)
+		free_seats(controller, (struct members){.count = count});
+	if (seat_of(controller, (int)node) == SEAT_FREE &&
+	    ordinal(command, "era") ==
+		controller->configuration.eras[sharding_group_of(controller->sharding, (int)node)])
+		controller->seats[node] = directory;
+	return query(controller, command);
+}
+
 /* ---- groups that join and leave ------------------------------------------ */
 
 static void
@@ -168,13 +234,17 @@ apply_change(struct controller *controller, const json_t *command)
 	const json_t *tag = json_object_get(command, "tag");
 	const int64_t group = ordinal(command, "group");
 	json_t *result;
+	int64_t era;
 
 	if (group == -1 || group >= controller->configuration.group_count)
 		return malformed();
 	result = client_sessions_recall(controller->sessions, tag);
 	if (result != NULL)
 		return result;
+	era = controller->configuration.eras[group];
 	result = change(&controller->configuration, (int)group, json_is_true(json_object_get(command, "is_member")));
+	if (controller->configuration.eras[group] > era && !client_sessions_is_named(tag))
+		free_seats(controller, sharding_members(controller->sharding, (int)group));
 	client_sessions_record(controller->sessions, tag, result);
 	return result;
 }
@@ -188,51 +258,60 @@ apply(void *state, json_t *command)
 
 	if (json_object_get(command, "group") != NULL)
 		return apply_change(controller, command);
+	if (ordinal(command, "node") != -1)
+		return apply_seat(controller, command);
 	if (ordinal(command, "finished") != -1)
 		return apply_finish(&controller->configuration, ordinal(command, "finished"));
 	return apply_plan(&controller->configuration, command);
 }
 
-static json_t *
-query(void *state, json_t *)
-{
-	const struct controller *controller = state;
-
-	return json_pack("{s:o}", "configuration", encode_configuration(&controller->configuration, NULL));
-}
-
-void
+bool
 controller_learn(struct controller *controller, const json_t *reply)
 {
 	struct configuration told;
 
-	if (decode_configuration(json_object_get(reply, "configuration"), controller->configuration.group_count, &told))
+	if (!decode_configuration(
+		json_object_get(reply, "configuration"), controller->configuration.group_count, &told))
+		return false;
+	if (controller->raft == NULL)
 		controller->configuration = told;
+	return true;
 }
 
 static json_t *
 snapshot(void *state)
 {
 	const struct controller *controller = state;
+	json_t *json = encode_configuration(&controller->configuration);
+	json_t *sessions = client_sessions_snapshot(controller->sessions);
+	json_t *seats = json_array();
 
-	return encode_configuration(&controller->configuration, client_sessions_snapshot(controller->sessions));
+	for (int i = 0; i < node_count(controller->sharding->node); i++)
+		json_array_append_new(seats, json_integer(controller->seats[i]));
+	json_object_update_new(
+	    json_array_get(json, SHARDS), json_pack("{s:o, s:o*}", "seats", seats, "sessions", sessions));
+	return json;
 }
 
 static bool
 restore(void *state, json_t *json)
 {
 	struct controller *controller = state;
+	const struct node *n = controller->sharding->node;
+	const json_t *rest = json_array_get(json, SHARDS);
 	struct client_sessions *sessions;
 	struct configuration c;
 
 	if (!decode_configuration(json, controller->configuration.group_count, &c))
 		return false;
-	sessions = client_sessions_restore(controller->node, json_object_get(json_array_get(json, SHARDS), "sessions"));
+	sessions = client_sessions_restore(n, json_object_get(rest, "sessions"));
 	if (sessions == NULL)
 		return false;
 	client_sessions_free(controller->sessions);
 	controller->sessions = sessions;
 	controller->configuration = c;
+	for (int i = 0; i < node_count(n); i++) /* a missing one is closed */
+		controller->seats[i] = json_integer_value(json_array_get(json_object_get(rest, "seats"), (size_t)i));
 	return true;
 }
 

@@ -4,11 +4,15 @@
  * run on every node.
  *
  * A group that has left may be wiped, while old messages to it are still on their way. So it comes back as a new Raft
- * group, whose name has its era: "g1.0", then "g1.1". Its nodes ask the controller which era to run. A wiped node runs
- * none until it has an answer, and the others replace their old group, which has no shards by then.
+ * group, whose name has its era: "g1.0", then "g1.1". A node that was not wiped replaces its old group, which has no
+ * shards by then. admission.c decides when a node may start its group.
+ *
+ * A cluster keeps the layout with which it began. The names of a node's stored groups show it, and a node without any
+ * asks the others.
  */
 #include <sys/param.h>
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,10 +24,8 @@
 
 constexpr int GROUP_SIZE = 3;
 constexpr int GROUPS_EVERYWHERE = 3;
-constexpr int ASK_SOON_MS = 200;    /* between questions to the controller, if a change is expected */
-constexpr int ASK_ANYWAY_MS = 2000; /* ... and otherwise */
 
-static const struct raft_options raft_options = {.patience_ms = PATIENCE_MS};
+#define CONTROLLER_NAME "controller" /* of disjoint groups */
 
 /* ---- members ------------------------------------------------------------- */
 
@@ -38,7 +40,7 @@ sharding_members(const struct sharding *s, int group)
 {
 	const int g = group == CONTROLLER ? 0 : group;
 
-	if (s->options.everywhere)
+	if (s->layout == LAYOUT_EVERYWHERE)
 		return (struct members){.first = 0, .count = node_count(s->node)};
 	return (struct members){.first = first_member(s, g), .count = first_member(s, g + 1) - first_member(s, g)};
 }
@@ -65,10 +67,12 @@ static struct raft *
 add_raft(struct sharding *s, int group, const char *name, const struct raft_group_machine *machine, void *state)
 {
 	const struct members members = sharding_members(s, group);
+	const struct raft_options raft_options = {
+	    .patience_ms = PATIENCE_MS, .never_wiped = s->layout == LAYOUT_DISJOINT};
 	struct raft *raft;
 	int *places;
 
-	if (s->options.everywhere)
+	if (s->layout == LAYOUT_EVERYWHERE)
 		return raft_groups_add(s->raft_groups, name, machine, state, &raft_options);
 	places = memory_zero((size_t)members.count * sizeof(*places));
 	for (int i = 0; i < members.count; i++)
@@ -78,26 +82,38 @@ add_raft(struct sharding *s, int group, const char *name, const struct raft_grou
 	return raft;
 }
 
-/* Era 0 serves the shards of the first configuration. It starts before the controller can change this node's copy. */
+/* Era 0 begins with the shards of the first configuration. */
 static void
 start_replica(struct sharding *s, int group, int64_t era)
 {
 	struct replica *replica = &s->replicas[group];
+	struct configuration first;
 	char name[48];
 
-	if (s->options.everywhere)
+	if (s->layout == LAYOUT_EVERYWHERE)
 		snprintf(name, sizeof(name), "g%d", group);
 	else
 		snprintf(name, sizeof(name), "g%d.%" PRId64, group, era);
 	replica_init(replica, s->node, era);
+	owners_begin(&first, &s->to_group);
 	for (int shard = 0; era == 0 && shard < SHARDS; shard++)
-		replica->shards[shard].serves = s->controller.configuration.plans[shard].to == group;
+		replica->shards[shard].serves = first.plans[shard].to == group;
 	replica->raft = add_raft(s, group, name, &replica_machine, replica);
 }
 
+/* The state machine begins with the first configuration, whatever this node has been told since. */
+void
+sharding_start_controller(struct sharding *s)
+{
+	owners_begin(&s->controller.configuration, &s->to_group);
+	s->controller.raft = add_raft(s, CONTROLLER, s->layout == LAYOUT_EVERYWHERE ? "config" : CONTROLLER_NAME,
+	    &controller_machine, &s->controller);
+	node_task(s->node, moves_run, s);
+}
+
 /* The new era is on the disk in the same turn in which the old one is deleted. */
-static void
-enter_era(struct sharding *s, int group, int64_t era)
+void
+sharding_enter_era(struct sharding *s, int group, int64_t era)
 {
 	struct replica *replica = &s->replicas[group];
 
@@ -106,51 +122,50 @@ enter_era(struct sharding *s, int group, int64_t era)
 		replica_free(replica);
 	}
 	start_replica(s, group, era);
+	if (group == 0 && s->controller.raft == NULL)
+		sharding_start_controller(s);
 	raft_store_snapshot(replica->raft);
 }
 
-/* ---- following the controller -------------------------------------------- */
+/* ---- the layout ---------------------------------------------------------- */
 
-/* The query is linearizable. So a wiped node cannot learn of an era that had ended before it was wiped. */
 static void
-ask_controller(struct sharding *s, int group)
+divide_shards(struct sharding *s, int group_count)
 {
-	const struct configuration *c = &s->controller.configuration;
-	json_auto_t *query = json_object();
-	json_auto_t *reply = task_sharding_call(
-	    s, &(struct call){.group = CONTROLLER, .era = ANY_ERA, .is_query = true, .command = query});
-
-	controller_learn(&s->controller, reply);
-	if (c->standings[group] != GROUP_LEFT && c->eras[group] > s->replicas[group].era)
-		enter_era(s, group, c->eras[group]);
+	ring_init(&s->to_group, group_count);
+	owners_begin(&s->controller.configuration, &s->to_group);
+	for (int shard = 0; shard < SHARDS; shard++)
+		s->ways[shard] = (struct way){.owner = s->controller.configuration.plans[shard].to};
 }
 
-/* The task of a node that does not run the controller. */
-static void
-follow_controller(struct node *n, void *sharding)
+void
+sharding_set_layout(struct sharding *s, enum layout layout)
 {
-	struct sharding *s = sharding;
-	const int group = sharding_group_of(s, node_index(n));
-	int64_t asked_ms = node_now_ms(n);
-
-	while (task_sleep(n, ASK_SOON_MS) == TASK_OK) {
-		const bool is_out =
-		    s->replicas[group].raft == NULL || s->controller.configuration.standings[group] != GROUP_MEMBER;
-
-		if (!is_out && !s->is_behind && node_now_ms(n) < asked_ms + ASK_ANYWAY_MS)
-			continue;
-		s->is_behind = false;
-		asked_ms = node_now_ms(n);
-		ask_controller(s, group);
-	}
+	assert(s->layout == LAYOUT_UNKNOWN);
+	s->layout = layout;
+	if (layout != LAYOUT_EVERYWHERE)
+		return;
+	ring_free(&s->to_group);
+	divide_shards(s, GROUPS_EVERYWHERE);
+	for (int g = 0; g < GROUPS_EVERYWHERE; g++)
+		start_replica(s, g, 0);
+	sharding_start_controller(s);
 }
 
 /* ---- beginning and end --------------------------------------------------- */
 
-/* Returns the era in the name of a stored group, or -1 if no name has one. */
-static int64_t
-stored_era(const json_t *names)
+/* What the names of a node's stored groups say. */
+struct stored {
+	int64_t era;         /* of its own group; -1: it has none */
+	bool has_controller; /* of disjoint groups */
+	bool has_others;
+};
+
+static struct stored
+read_stored(const struct raft_groups *groups)
 {
+	json_auto_t *names = raft_groups_stored(groups);
+	struct stored stored = {.era = -1};
 	const json_t *name;
 	size_t i;
 
@@ -158,70 +173,56 @@ stored_era(const json_t *names)
 		const char *dot = strchr(json_string_value(name), '.');
 
 		if (dot != NULL)
-			return strtoll(dot + 1, NULL, 10);
+			stored.era = strtoll(dot + 1, NULL, 10);
+		else if (strcmp(json_string_value(name), CONTROLLER_NAME) == 0)
+			stored.has_controller = true;
+		else
+			stored.has_others = true;
 	}
-	return -1;
-}
-
-/*
- * A cluster keeps the layout with which it began. A node with a group of its own stores its era at its first start,
- * unless it was wiped. So a node that has stored anything else began with groups that are everywhere.
- */
-static bool
-must_be_everywhere(const struct node *n, const json_t *stored)
-{
-	if (node_count(n) < 2 * GROUP_SIZE)
-		return true;
-	return stored != NULL && stored_era(stored) == -1 && (json_array_size(stored) > 0 || !node_is_joining(n));
+	return stored;
 }
 
 static void
-start_everywhere(struct sharding *s)
+start_stored_groups(struct sharding *s)
 {
-	for (int g = 0; g < GROUPS_EVERYWHERE; g++)
-		start_replica(s, g, 0);
-	s->controller.raft = add_raft(s, CONTROLLER, "config", &controller_machine, &s->controller);
-}
+	const struct stored stored = read_stored(s->raft_groups);
+	int group;
 
-static void
-start_own_group(struct sharding *s, int64_t era)
-{
-	const int group = sharding_group_of(s, node_index(s->node));
-
-	if (era != -1)
-		start_replica(s, group, era);
-	else if (!node_is_joining(s->node))
-		enter_era(s, group, 0);
+	if (s->options.everywhere || node_count(s->node) < 2 * GROUP_SIZE || stored.has_others) {
+		sharding_set_layout(s, LAYOUT_EVERYWHERE);
+		return;
+	}
+	if (stored.era == -1 && !stored.has_controller)
+		return;
+	sharding_set_layout(s, LAYOUT_DISJOINT);
+	group = sharding_group_of(s, node_index(s->node));
+	s->knows_controller = stored.era != -1;
+	if (stored.era != -1)
+		start_replica(s, group, stored.era);
 	if (group == 0)
-		s->controller.raft = add_raft(s, CONTROLLER, "controller", &controller_machine, &s->controller);
+		sharding_start_controller(s);
 }
 
 struct sharding *
 sharding_new(struct node *n, const struct sharding_options *options)
 {
 	struct sharding *s = memory_zero(sizeof(*s));
-	json_auto_t *stored = NULL;
 
 	s->node = n;
-	s->raft_groups = raft_groups_new(n);
-	stored = raft_groups_stored(s->raft_groups);
 	s->options = *options;
-	s->options.everywhere |= must_be_everywhere(n, stored);
+	s->raft_groups = raft_groups_new(n);
+	s->relay = client_relay_new(n);
+	s->first_directories = node_array(n, sizeof(*s->first_directories));
+	s->controller = (struct controller){
+	    .sharding = s, .seats = node_array(n, sizeof(*s->controller.seats)), .sessions = client_sessions_new(n)};
 	ring_init(&s->to_shard, SHARDS);
-	ring_init(
-	    &s->to_group, s->options.everywhere ? GROUPS_EVERYWHERE : MIN(node_count(n) / GROUP_SIZE, GROUPS_MAX));
-	s->controller = (struct controller){.node = n, .sessions = client_sessions_new(n)};
-	owners_begin(&s->controller.configuration, &s->to_group);
-	for (int shard = 0; shard < SHARDS; shard++)
-		s->ways[shard].owner = s->controller.configuration.plans[shard].to;
+	divide_shards(s, MIN(MAX(node_count(n) / GROUP_SIZE, 1), GROUPS_MAX));
 	for (int g = 0; g <= CONTROLLER; g++)
 		s->contacts[g] = node_index(n) % GROUP_SIZE; /* so that callers spread over the members */
-	if (s->options.everywhere)
-		start_everywhere(s);
-	else
-		start_own_group(s, stored_era(stored));
+	start_stored_groups(s);
 	raft_groups_refuse_others(s->raft_groups);
-	node_task(n, s->controller.raft != NULL ? moves_run : follow_controller, s);
+	if (s->layout != LAYOUT_EVERYWHERE)
+		node_task(n, admission_run, s);
 	return s;
 }
 
@@ -239,6 +240,7 @@ sharding_free(struct sharding *s)
 		if (s->replicas[g].raft != NULL)
 			replica_free(&s->replicas[g]);
 	client_sessions_free(s->controller.sessions);
+	client_relay_free(s->relay);
 	ring_free(&s->to_shard);
 	ring_free(&s->to_group);
 	free(s);

@@ -7,8 +7,6 @@
  */
 #include <sys/param.h>
 
-#include <inttypes.h>
-
 #include "kv_register.h"
 #include "sharding_internal.h"
 #include "task.h"
@@ -61,27 +59,13 @@ patience_ms(const struct sharding *s)
 	return MIN(ms, WAIT_MAX_MS);
 }
 
-/* Calls make copies, so even a command whose sender has no session needs one. */
-static void
-complete_command(struct sharding *s, json_t *command, int shard, const char *key)
-{
-	json_object_set_new(command, "shard", json_integer(shard));
-	json_object_set_new(command, "key", json_string(key));
-	if (!register_reads(command) && json_object_get(command, "tag") == NULL)
-		json_object_set_new(command, "tag",
-		    json_pack("[o, i]", json_sprintf("%d/%" PRIx64, node_index(s->node), node_random(s->node, 0)), 1));
-}
-
 /* After error 11 the command is tried again: at once if there is a newer way, and otherwise after a pause. */
-json_t *
-task_sharding_submit(struct sharding *s, const char *key, json_t *command)
+static json_t *
+call_owner(struct sharding *s, int shard, json_t *command, int64_t end_ms)
 {
-	const int64_t end_ms = node_now_ms(s->node) + patience_ms(s);
-	const int shard = ring_owner(&s->to_shard, key);
 	struct call call = {.era = ANY_ERA, .is_query = register_reads(command), .command = command};
 	json_t *reply = NULL;
 
-	complete_command(s, command, shard, key);
 	do {
 		json_decref(reply);
 		call.group = routing_find(s, shard).owner;
@@ -94,4 +78,25 @@ task_sharding_submit(struct sharding *s, const char *key, json_t *command)
 		return reply;
 	json_decref(reply);
 	return node_error_body(ERROR_TIMEOUT, "the key's group has refused it, but may yet perform a copy");
+}
+
+/* Calls to other nodes make copies. So a write whose client has no session gets this node's. */
+json_t *
+task_sharding_submit(struct sharding *s, const char *key, json_t *command)
+{
+	const int64_t end_ms = node_now_ms(s->node) + patience_ms(s);
+	const int shard = ring_owner(&s->to_shard, key);
+	json_t *reply;
+
+	while (s->layout == LAYOUT_UNKNOWN)
+		if (node_now_ms(s->node) >= end_ms || task_sleep(s->node, RETRY_MS) != TASK_OK)
+			return node_error_body(
+			    ERROR_TEMPORARILY_UNAVAILABLE, "this node has not found the controller yet");
+	json_object_set_new(command, "shard", json_integer(shard));
+	json_object_set_new(command, "key", json_string(key));
+	if (s->layout == LAYOUT_DISJOINT && !register_reads(command) && json_object_get(command, "tag") == NULL)
+		json_object_set_new(command, "tag", client_relay_begin(s->relay));
+	reply = call_owner(s, shard, command, end_ms);
+	client_relay_end(s->relay, json_object_get(command, "tag"), reply);
+	return reply;
 }

@@ -27,8 +27,8 @@ void sharding_free(struct sharding *);
 
 /*
  * Returns the reply to a client's command (borrowed), or NULL if the node is ending. Call it in a task (task.h). The
- * command is one of kv_machine.h whose key has this text. If it writes, it should have the "tag" of its request
- * (client_sessions.h).
+ * command is one of kv_machine.h whose key has this text. If it writes and its request has a session, it should have
+ * that request's "tag" (client_sessions.h).
  */
 json_t *task_sharding_submit(struct sharding *, const char *key, json_t *command);
 /*
@@ -38,6 +38,8 @@ json_t *task_sharding_submit(struct sharding *, const char *key, json_t *command
 json_t *task_sharding_change(struct sharding *, const json_t *change);
 /* Returns the reply to the body (borrowed) of another node's "shard_request" in the same way. */
 json_t *task_sharding_serve(struct sharding *, json_t *request);
+/* Returns the answer to another node's "shard_layout", as a quorum_answer_fn does (quorum.h). */
+json_t *sharding_witness(struct sharding *, const json_t *question);
 /* Takes a message of any type in RAFT_ROUTES. */
 void sharding_receive(struct sharding *, const struct message *);
 

@@ -33,11 +33,16 @@ struct configuration {
 	int64_t eras[GROUPS_MAX]; /* how often each group has come back after it had left */
 };
 
+/* Who may run a node's group in its current era: a directory id (admission.c), or one of these. */
+constexpr int64_t SEAT_CLOSED = 0; /* not known: it was taken before there were seats, or nobody has founded them yet */
+constexpr int64_t SEAT_FREE = -1;
+
 struct controller {
 	struct raft *raft;                  /* NULL: it runs on other nodes, ... */
 	struct configuration configuration; /* ... and this is what it has told us last */
+	int64_t *seats;                     /* by node */
 	struct client_sessions *sessions;   /* of administrators */
-	const struct node *node;
+	const struct sharding *sharding;
 };
 
 /* ---- a group's state ----------------------------------------------------- */
@@ -77,21 +82,30 @@ struct way {
 	int owner;
 };
 
+/* Messages have these numbers. */
+enum layout { LAYOUT_UNKNOWN, LAYOUT_DISJOINT, LAYOUT_EVERYWHERE };
+
 struct sharding {
 	struct node *node;
-	struct sharding_options options; /* `everywhere` is also set if the cluster or its data call for it */
+	struct sharding_options options;
+	enum layout
+	    layout; /* while it is unknown, this node serves nothing, and looks for a controller of disjoint groups */
 	struct ring to_shard, to_group;
 	struct raft_groups *raft_groups;
 	struct controller controller;
 	struct replica replicas[GROUPS_MAX];
 
-	/* groups.c */
-	bool is_behind; /* the configuration seems out of date */
+	/* admission.c */
+	bool is_behind;             /* the configuration seems out of date */
+	bool knows_controller;      /* a controller of disjoint groups has answered this node, in any incarnation */
+	bool has_warned;            /* that this node has lost its seat */
+	int64_t *first_directories; /* by node: the first one that has asked us for the layout; 0: none */
 
 	/* routing.c */
 	struct way ways[SHARDS];
 
 	/* calls.c */
+	struct client_relay *relay;   /* the session for commands that have none */
 	int contacts[GROUPS_MAX + 1]; /* which of each group's members to ask first, from 0 */
 	struct rtt round_trips;
 };
@@ -116,12 +130,16 @@ int owners_choose(const struct configuration *, const struct ring *to_group, boo
 
 extern const struct raft_group_machine controller_machine; /* its state is a struct controller */
 
-/* These return a command for it, as a new reference. Any query is answered with the configuration. */
+/* These return a command for it, as a new reference. */
 json_t *controller_plan(int shard, const struct plan *);
 json_t *controller_finish(int64_t move);
 json_t *controller_change(int group, bool is_member, json_t *tag);
-/* Takes the configuration from the reply to a query. Does nothing after an error. */
-void controller_learn(struct controller *, const json_t *reply);
+/* Asks for a node's seat in this era of its group. A founder first opens the seats of all nodes. */
+json_t *controller_seat(int node, int64_t era, int64_t directory, bool is_founder);
+/* Returns a query. Its reply, and that to controller_seat(), has the "configuration" and the node's "seat". */
+json_t *controller_query(int node);
+/* Returns whether a reply has a configuration, and takes that unless the controller runs on this node. */
+bool controller_learn(struct controller *, const json_t *reply);
 
 /* ---- replica.c: a group's state machine ---------------------------------- */
 
@@ -148,6 +166,17 @@ struct members sharding_members(const struct sharding *, int group);
 int sharding_group_of(const struct sharding *, int node);
 /* This node's part in a group or in the controller, or NULL. */
 struct raft *sharding_raft(const struct sharding *, int group);
+/* Sets the layout, once. If groups are everywhere, it starts them all. */
+void sharding_set_layout(struct sharding *, enum layout);
+/* Starts this node's part in the controller, and the task that moves shards. */
+void sharding_start_controller(struct sharding *);
+/* Starts this node's own group in a new era, in place of any older one. The first group also starts the controller. */
+void sharding_enter_era(struct sharding *, int group, int64_t era);
+
+/* ---- admission.c: whether a node may run its group ----------------------- */
+
+/* The task that follows the controller where groups are not everywhere. Its argument is the struct sharding. */
+void admission_run(struct node *, void *sharding);
 
 /* ---- calls.c: asking a group, wherever it runs --------------------------- */
 

@@ -10,6 +10,7 @@ this.
 
 import json
 import os
+import random
 import selectors
 import shutil
 import subprocess
@@ -83,13 +84,15 @@ class Cluster:
         self.replies: dict[int, Body] = {}
         self.service: Body = {}  # what the service lin-kv has
         self.last_id = 0
+        self.session: int | None = None  # of the client's requests
         self.selector = selectors.DefaultSelector()
 
-    def send(self, src: str, dest: str, body: Body) -> None:
+    def send(self, src: str, dest: str, body: Body, session: int | None = None) -> None:
         process = self.processes.get(dest)
         if process is None or process.stdin is None:
             return
-        process.stdin.write(json.dumps({"src": src, "dest": dest, "body": body}).encode() + b"\n")
+        envelope = {} if session is None else {"session": session}
+        process.stdin.write(json.dumps({"src": src, "dest": dest, "body": body} | envelope).encode() + b"\n")
         process.stdin.flush()
 
     def serve(self, body: Body) -> Body:
@@ -128,7 +131,7 @@ class Cluster:
 
     def ask(self, node: str, body: Body) -> Body:
         self.last_id += 1
-        self.send("c1", node, body | {"msg_id": self.last_id})
+        self.send("c1", node, body | {"msg_id": self.last_id}, self.session)
         deadline = time.monotonic() + PATIENCE_S
         while self.last_id not in self.replies:
             if time.monotonic() > deadline:
@@ -268,6 +271,34 @@ def lin_kv_eras(cluster: Cluster) -> list[Read]:
     change(cluster, "add_member", "n4", node_ids=SIX_NODES[3:])
     cluster.idle(1)
     return reads
+
+
+def lin_kv_sessions(cluster: Cluster) -> list[Read]:
+    """The administrator and the client have a session. Later writes have none, so the nodes relay them in their own."""
+    cluster.session = 1
+    change(cluster, "add_member", "n1", **({"node_ids": NODES} if cluster.nodes == SIX_NODES else {}))
+    reads = registers(cluster, None)
+    cluster.session = None
+    for i, node in enumerate(cluster.nodes):
+        cluster.until(node, {"type": "write", "key": node, "value": i}, {"type": "write_ok"})
+        reads.append(Read({"type": "read", "key": node}, {"type": "read_ok", "value": i}))
+    cluster.until_rewritten({"type": "cas", "key": "cas", "from": FILLER, "to": 0})
+    return reads
+
+
+def lin_kv_repeats(cluster: Cluster) -> list[Read]:
+    """Clients use their names and msg_ids again. The keys show which of these writes the nodes have performed."""
+    draw = random.Random(1)
+    names = [f"c{number + 4096 * bucket}" for number in (2, 3, 4) for bucket in range(3)]
+    cluster.until("n0", {"type": "write", "key": 0, "value": 0}, {"type": "write_ok"})
+    for key in range(1, 60):
+        msg_id = 10**6 + draw.randrange(key // 3 + 1, key // 3 + 8)
+        cluster.send(draw.choice(names), "n0", {"type": "write", "key": key, "value": key, "msg_id": msg_id})
+        cluster.idle(0.05)
+        if key == 20:
+            cluster.until_rewritten({"type": "cas", "key": "never", "from": FILLER, "to": 0})
+    asks = [{"type": "read", "key": key} for key in range(60)]
+    return [Read(ask, cluster.ask("n0", ask)) for ask in asks]
 
 
 def lin_kv_slots(cluster: Cluster) -> list[Read]:
@@ -626,10 +657,13 @@ STORES = {
     "lin-kv": Store(lin_kv),
     "lin-kv-voters": Store(lin_kv_voters, together=True, program="lin-kv"),
     "lin-kv-wiped": Store(lin_kv_wiped, program="lin-kv"),
+    "lin-kv-sessions": Store(lin_kv_sessions, program="lin-kv"),
+    "lin-kv-repeats": Store(lin_kv_repeats, program="lin-kv", option="--small-limits=455"),
     "lin-kv-chain": Store(lambda cluster: registers(cluster, None)),
     "lin-kv-sharded": Store(lin_kv),
     "lin-kv-sharded-six": Store(lin_kv, program="lin-kv-sharded", nodes=SIX_NODES),
     "lin-kv-sharded-eras": Store(lin_kv_eras, program="lin-kv-sharded", nodes=SIX_NODES),
+    "lin-kv-sharded-sessions": Store(lin_kv_sessions, program="lin-kv-sharded", nodes=SIX_NODES),
     "lin-kv-caspaxos": Store(lin_kv_caspaxos),
     "lin-kv-epaxos": Store(lin_kv_slots),
     "lin-kv-paxos": Store(lin_kv_slots),

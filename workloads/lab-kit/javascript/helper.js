@@ -211,7 +211,9 @@ function* work(turn, handlers, start) {
   while (timers.nextDue() <= now) yield timers.takeNext();
   if (turn.stored) [records, watched] = [turn.stored, turn.watched];
   if (body && body.type === "init") {
-    Object.assign(helper, { me: body.node_id, nodes: body.node_ids, initialMembers: body.initial_member_ids || null });
+    const members = body.initial_member_ids;
+    const initialMembers = members && !members.includes(body.node_id) ? members : null;
+    Object.assign(helper, { me: body.node_id, nodes: body.node_ids, initialMembers });
     servers = new Set([...body.node_ids, ...SERVICES]);
     helper.send(src, { type: "init_ok", in_reply_to: body.msg_id });
     if (start) yield () => start(records);

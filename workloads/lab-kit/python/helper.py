@@ -93,7 +93,8 @@ def run(handlers: dict[str, Handler], start: Callable[[list[Any]], object] = lam
         if "stored" in turn:
             records, watched = turn["stored"], turn.get("watched", False)
         if body is not None and body.get("type") == "init":
-            me, nodes, initial_members = body["node_id"], body["node_ids"], body.get("initial_member_ids")
+            me, nodes, members = body["node_id"], body["node_ids"], body.get("initial_member_ids")
+            initial_members = None if members is None or me in members else members
             reply(turn["src"], body, {"type": "init_ok"})
             _check(start(records))
         elif body is not None and me:  # what comes before init is lost, as if the node were still dead

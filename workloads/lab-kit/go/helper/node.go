@@ -175,6 +175,11 @@ func (n *Node) init(msg Message, records []json.RawMessage) {
 	}
 	check(msg.Decode(&body))
 	n.id, n.ids, n.members = body.NodeID, body.NodeIDs, body.Members
+	for _, member := range body.Members {
+		if member == n.id {
+			n.members = nil
+		}
+	}
 	_ = n.Reply(msg, Body{"type": "init_ok"})
 	if n.start != nil {
 		n.Go(func() { n.start(records) })
