@@ -194,6 +194,21 @@ failure_words(struct arena *arena, const char *failure)
 }
 
 static void
+tell_caveats(struct request *r, const struct options *options)
+{
+	const char *caveats = real_run_caveats(&r->real, &r->arena, r->folder, &options->test.cluster);
+	struct screen screen = {};
+
+	if (caveats == NULL)
+		return;
+	screen_add(&screen, SCREEN_CAVEAT, arena_printf(&r->arena, "About the stored run: %s", caveats));
+	screen_print(&screen, stdout);
+	putchar('\n');
+	fflush(stdout);
+	screen_free(&screen);
+}
+
+static void
 tell_found(struct request *r, const struct recurrence *found)
 {
 	const char *wanted = failure_words(&r->arena, r->real.failure), *how;
@@ -305,9 +320,11 @@ simulate(struct request *r, int (*sim)(int, char *[]))
 	struct buffer text = {0};
 	struct options options;
 	const enum parse parsed = options_parse(&options, COMMAND_SIM, line.count - 1, line.items + 1, &text);
-	const int status =
-	    parsed == PARSE_OK && !options.swarm ? search(r, &options, sim) : sim(line.count, line.items);
+	int status;
 
+	if (parsed == PARSE_OK && r->real.has_failed)
+		tell_caveats(r, &options);
+	status = parsed == PARSE_OK && !options.swarm ? search(r, &options, sim) : sim(line.count, line.items);
 	options_free(&options);
 	buffer_free(&text);
 	return status;

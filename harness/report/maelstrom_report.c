@@ -359,8 +359,10 @@ maelstrom_report_add_caveats(struct screen *screen, const struct maelstrom_run *
 		screen_add(screen, SCREEN_CAVEAT,
 		    arena_printf(&arena, "The run is %s for Maelstrom, whose checkers do not look for this.",
 			verdict_name(verdict_of(m->theirs))));
-	if (m->run.verdict != VERDICT_VALID)
+	if (m->run.verdict != VERDICT_VALID) {
 		screen_add(screen, SCREEN_CAVEAT, node_data_lost(&arena, history, &m->options.test.cluster, NULL));
+		screen_add(screen, SCREEN_CAVEAT, node_data_may_be_old(&arena, &m->options.test.cluster.node, true));
+	}
 	for (size_t i = 0; i < m->run.protocol.entry_count; i++)
 		if (m->run.protocol.entries[i].cuts_off)
 			value_push(&arena, ignored, value_string(&arena, m->run.protocol.entries[i].node));

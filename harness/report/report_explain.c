@@ -327,10 +327,7 @@ find_caveat(struct explanation *e, const struct test_options *options)
 		if (has_unclaimed_fault(&e->transcript, kind, claimed))
 			beyond[count++] = faults[kind].name;
 	return count == 0 ? weaker_model(&e->arena, promise, options)
-			  : arena_printf(&e->arena,
-				SENTENCE("unclaimed-faults node faults",
-				    "This run has faults that %s does not claim to tolerate: %s."),
-				options->program_name, words_list(&e->arena, beyond, count));
+			  : promise_unclaimed(&e->arena, options->program_name, words_list(&e->arena, beyond, count));
 }
 
 void

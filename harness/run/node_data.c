@@ -8,6 +8,8 @@
 
 #include "common/runtime/stored_records.h"
 #include "harness/cluster/process/program_file.h"
+#include "harness/explain/words.h"
+#include "harness/network/fault_kinds.h"
 #include "harness/os/workdir.h"
 #include "harness/run/workload/promise.h"
 #include "harness/value/sentence.h"
@@ -66,6 +68,19 @@ node_data_begin(struct run *run, const struct cluster_options *o)
 	return directory;
 }
 
+const char *
+node_data_may_be_old(struct arena *arena, const struct node_options *node, bool is_maelstroms)
+{
+	const char *data = server_data_dir(node);
+
+	if (data == NULL || (data[0] != '/' && !is_maelstroms) || node_data_is_refused(node->bin))
+		return NULL;
+	return arena_printf(arena,
+	    SENTENCE("maybe-old-data directory", "The directory %s may have held the data of an earlier test. The "
+						 "checkers assume an empty start, so give each test a new --data-dir."),
+	    data);
+}
+
 /* ---- no disk ------------------------------------------------------------------------ */
 
 /* Returns the name of the node in eddy that a program is, or NULL. It has that name, and its row or its promise. */
@@ -77,6 +92,14 @@ node_of(const char *bin)
 	const char *text = about == NULL ? NULL : about->row != NULL ? about->row : about->promise;
 
 	return text != NULL && program_has_text(bin, text) ? node : NULL;
+}
+
+bool
+node_data_is_refused(const char *bin)
+{
+	const char *node = bin != NULL ? node_of(bin) : NULL;
+
+	return node != NULL && promise_in_program(node)->durable_sibling != NULL;
 }
 
 /* A linked program shows whether it reads any records. Of another one, only the file can tell. */
@@ -107,21 +130,27 @@ was_restarted(const struct history *history, const struct cluster *cluster, int 
 	return false;
 }
 
-const char *
-node_data_lost(
-    struct arena *arena, const struct history *history, const struct cluster_options *o, const struct cluster *cluster)
+/* `node` is the built-in node that the program's file is, or NULL. */
+static const char *
+tell_kills(struct arena *arena, const struct history *history, const struct cluster_options *o,
+    const struct cluster *cluster, const char *node)
 {
-	const struct node_about *about;
-	const char *ids = NULL, *node;
+	const struct node_about *about = node != NULL ? promise_of_node(node) : NULL;
+	const bool has_no_disk = about != NULL && promise_in_program(node)->durable_sibling != NULL;
+	const char *ids = NULL;
 
 	for (int i = 0; i < o->node_count; i++)
 		if (was_restarted(history, cluster, i, o->nodes[i]))
 			ids = ids != NULL ? arena_printf(arena, "%s, %s", ids, o->nodes[i]) : o->nodes[i];
 	if (ids == NULL)
 		return NULL;
-	node = o->node.program == NULL ? node_of(o->node.bin) : NULL;
-	about = node != NULL ? promise_of_node(node) : NULL;
-	if (about != NULL && promise_in_program(node)->durable_sibling != NULL)
+	if (has_no_disk && promise_includes(about, "kill"))
+		return arena_printf(arena,
+		    SENTENCE("some-kills nodes why",
+			"Some nodes were killed and restarted: %s. This program stores nothing, and survives only some "
+			"kills: %s."),
+		    ids, about->after_kill);
+	if (has_no_disk)
 		return arena_printf(arena,
 		    SENTENCE("no-survival nodes why",
 			"Some nodes were killed and restarted: %s. This program does not survive a kill: %s."),
@@ -133,6 +162,39 @@ node_data_lost(
 	    SENTENCE("no-disk nodes", "Some nodes were killed and restarted without a disk: %s. A node keeps what it "
 				      "stores only if it gets the option --data-dir."),
 	    ids);
+}
+
+/* ---- other faults ------------------------------------------------------------------- */
+
+static bool
+has_fault(const struct history *history, enum fault_kind kind)
+{
+	for (size_t i = 0; i < history->count; i++)
+		if (history->ops[i].process == PROCESS_NEMESIS && strcmp(history->ops[i].f, faults[kind].start_f) == 0)
+			return true;
+	return false;
+}
+
+/* These are Maelstrom's faults, but for kills. */
+static const char *
+tell_faults(struct arena *arena, const struct history *history, const char *node)
+{
+	static const enum fault_kind kinds[] = {FAULT_PARTITION, FAULT_PAUSE};
+	const char *beyond = NULL;
+
+	for (size_t i = 0; node != NULL && i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (has_fault(history, kinds[i]) && !promise_includes(promise_of_node(node), faults[kinds[i]].name))
+			beyond = words_join(arena, beyond, " and ", faults[kinds[i]].name);
+	return beyond != NULL ? promise_unclaimed(arena, node, beyond) : NULL;
+}
+
+const char *
+node_data_lost(
+    struct arena *arena, const struct history *history, const struct cluster_options *o, const struct cluster *cluster)
+{
+	const char *node = o->node.program == NULL && o->node.bin != NULL ? node_of(o->node.bin) : NULL;
+
+	return words_join(arena, tell_kills(arena, history, o, cluster, node), "\n", tell_faults(arena, history, node));
 }
 
 void

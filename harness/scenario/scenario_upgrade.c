@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "harness/options/flags.h"
+#include "harness/run/node_data.h"
 #include "harness/value/listing.h"
 #include "scenario_internal.h"
 
@@ -68,6 +69,20 @@ upgrade_direct(struct arena *arena, char **words)
 		word[0] = word[1];
 }
 
+/* A built-in node that stores nothing may have accepted --data-dir once. */
+static void
+upgrade_data_dir(char **words)
+{
+	const char *bin = NULL;
+
+	for (; *words != NULL && strcmp(*words, "--") != 0; words++)
+		if (strcmp(*words, "--bin") == 0)
+			bin = words[1];
+	if (*words != NULL && server_data_dir(&(struct node_options){.args = words}) != NULL &&
+	    node_data_is_refused(bin))
+		server_drop_data_dir(words);
+}
+
 bool
 scenario_upgrade_words(struct arena *arena, char **words, int *count)
 {
@@ -76,6 +91,7 @@ scenario_upgrade_words(struct arena *arena, char **words, int *count)
 	int kept = 0;
 
 	upgrade_direct(arena, words);
+	upgrade_data_dir(words);
 	for (char **word = words; *word != NULL;) {
 		const int gone = (is_flag &= strcmp(*word, "--") != 0) ? count_gone(word, as_maelstrom) : 0;
 		const char *path = present_path(arena, *word);

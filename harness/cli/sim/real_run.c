@@ -10,9 +10,11 @@
 #include "harness/options/flags.h"
 #include "harness/os/file_read.h"
 #include "harness/report/store_index.h"
+#include "harness/run/node_data.h"
 #include "harness/run/store/store.h"
 #include "harness/scenario/scenario.h"
 #include "harness/value/listing.h"
+#include "harness/value/sentence.h"
 
 #define VARIABLES_BYTES 65536
 #define LOG_TAIL_BYTES  (4 << 20) /* the results follow the last line with a time */
@@ -176,7 +178,7 @@ read_run(struct real_run *real, struct arena *arena, const char *folder, struct 
 	const struct value *entry = index_entry_read(arena, folder);
 	struct shell_words line = {.arena = arena};
 
-	*real = (struct real_run){.flags.arena = arena, .args.arena = arena};
+	*real = (struct real_run){.flags.arena = arena, .args.arena = arena, .typed.arena = arena};
 	if (maelstrom_run_is_in(folder))
 		return read_of_maelstrom(real, folder, error);
 	if (!read_test_command(&line, entry)) {
@@ -236,6 +238,31 @@ real_run_read(struct real_run *real, struct arena *arena, const char *folder, st
 	if (!read_run(real, arena, folder, error))
 		return false;
 	read_times(real, arena, folder);
+	shell_words_add_list(&real->typed, real->args.items);
 	server_confine_data_dir(arena, real->args.items);
+	if (node_data_is_refused(real->bin))
+		real->args.count -= server_drop_data_dir(real->args.items);
 	return true;
+}
+
+const char *
+real_run_caveats(struct real_run *real, struct arena *arena, const char *folder, const struct cluster_options *o)
+{
+	struct cluster_options was = {.nodes = o->nodes, .node_count = o->node_count};
+	struct history history = {};
+	struct buffer error = {};
+	const char *lost = NULL, *old;
+
+	was.node.bin = real->bin;
+	was.node.args = real->typed.items;
+	if (real->bin != NULL && history_load(&history, arena_printf(arena, "%s/history.edn", folder), &error))
+		lost = node_data_lost(arena, &history, &was, NULL);
+	history_free(&history);
+	buffer_free(&error);
+	old = node_data_may_be_old(arena, &was.node, maelstrom_run_is_in(folder));
+	if (old == NULL)
+		return lost;
+	return words_join(arena, lost, "\n",
+	    words_join(
+		arena, old, " ", SENTENCE("empty-directory", "Each simulation starts with an empty directory.")));
 }

@@ -2,13 +2,15 @@
 #ifndef REAL_RUN_H
 #define REAL_RUN_H
 
+#include "harness/cluster/cluster.h"
 #include "harness/run/judge/failure.h"
 #include "harness/shell/shell_words.h"
 
 struct real_run {
 	struct shell_words flags;  /* for `eddy sim`, without the program and the seed */
 	const char *bin;           /* as it was typed; NULL: it is not known */
-	struct shell_words args;   /* of the program */
+	struct shell_words args;   /* of the program, for a simulation: with an empty --data-dir */
+	struct shell_words typed;  /* the same as they were */
 	const char *variables;     /* names from withheld_list(); NULL or empty: none is known */
 	int64_t first_ns, last_ns; /* when it began and ended, since 1970; 0: that is not known */
 	bool has_failed;           /* in a known way */
@@ -22,5 +24,10 @@ bool real_run_is_in(const char *folder);
 const char *real_run_meant(struct arena *, const char *folder);
 /* Reads it into the arena, and starts no program. Returns false with one line in `error`, also for a simulation. */
 bool real_run_read(struct real_run *, struct arena *, const char *folder, struct buffer *error);
+/*
+ * Returns lines, in the arena, on what else can explain its failure than a bug (node_data.h), or NULL. The options are
+ * those of its simulation.
+ */
+const char *real_run_caveats(struct real_run *, struct arena *, const char *folder, const struct cluster_options *);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "harness/run/faults/fault.h"
 #include "harness/run/faults/lasting.h"
+#include "harness/value/sentence.h"
 #include "node.h"
 #include "registry.h"
 #include "workload.h"
@@ -186,4 +187,12 @@ promise_add_checks(struct shell_words *words, const struct node_about *about, un
 		shell_words_add_flag(words, "--consistency-models", model);
 	if (holds)
 		shell_words_add_all(words, about->checks);
+}
+
+const char *
+promise_unclaimed(struct arena *arena, const char *node, const char *beyond)
+{
+	return arena_printf(arena,
+	    SENTENCE("unclaimed-faults node faults", "This run has faults that %s does not claim to tolerate: %s."),
+	    node, beyond);
 }

@@ -33,6 +33,8 @@ const char *promise_mistake(struct arena *, const struct node_about *);
 struct node_reach promise_reach(const struct node_about *);
 /* Returns whether the node tolerates the fault of that name. */
 bool promise_includes(const struct node_about *, const char *fault);
+/* Returns the sentence that a run has faults, listed in words, which a node does not claim to tolerate. */
+const char *promise_unclaimed(struct arena *, const char *node, const char *faults);
 /* Adds the flags that make the checkers ask for what the node promises under these faults, a set of FAULT_BIT(). */
 void promise_add_checks(struct shell_words *, const struct node_about *, unsigned kinds);
 

@@ -64,10 +64,25 @@ check 'one with a kill does' says 0 '<<no-disk nodes=n1>>' "$bin/eddy" why run
 sed '/^lein run test/s/$/ -- --data-dir data/' run/jepsen.log >edited && mv edited run/jepsen.log
 check 'unless it had one' says 0 . "$bin/eddy" why run
 check 'in its arguments' lacks '<<no-disk>>'
+check 'but that may have held an earlier test' has_line '<<maybe-old-data directory=data>>'
 cp "$bin/broadcast-plain" broadcast-plain
 check 'a disk would not help a plain node' says 0 '<<no-survival nodes=n1>>' "$bin/eddy" why run
+check 'and its directory is not suspected' lacks '<<maybe-old-data>>'
+check 'a simulation of the run says the same' says 1 '<<no-survival nodes=n1>>' "$bin/eddy" sim run --node broken:broadcast-once \
+	--minimise=false
 cp "$bin/echo" broadcast-plain
 sed 's/ -- --data-dir data$//' run/jepsen.log >edited && mv edited run/jepsen.log
 check 'nor any other program that reads no records' says 0 . "$bin/eddy" why run
 check 'so it is not told to use one' lacks 'data-dir'
+
+# The same run with its partitions, as if it had tested a node that tolerates none.
+cp -R "$project_root/tests/maelstrom/broadcast-lost" parted && cp "$bin/bank-3pc" .
+sed '/^lein run test/s/broadcast-plain/bank-3pc/' parted/jepsen.log >edited && mv edited parted/jepsen.log
+check 'other faults may break an assumption, too' says 0 '<<unclaimed-faults node=bank-3pc faults=partition>>' \
+	"$bin/eddy" why parted
+
+can_trace || finish
+printf '%s\n' 'format 3' "run -w lin-kv --bin $bin/lin-kv-primary-backup --node-count 1 --concurrency 2 -- --data-dir d" \
+	'op 3 0 write [0 1]' 'op 4 1 read [0 nil]' >backup
+check 'a scenario from when a node took the option still runs' says 0 . "$bin/eddy" sim backup
 finish
