@@ -1,12 +1,14 @@
 /*
  * Strict serializable transactions over lists: immutable values under one small root.
  *
- * The keys are hashed to a few buckets. A segment has the buckets that one transaction
- * has changed. It is stored in the service seq-kv under a new name, and never changes.
- * The root says for each bucket which segment has its current lists. It is the only
- * value that changes, and it is in lin-kv. A transaction reads the root and the segments
- * that it needs, and runs on them. If it appends, it writes a segment, and then replaces
- * the root by compare-and-set. If another transaction was faster, it begins again.
+ * The keys are hashed to a few buckets. A full bucket passes new keys on to buckets below
+ * it, so the buckets form a tree. A segment has the buckets that one transaction has
+ * changed, and those above them. It is stored in the service seq-kv under a new name, and
+ * never changes. The root and each full bucket say which segments have the buckets below
+ * them. The root is the only value that changes, and it is in lin-kv. A transaction reads
+ * the root and the segments that it needs, and runs on them. If it appends, it writes a
+ * segment, and then replaces the root by compare-and-set. If another transaction was
+ * faster, it begins again.
  *
  * Why it works: a root stands for one state of the whole database, because a name always
  * means the same segment. A compare-and-set succeeds only if the root is still the one
@@ -44,7 +46,8 @@
 
 #define ROOT_SERVICE    "lin-kv"
 #define SEGMENT_SERVICE "seq-kv"
-constexpr int BUCKETS = 16;
+constexpr int BUCKETS = 16;    /* below the root, and below each full bucket */
+constexpr int BUCKET_KEYS = 4; /* a bucket with this many lists is full */
 constexpr int TIMEOUT_MS = 1000;
 constexpr int GIVE_UP_MS = 2500; /* the last request times out before the client's deadline */
 constexpr int CACHE_MAX = 256;   /* segments */
@@ -56,7 +59,8 @@ struct store {
 };
 
 struct bucket {
-	char name[12]; /* "b0" to "b15" */
+	char name[32]; /* "b0" to "b15" below the root; "b3.0" to "b3.15" below "b3" */
+	unsigned rest; /* what is left of a key's hash, to choose the buckets further down */
 };
 
 /* A transaction owns its JSON values. It waits for one reply at a time. */
@@ -67,6 +71,7 @@ struct transaction {
 	json_t *results;  /* the same operations, with what they have read */
 	json_t *root;     /* as it was read: from each bucket to the name of its segment */
 	json_t *new_root; /* the root that should replace it */
+	json_t *segments; /* those that it has needed so far, by name */
 	json_t *wanted;   /* the name of the segment that it is reading */
 };
 
@@ -131,8 +136,31 @@ bucket_of(json_t *operation)
 	for (const char *c = key; *c != '\0'; c++)
 		hash = 31 * hash + (unsigned char)*c;
 	snprintf(bucket.name, sizeof(bucket.name), "b%u", hash % BUCKETS);
+	bucket.rest = hash / BUCKETS;
 	free(key);
 	return bucket;
+}
+
+/* Returns the next bucket on a key's way down. */
+static struct bucket
+bucket_below(struct bucket bucket)
+{
+	const size_t length = strlen(bucket.name);
+
+	snprintf(bucket.name + length, sizeof(bucket.name) - length, ".%u", bucket.rest % BUCKETS);
+	bucket.rest /= BUCKETS;
+	return bucket;
+}
+
+/* A key belongs to the first bucket on its way that has the key, or has room, or uses up its hash. */
+static bool
+is_home(json_t *lists, struct bucket bucket, json_t *operation)
+{
+	char *key = key_of(operation);
+	const bool has_key = json_object_get(lists, key) != NULL;
+
+	free(key);
+	return has_key || json_object_size(lists) < BUCKET_KEYS || bucket.rest == 0;
 }
 
 /* ---- requests to the services ------------------------------------------------- */
@@ -146,6 +174,7 @@ free_transaction(void *arg)
 	json_decref(t->results);
 	json_decref(t->root);
 	json_decref(t->new_root);
+	json_decref(t->segments);
 	json_decref(t->wanted);
 	free(t);
 }
@@ -199,7 +228,7 @@ new_name(struct node *n)
 	return json_sprintf("%016" PRIx64 "-%lld", s->incarnation, ++s->named);
 }
 
-/* A full cache is emptied. A transaction that still needs one of its segments reads it again. */
+/* A full cache is emptied. */
 static void
 remember(struct store *s, json_t *name, json_t *segment)
 {
@@ -208,13 +237,33 @@ remember(struct store *s, json_t *name, json_t *segment)
 	json_object_set(s->cache, json_string_value(name), segment);
 }
 
-/* Returns the lists of a bucket as of the transaction's root (borrowed), or NULL if it has none. */
+/* Returns a bucket (borrowed) that the root or a full bucket names, or NULL if it is empty or not loaded. */
 static json_t *
-stored_lists(const struct store *s, const struct transaction *t, struct bucket bucket)
+stored_lists(const struct transaction *t, json_t *above, struct bucket bucket)
 {
-	const char *name = json_string_value(json_object_get(t->root, bucket.name));
+	const char *name = json_string_value(json_object_get(above, bucket.name));
 
-	return name != NULL ? json_object_get(json_object_get(s->cache, name), bucket.name) : NULL;
+	return name != NULL ? json_object_get(json_object_get(t->segments, name), bucket.name) : NULL;
+}
+
+/* Takes the segments on an operation's way from the cache. Returns the name of one that is not there, or NULL. */
+static json_t *
+missing_segment(const struct store *s, struct transaction *t, json_t *operation)
+{
+	json_t *above = t->root;
+
+	for (struct bucket bucket = bucket_of(operation);; bucket = bucket_below(bucket)) {
+		const char *name = json_string_value(json_object_get(above, bucket.name));
+
+		if (name != NULL && json_object_get(t->segments, name) == NULL) {
+			if (json_object_get(s->cache, name) == NULL)
+				return json_object_get(above, bucket.name);
+			json_object_set(t->segments, name, json_object_get(s->cache, name));
+		}
+		above = stored_lists(t, above, bucket);
+		if (is_home(above, bucket, operation))
+			return NULL;
+	}
 }
 
 /* ---- an attempt, from its last step to its first ------------------------------ */
@@ -254,47 +303,55 @@ on_segment_written(struct node *n, const struct message *reply, void *arg)
 }
 
 static void
-write_segment(struct node *n, struct transaction *t, json_t *segment)
+write_segment(struct node *n, struct transaction *t, json_t *name, json_t *segment)
 {
-	json_auto_t *name = new_name(n);
-	json_t *lists, *body;
-	const char *bucket;
+	json_t *body = json_pack("{s:s, s:O, s:O}", "type", "write", "key", name, "value", segment);
 
 	remember(node_state(n), name, segment);
-	json_decref(t->new_root);
-	t->new_root = json_copy(t->root);
-	json_object_foreach (segment, bucket, lists)
-		json_object_set(t->new_root, bucket, name);
-	body = json_pack("{s:s, s:O, s:O}", "type", "write", "key", name, "value", segment);
 	ask(n, t, SEGMENT_SERVICE, body, on_segment_written);
 }
 
-/* Performs the operations. An append changes a copy of its bucket, and these copies are the new segment. */
+/* Returns the bucket that has an operation's list. An append first copies each bucket on the way into the new segment.
+ */
+static json_t *
+find_lists(struct transaction *t, json_t *operation, json_t *name, json_t *segment)
+{
+	json_t *above = t->new_root;
+
+	for (struct bucket bucket = bucket_of(operation);; bucket = bucket_below(bucket)) {
+		json_t *lists = json_object_get(segment, bucket.name);
+
+		if (lists == NULL)
+			lists = stored_lists(t, above, bucket);
+		if (is_append(operation)) {
+			lists = lists != NULL ? json_copy(lists) : json_object();
+			json_object_set_new(segment, bucket.name, lists);
+			json_object_set(above, bucket.name, name);
+		}
+		if (is_home(lists, bucket, operation))
+			return lists;
+		above = lists;
+	}
+}
+
+/* Performs the operations. If there is an append among them, the result is a new segment and a new root. */
 static void
 run(struct node *n, struct transaction *t)
 {
-	json_auto_t *segment = json_object();
+	json_auto_t *segment = json_object(), *name = new_name(n);
 	json_t *operation;
 	size_t i;
 
 	json_decref(t->results);
 	t->results = json_array();
-	json_array_foreach (t->txn, i, operation) {
-		struct bucket bucket = bucket_of(operation);
-		json_t *lists = json_object_get(segment, bucket.name);
-
-		if (lists == NULL)
-			lists = stored_lists(node_state(n), t, bucket);
-		if (is_append(operation)) {
-			lists = lists != NULL ? json_copy(lists) : json_object();
-			json_object_set_new(segment, bucket.name, lists);
-		}
-		json_array_append_new(t->results, perform(lists, operation));
-	}
+	json_decref(t->new_root);
+	t->new_root = json_copy(t->root);
+	json_array_foreach (t->txn, i, operation)
+		json_array_append_new(t->results, perform(find_lists(t, operation, name, segment), operation));
 	if (json_object_size(segment) == 0)
 		succeed(t);
 	else
-		write_segment(n, t, segment);
+		write_segment(n, t, name, segment);
 }
 
 static void
@@ -322,10 +379,9 @@ load_segments(struct node *n, struct transaction *t)
 	size_t i;
 
 	json_array_foreach (t->txn, i, operation) {
-		struct bucket bucket = bucket_of(operation);
-		json_t *name = json_object_get(t->root, bucket.name);
+		json_t *name = missing_segment(s, t, operation);
 
-		if (json_is_string(name) && json_object_get(s->cache, json_string_value(name)) == NULL) {
+		if (name != NULL) {
 			json_decref(t->wanted);
 			t->wanted = json_incref(name);
 			ask(n, t, SEGMENT_SERVICE, json_pack("{s:s, s:O}", "type", "read", "key", name),
@@ -373,6 +429,7 @@ handle_txn(struct node *n, const struct message *m)
 	t->request = node_defer(n, m);
 	t->began_ms = node_now_ms(n);
 	t->txn = json_incref(txn);
+	t->segments = json_object();
 	begin_attempt(n, t);
 }
 

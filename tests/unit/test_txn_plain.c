@@ -170,6 +170,48 @@ test_the_cache_has_a_limit(void **state)
 	world_free(&w);
 }
 
+/* Returns a transaction, as new text, with this operation on each of `count` keys from `first` on. */
+static char *
+each_key(const char *f, int first, int count, const char *value)
+{
+	struct buffer txn = {};
+
+	for (int key = first; key < first + count; key++)
+		buffer_printf(&txn, "%c[\"%s\", %d, %s]", key == first ? '[' : ',', f, key, value);
+	buffer_append_char(&txn, ']');
+	buffer_string(&txn);
+	return txn.bytes;
+}
+
+/* An append copies a few small buckets, and a read finds each key wherever it has ended up. */
+static void
+test_an_append_stays_small_among_many_keys(void **)
+{
+	constexpr int KEYS = 4000;
+	constexpr int BATCH = 50;
+	struct world w;
+	uint64_t bytes;
+
+	open_world(&w);
+	for (int first = 0; first < KEYS; first += BATCH) {
+		char *txn = each_key("append", first, BATCH, "7");
+
+		assert_appends(&w, 0, txn);
+		free(txn);
+	}
+	for (int first = 0; first < KEYS; first += BATCH) {
+		char *txn = each_key("r", first, BATCH, "null"), *results = each_key("r", first, BATCH, "[7]");
+
+		assert_results(&w, 1, txn, results);
+		free(txn);
+		free(results);
+	}
+	bytes = net_stats(w.net)->server_bytes;
+	assert_appends(&w, 0, "[[\"append\", 3999, 8]]");
+	assert_in_range(net_stats(w.net)->server_bytes - bytes, 1, 3000);
+	world_free(&w);
+}
+
 int
 main(void)
 {
@@ -180,6 +222,7 @@ main(void)
 	    cmocka_unit_test(test_a_slow_transaction_gives_up_in_time),
 	    cmocka_unit_test(test_a_restart_replaces_no_segment),
 	    cmocka_unit_test(test_the_cache_has_a_limit),
+	    cmocka_unit_test(test_an_append_stays_small_among_many_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
