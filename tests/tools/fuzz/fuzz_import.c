@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "harness/check/results.h"
 #include "harness/cli/check_doubts.h"
 #include "harness/cli/check_words.h"
 
@@ -21,9 +22,10 @@ judge(struct history *history, const struct check_model *model, struct reading r
 	    .model = model,
 	    .test.check = {.latest_elle = true, .strict = model != NULL, .search_budget = 1, .reading = reading},
 	};
-	const struct judgement judgement = check_with_doubts(&history->arena, history, &options);
+	struct judgement judgement = check_with_doubts(&history->arena, history, &options);
 	struct buffer text = {0};
 
+	judgement.results = results_write(&judgement.judging, &judgement.facts);
 	check(value_get(judgement.results, "valid?") != NULL);
 	check_line(&text, "history", judgement.results);
 	check(text.length > 0 && strchr(buffer_string(&text), '\n') == text.bytes + text.length - 1);
