@@ -93,7 +93,7 @@ keep_result(struct client_sessions *table, struct client_session *session, json_
 	session->bytes = encode_length(result);
 	if (session->bytes > table->bytes_max)
 		return;
-	while (table->bytes + session->bytes > table->bytes_max)
+	while (!TAILQ_EMPTY(&table->by_result) && table->bytes + session->bytes > table->bytes_max)
 		drop_result(table, TAILQ_FIRST(&table->by_result));
 	session->result = json_incref(result);
 	table->bytes += session->bytes;

@@ -28,6 +28,12 @@ struct relayed {
 
 MAP_BY_NUMBER(relayed_map, relayed, number);
 
+static void
+free_result(struct relayed *request)
+{
+	json_decref(request->result);
+}
+
 struct tag {
 	int64_t node, incarnation, number, oldest;
 };
@@ -69,7 +75,7 @@ void
 client_relay_free(struct client_relay *relay)
 {
 	if (relay != NULL)
-		relayed_map_clear(&relay->in_flight, NULL);
+		relayed_map_clear(&relay->in_flight, free_result);
 	free(relay);
 }
 
@@ -121,12 +127,6 @@ relay_sessions_new(const struct node *node)
 	*table = (struct relay_sessions){
 	    .node = node, .count_max = node_limit(node, "relayed results", CLIENT_SESSIONS_RELAYED_MAX, 8)};
 	return table;
-}
-
-static void
-free_result(struct relayed *request)
-{
-	json_decref(request->result);
 }
 
 static void

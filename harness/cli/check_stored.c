@@ -39,6 +39,7 @@ check_history(struct facts *facts, struct stored_facts *stored, const struct che
 	stored->terms.check.messages = needs_messages ? &trace : NULL;
 	if (has_all)
 		judge_history(facts, history, &stored->terms);
+	stored->terms.check.messages = NULL;
 	trace_free(&trace);
 	return has_all;
 }
