@@ -54,7 +54,7 @@ needs_disk(const struct options *o, const char *node)
 	if (server_data_dir(&o->test.cluster.node) != NULL)
 		return false;
 	return (restarts || o->explore.crashes > 0) && binding_record(o, node) != NULL &&
-	       promise_includes(binding_record(o, node), "kill");
+	       promise_includes(binding_record(o, node), "kill") && promise_in_program(node)->durable_sibling == NULL;
 }
 
 /* ---- reading ---------------------------------------------------------------------- */

@@ -103,7 +103,9 @@ describe_cluster(struct play_request *r)
 	answer_value(a, "mayRetry", offers_fault(test, promise, FAULT_RETRY));
 	answer_value(a, "mayRemove", offers_fault(test, promise, FAULT_MEMBERSHIP));
 	answer_value(a, "lacksDisks", value_bool(play_lacks_disks(test)));
-	answer_value(a, "claimsKills", value_bool(promise_includes(promise, "kill")));
+	answer_value(a, "claimsKills",
+	    value_bool(
+		promise_includes(promise, "kill") && promise_in_program(test->program_name)->durable_sibling == NULL));
 	answer_value(a, "disclaimsKills",
 	    value_bool(linked != NULL && promise != &promise_unlisted && !promise_includes(promise, "kill")));
 	answer_value(a, "hasChoices", value_bool(test->scheduler != NULL));
