@@ -53,8 +53,9 @@ decode_tag(const json_t *json, struct tag *tag)
 /* ---- at the node that relays ------------------------------------------------ */
 
 struct client_relay {
-	int node;
-	int64_t incarnation, next;
+	struct node *node;
+	int64_t incarnation; /* 0: it has relayed nothing yet */
+	int64_t next;
 	struct relayed_map in_flight;
 };
 
@@ -63,11 +64,7 @@ client_relay_new(struct node *node)
 {
 	struct client_relay *relay = memory_alloc(sizeof(*relay));
 
-	*relay = (struct client_relay){
-	    .node = node_index(node),
-	    .incarnation = (int64_t)node_random(node, (uint64_t)1 << 48),
-	    .next = MAX(node_wall_ms(node), 0) * NUMBERS_PER_MS,
-	};
+	*relay = (struct client_relay){.node = node, .next = MAX(node_wall_ms(node), 0) * NUMBERS_PER_MS};
 	return relay;
 }
 
@@ -84,9 +81,12 @@ client_relay_begin(struct client_relay *relay)
 {
 	const int64_t number = relay->next++;
 
+	if (relay->incarnation == 0)
+		relay->incarnation = 1 + (int64_t)node_random(relay->node, (uint64_t)1 << 48);
 	relayed_map_add(&relay->in_flight, number);
-	return json_pack("{s:i, s:I, s:I, s:I}", "node", relay->node, "incarnation", (json_int_t)relay->incarnation,
-	    "number", (json_int_t)number, "oldest", (json_int_t)RB_MIN(relayed_map, &relay->in_flight)->number);
+	return json_pack("{s:i, s:I, s:I, s:I}", "node", node_index(relay->node), "incarnation",
+	    (json_int_t)relay->incarnation, "number", (json_int_t)number, "oldest",
+	    (json_int_t)RB_MIN(relayed_map, &relay->in_flight)->number);
 }
 
 void

@@ -66,6 +66,7 @@ struct generator {
 	struct asking asking;
 	struct client_patterns patterns;
 	const struct opening_op *opening; /* the next one; may be NULL */
+	bool has_outlasted_list;          /* the liveness phase has needed more probes than were recorded */
 	int probed;                       /* the worker that the liveness phase asks next */
 	uint64_t timer;
 

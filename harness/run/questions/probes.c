@@ -69,18 +69,29 @@ probe(struct generator *g)
 	struct op_template next;
 	struct worker *worker = draw_probe(g, &next);
 
+	g->has_outlasted_list = list_has_probes(g);
 	g->due = loop_now(g->loop) + (int64_t)random_below(&g->random, 2 * (uint64_t)mean_gap(g));
 	if (worker != NULL)
 		generator_invoke(g, generator_take(g, generator_place_of(g, worker)), &next, false);
 }
 
-/* Returns when the next operation is to be drawn; NEVER if none is needed now. */
+/*
+ * Returns when the next operation is to be drawn; NEVER if none is needed now.
+ *
+ * A recording ends with its run's proof, and another version of the program may need longer. No drawn phase is silent
+ * for half of its time. So after such a silence the replay has left the recorded run, and draws its own probes.
+ */
 static int64_t
 draw_due(struct generator *g)
 {
-	for (int i = 0; !list_has_probes(g) && i < g->free_count; i++)
+	const bool follows_list = list_has_probes(g) && !g->has_outlasted_list;
+
+	if (follows_list && !(list_is_done(g) && g->listed.list->is_exact))
+		return NEVER;
+	for (int i = 0; i < g->free_count; i++)
 		if (is_wanted(g, g->free[i]))
-			return g->due;
+			return g->due +
+			       (follows_list ? (int64_t)(g->options->schedule.liveness_s * (double)S_NS) / 2 : 0);
 	return NEVER;
 }
 

@@ -105,6 +105,11 @@ check 'one with a fault and a request at the same instant' records 0 g-counter-r
 check 'one whose nodes are not asked for every kind before --liveness ends' records 0 kafka-plain --seed 6 \
 	--node-count 3 --concurrency 2n --rate 30 --time-limit 8 --nemesis partition --nemesis-interval 2 --liveness 3 \
 	--core majority
+# The only recorded probe comes before the restarted nodes have a leader again.
+printf '%s\n' 'format 3' 'run -w lin-kv --node lin-kv-plain --node-count 3 --concurrency 6 --liveness 20 -- --data-dir d' \
+	'end 5 exactly' 'op 4 0 write [0 1]' 'fault 4.9 kill n0' 'fault 4.9 kill n1' 'fault 4.9 kill n2' 'op 5.01 0 write [0 2]' \
+	>"$scratch/slower"
+check 'a replay that needs more probes than its recording draws them' expect 0 "$eddy" sim -q --replay "$scratch/slower"
 check 'nodes that all refuse get no more time' expect 1 "$eddy" sim lock lock-redlock --seed 234 --node-count 3 -q \
 	--concurrency 2n --rate 1 --time-limit 3 --latency 60 --liveness 10 --store "$scratch/refusing" -- --fence
 check 'their phase ends after those 10 s' has_line '"milliseconds":1[0-9]{4},' "$scratch/refusing/latest/results.json"
