@@ -74,6 +74,15 @@ count_completion(struct generator *g, const struct worker *worker, const struct 
 		g->progress.info++;
 }
 
+/* A list with final operations leaves nothing to draw, except for probes that it turns out to lack. */
+static bool
+may_draw_again(const struct generator *g)
+{
+	if (list_has_finals(g))
+		return g->options->schedule.liveness_s > 0 && g->progress.phase <= PHASE_LIVENESS;
+	return g->progress.phase != PHASE_DONE;
+}
+
 static void
 completed(void *arg, const struct op *completion)
 {
@@ -87,7 +96,7 @@ completed(void *arg, const struct op *completion)
 	count_completion(g, worker, &op);
 	if (g->asking.source != NULL && g->asking.source->learn != NULL)
 		g->asking.source->learn(g->asking.arg, worker, &op);
-	if (g->progress.phase != PHASE_DONE && g->options->workload->generator.update != NULL && !list_has_finals(g))
+	if (g->options->workload->generator.update != NULL && may_draw_again(g))
 		g->options->workload->generator.update(g->state, &g->history->arena, worker->index, &op);
 	reaction_to_answer(g, worker, &op);
 	if (op.type == OP_INFO) {
