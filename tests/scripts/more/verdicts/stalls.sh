@@ -11,6 +11,7 @@ bin=$(cd "$build/bin" && pwd)
 eddy=$bin/eddy
 cd "$scratch" || exit 1
 mkdir bin
+echo 1 >seconds # of a stall
 
 # node NAME COMMAND: writes a program that stalls eddy at its start, and counts its starts in NAME.starts.
 node() {
@@ -19,7 +20,7 @@ node() {
 		echo "\$*" >>'$scratch/$1.starts'
 		starts=\$(wc -l <'$scratch/$1.starts')
 		hang() { head -n 1 | '$bin/echo'; exec sleep 1000; }
-		kill -STOP \$PPID; sleep 1; kill -CONT \$PPID
+		kill -STOP \$PPID; sleep \$(cat '$scratch/seconds'); kill -CONT \$PPID
 		$2
 	END
 	chmod +x "bin/$1"
@@ -58,6 +59,7 @@ stalled() {
 	# shellcheck disable=SC2086 # several flags
 	expect "$1" "$eddy" test -w "$2" --bin "bin/$3" $flags -q --store stalled && expect "$1" "$eddy" check -q stalled/latest
 }
+echo 2 >seconds # eddy may measure a little less than a stall has lasted, and only a whole second excuses slowness
 check "in eddy's way, a stall makes slowness a doubt" stalled 2 echo hangs
 check 'but no wrong answer' stalled 1 g-counter overcounts
 
