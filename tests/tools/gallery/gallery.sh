@@ -57,14 +57,21 @@ simulate() { patch_simulate "$(patch_of "$2")" "$1" "${@:3}"; }
 # verdict NAME STATUS WHY: counts a check, which has passed if the status is 0.
 verdict() { if [ "$2" -eq 0 ]; then pass "$1: $3"; else fail "$1: $3"; fi; }
 
-# check_right NAME FIRST..LAST: the right node must pass these seeds. Patches with the same run share the sweep. In a
-# single short run a kind of operation may never succeed, which is no failure of that seed.
+# passes_alone NAME FIRST..LAST OUTPUT: whether a sweep is one seed that did not fail, but tested too little for a
+# sweep. In a single short run a kind of operation may never succeed, and a swarm may leave out a fault that is named.
+passes_alone() {
+	[[ ${2%..*} = "${2#*..}" && $3 != *'failing seed'* ]] || return 1
+	[[ $3 == *' succeeded in any seed'* ]] ||
+		simulate "$build/bin/eddy" "$1" --minimise-budget 0 --store "$scratch/alone" --seed "${2%..*}" >/dev/null
+}
+
+# check_right NAME FIRST..LAST: the right node must pass these seeds. Patches with the same run share the sweep.
 check_right() {
 	local passed_before output
 
 	passed_before=$scratch/$({ field "$1" Node && field "$1" Run && echo "$2"; } | md5sum | cut -c 1-32)
 	if [ -e "$passed_before" ] || output=$(simulate "$build/bin/eddy" "$1" --minimise-budget 0 --seeds "$2") ||
-		{ [[ ${2%..*} = "${2#*..}" && $output == *' succeeded in any seed'* && $output != *'failing seed'* ]]; }; then
+		passes_alone "$1" "$2" "$output"; then
 		touch "$passed_before"
 		pass "$1, unbroken: seeds $2"
 	else

@@ -95,6 +95,7 @@ class Message:
     src: str
     dest: str
     body: dict
+    session: int = None  # only --log-net-send shows it
     place: int = 0
     time: int = 0
     why: str = None
