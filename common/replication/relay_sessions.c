@@ -84,9 +84,11 @@ client_relay_begin(struct client_relay *relay)
 	if (relay->incarnation == 0)
 		relay->incarnation = 1 + (int64_t)node_random(relay->node, (uint64_t)1 << 48);
 	relayed_map_add(&relay->in_flight, number);
+
+	const struct relayed *oldest = RB_MIN(relayed_map, &relay->in_flight);
+
 	return json_pack("{s:i, s:I, s:I, s:I}", "node", node_index(relay->node), "incarnation",
-	    (json_int_t)relay->incarnation, "number", (json_int_t)number, "oldest",
-	    (json_int_t)RB_MIN(relayed_map, &relay->in_flight)->number);
+	    (json_int_t)relay->incarnation, "number", (json_int_t)number, "oldest", (json_int_t)oldest->number);
 }
 
 void
